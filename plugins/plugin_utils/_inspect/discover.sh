@@ -1,20 +1,20 @@
 # shellcheck shell=sh
-# Where this cluster keeps its things: read from processes, unit files, drop-ins, environment files and manifests.
-# Inventory overrides arrive as KR_SET_<NAME>.
+# Find this node's paths and flags, from processes, unit files, drop-ins, environment files and manifests. Inventory
+# overrides arrive as KR_SET_<NAME>.
 
-# kr_process NAME [RUNS]: the command line of this node's own running process (see kr_own_pids), one word a line.
+# kr_process NAME [RUNS]: print the command line of this node's own process (see kr_own_pids), one word per line.
 kr_process() {
   kr_find_own "$@" || return 1
   KR_PIDS=${KR_PIDS# }
   { tr '\000' '\n' <"/proc/${KR_PIDS%% *}/cmdline"; } 2>/dev/null
 }
 
-# kr_pick TEXT FLAG [DEFAULT]: the flag's value in a command line, a unit (NAME=--flag=value too) or a manifest, into
-# KR_PICK: the last one, but of --etcd-servers all, as kube-apiserver does (of what is read here it is the only list:
-# see flags.py). Starts no process: there are dozens of flags to read.
+# kr_pick TEXT FLAG [DEFAULT]: set KR_PICK to the flag's value in a command line, unit (NAME=--flag=value too) or
+# manifest. The last value wins, but those of --etcd-servers add up, as in kube-apiserver (the only list flag read here:
+# see flags.py). Starts no process, because there are dozens of flags to read.
 kr_pick() {
   KR_PICK='' kr_next=''
-  # Most are not there, or once in a line of their own: then the words need not be gone through.
+  # Fast path: most flags are absent, or appear once on a line of their own.
   case $1 in
     *"-$2"*) ;;
     *) KR_PICK=${3:-}; return ;;
@@ -58,7 +58,7 @@ kr_pick() {
   KR_PICK=${KR_PICK:-${3:-}}
 }
 
-# kr_switch TEXT FLAG: the last value of a boolean flag, into KR_PICK: true, false or nothing. It needs no value.
+# kr_switch TEXT FLAG: set KR_PICK to a boolean flag's last value: true, false or empty. A bare flag means true.
 kr_switch() {
   KR_PICK=
   set -f
@@ -73,9 +73,9 @@ kr_switch() {
 
 
 
-# Of each of these files that runs a component of the control plane: KR_SEP NAME PATH, then what kr_words makes of it.
-# It does if its pod is labelled so, or has its name as the first word of a command: YAML of every form, and JSON. Of
-# a manifest kubelet reads the first document alone.
+# awk: for each manifest that runs a control plane component, print KR_SEP NAME PATH and its flags as kr_words does. A
+# manifest, in any form of YAML or JSON, runs a component if its label or the first word of a command names it. Like the
+# kubelet, this reads only the first document.
 # shellcheck disable=SC2016 # fields of awk
 KR_COMPONENTS='
   BEGIN {
@@ -99,7 +99,7 @@ KR_COMPONENTS='
   { for (i = 1; i <= count; i++) if (index($0, names[i]) && ($0 ~ label[i] || $0 ~ word[i])) runs[i] = 1 }
 '
 
-# Of a command, a unit or a manifest only its flags with their values, one a line. Dozens of flags are looked up in it.
+# awk: reduce a command, unit or manifest to its flags and values, one per line, to speed up dozens of lookups.
 # shellcheck disable=SC2016 # fields of awk
 KR_FLAGS='
   {
@@ -117,18 +117,18 @@ KR_FLAGS='
   }
   END { finish() }'
 
-# kr_words: the flags of a text, behind a dot that says that there was one.
+# kr_words <TEXT: print a dot, which shows that the text was not empty, and then its flags.
 kr_words() { awk 'function finish() { if (NR) printf ".\n%s", said }'"$KR_FLAGS"; }
 
-# kr_with_key PATH…: those of these files that have a private key in them: nothing of them leaves the node, see kr_file.
+# kr_with_key PATH…: print the files that contain a private key. Their content never leaves the node: see kr_file.
 # guard:            KR_SECRET=$NL$(kr_with_key FILE)$NL; kr_file FILE
 # leaves the node:  client-key: /var/lib/kubelet/pki/kubelet-client-current.pem
 # stays:            client-key-data: hunter2
 # stays:            -----BEGIN RSA PRIVATE KEY-----\nhunter2
 kr_with_key() { grep -lE 'PRIVATE KEY|client-key-data' /dev/null "$@" 2>/dev/null; }
 
-# kr_pod_files: the regular files among the manifests (a named pipe would keep its reader forever),
-# and those with a key in them.
+# kr_pod_files: set KR_POD_FILES to the manifests that are regular files (a named pipe would block its reader forever),
+# and KR_SECRET to those that contain a key.
 kr_pod_files() {
   KR_POD_FILES=
   for kr_f in "$KR_MANIFESTS"/* "$KR_HELD"/*; do
@@ -138,14 +138,14 @@ kr_pod_files() {
   KR_SECRET=$NL$(IFS=$NL; set -f; kr_with_key $KR_POD_FILES)$NL
 }
 
-# kr_manifests: into KR_POD_FLAGS what KR_COMPONENTS says of all manifests.
+# kr_manifests: set KR_POD_FLAGS to the output of KR_COMPONENTS for all manifests.
 kr_manifests() {
   # shellcheck disable=SC2086 # a list of paths
   KR_POD_FLAGS=$(IFS=$NL; set -f; awk -v mark="$KR_SEP" "$KR_COMPONENTS$KR_FLAGS" /dev/null $KR_POD_FILES 2>/dev/null)
 }
 
-# kr_manifest COMPONENT: into KR_MANIFEST the static pod manifest that runs it, even if a run of ours moved it away,
-# and into KR_TEXT its flags.
+# kr_manifest COMPONENT: set KR_MANIFEST to the component's static pod manifest, even if a run of ours moved it away,
+# and KR_TEXT to its flags.
 kr_manifest() {
   KR_MANIFEST='' KR_TEXT=''
   kr_ifs=$IFS
@@ -169,8 +169,8 @@ kr_manifest() {
   fi
 }
 
-# kr_runs_as NAME: into KR_MANIFEST or KR_UNIT_NAME what runs it here, and into KR_TEXT how it is set to run: by its
-# manifest, else by its unit, else by its process.
+# kr_runs_as NAME: set KR_MANIFEST or KR_UNIT_NAME to what runs the component, and KR_TEXT to its flags: from its
+# manifest, else its unit, else its process.
 kr_runs_as() {
   kr_manifest "$1"
   KR_UNIT_NAME=
@@ -178,6 +178,7 @@ kr_runs_as() {
   [ -n "$KR_TEXT" ] || KR_TEXT=$(kr_unit_or_process "$1" "$KR_UNIT_NAME" | kr_words)
 }
 
+# kr_unit_or_process NAME UNIT: print the unit's command if it has flags, else that of the running process.
 kr_unit_or_process() {
   kr_t=
   [ -z "$2" ] || kr_t=$(kr_unit "$2")
@@ -186,7 +187,7 @@ kr_unit_or_process() {
   [ -z "$kr_t" ] || printf '%s\n' "$kr_t"
 }
 
-# kr_etcd_used: a unit that came with a package, that nothing starts and that has no data, is no member.
+# kr_etcd_used: succeed if the etcd unit runs, is enabled or has data. Otherwise it merely came with a package.
 kr_etcd_used() {
   if kr_find_own etcd "$ETCD_UNIT"; then return 0; fi
   for kr_f in /etc/systemd/system/*.wants/"$ETCD_UNIT.service"; do [ ! -L "$kr_f" ] || return 0; done
@@ -194,7 +195,7 @@ kr_etcd_used() {
   kr_limit 2 ls -d "${KR_PICK:-/var/lib/etcd}/member" >/dev/null 2>&1
 }
 
-# kr_etcd_reach: where this node's member is asked and with what; false if there is none.
+# kr_etcd_reach: set kr_etcd_url, kr_etcd_ca, kr_etcd_cert and kr_etcd_key for this node's member; fail without one.
 kr_etcd_reach() {
   kr_pick "$ETCD_TEXT" listen-client-urls
   kr_etcd_url='' kr_near=''
@@ -221,8 +222,7 @@ kr_etcd_reach() {
   kr_etcd_key=$KR_PICK
 }
 
-# kr_conf_dir: into KR_CONF_DIR where kubeconfigs are: with the administrator's, else where the
-# controller manager has its own.
+# kr_conf_dir: set KR_CONF_DIR to the directory of the administrator's kubeconfig, else of the controller manager's.
 kr_conf_dir() {
   kr_pick "$KCM_TEXT" kubeconfig
   for KR_CONF_DIR in "${KUBELET_KUBECONFIG%/*}" "${KR_PICK%/*}" /etc/kubernetes "${KR_MANIFESTS%/*}"; do
@@ -233,7 +233,7 @@ kr_conf_dir() {
   [ -n "$KR_CONF_DIR" ] && [ -d "$KR_CONF_DIR" ] || KR_CONF_DIR=/etc/kubernetes
 }
 
-# kr_admin_conf: into KR_ADMIN_CONF the administrator's kubeconfig. Installers without kubeadm only give root one.
+# kr_admin_conf: set KR_ADMIN_CONF to the administrator's kubeconfig. Installers without kubeadm write only root's.
 kr_admin_conf() {
   KR_ADMIN_CONF=$KR_CONF_DIR/admin.conf
   [ -n "$APISERVER_TEXT" ] && [ -f /root/.kube/config ] || return 0
@@ -241,7 +241,7 @@ kr_admin_conf() {
   KR_ADMIN_CONF=/root/.kube/config
 }
 
-# kr_roles: into KR_RUNS what is set up here. The kubelet of an etcd host belongs to no Kubernetes.
+# kr_roles: set KR_RUNS to what is set up here. The kubelet of an etcd host is standalone: it belongs to no cluster.
 kr_roles() {
   KR_RUNS=${KUBELET_TEXT:+ kubelet}
   if [ -n "$APISERVER_MANIFEST$APISERVER_TEXT$KCM_TEXT" ] || [ -e "$KUBELET_KUBECONFIG" ] || [ -e "$KR_PKI/ca.crt" ]
@@ -251,8 +251,8 @@ kr_roles() {
   case ${ETCD_MANIFEST:+$KUBELET_TEXT} in *--kubeconfig*) ;; *--config*) KR_RUNS="$KR_RUNS standalone" ;; esac
 }
 
-# kr_etcd_config: a unit with --config-file ignores its flags and its environment. The settings of that file, into
-# ETCD_TEXT as the flags of the same meaning; its path into ETCD_CONFIG.
+# kr_etcd_config: if etcd's unit has --config-file, set ETCD_CONFIG to that path and ETCD_TEXT to the file's settings,
+# written as flags. etcd then ignores its other flags and its environment.
 kr_etcd_config() {
   kr_pick "$ETCD_TEXT" config-file
   ETCD_CONFIG=${ETCD_UNIT:+$KR_PICK}
@@ -261,6 +261,7 @@ kr_etcd_config() {
     sed -n 's/^client-transport-security\.//; s/^peer-transport-security\./peer-/; s/^[^=]*=./--&/p')
 }
 
+# kr_discover: set the paths, units and flags of all components, for the sections to use.
 kr_discover() {
   kr_find_programs
   kr_processes
@@ -281,7 +282,7 @@ kr_discover() {
   kr_setting staticPodPath pod-manifest-path /etc/kubernetes/manifests
   KR_MANIFESTS=${KR_SET_MANIFESTS:-$KR_PICK}
   while case $KR_MANIFESTS in ?*/) ;; *) false ;; esac; do KR_MANIFESTS=${KR_MANIFESTS%/}; done
-  # On the same file system, so that a manifest is moved in one step, and not where kubelet looks.
+  # Held manifests stay on the same file system, so that a move is atomic, but outside the kubelet's directory.
   KR_HELD=$KR_MANIFESTS
   [ ! -L "$KR_MANIFESTS" ] || KR_HELD=$(readlink -f "$KR_MANIFESTS")
   KR_HELD=${KR_HELD%/*}/kuberevive-held
@@ -305,7 +306,7 @@ kr_discover() {
   kr_runtime_kind
 }
 
-# kr_static_pod_is_down DIRECTORY/: a component of the control plane has its manifest below that, and no process.
+# kr_static_pod_is_down DIRECTORY/: succeed if a control plane component has its manifest there, but no process.
 kr_static_pod_is_down() {
   for kr_c in "etcd $ETCD_MANIFEST" "kube-apiserver $APISERVER_MANIFEST" "kube-controller-manager $KCM_MANIFEST" \
     "kube-scheduler $SCHEDULER_MANIFEST"; do

@@ -1,9 +1,9 @@
 # shellcheck shell=sh
-# Runs discovery and the sections, each with its own limit; a hanging one costs its limit and no
-# more (see docs/architecture.md).
+# Run discovery and the sections, each under its own time limit, so that a hung one costs no more than that (see
+# docs/architecture.md).
 
-# kr_descend TOP PIDS: descendants of TOP, except PIDS and their descendants. Processes end while they are listed:
-# cat goes on then, awk on the files would not.
+# kr_descend TOP PIDS: print the descendants of TOP, except PIDS and theirs. A process may end during the listing: cat
+# then carries on, whereas awk would stop at the missing file.
 kr_descend() {
   cat /proc/[0-9]*/stat | awk -v top="$1" -v spared=" $2 " '
     { pid = $1; sub(/^.*\) /, ""); parent[pid] = $2 }
@@ -14,15 +14,16 @@ kr_descend() {
     END { for (p in parent) if (under(p)) print p }'
 }
 
-# kr_runs PID: false when it ended (how: KR_ENDED), true when a signal ended the waiting for it; counts these.
+# kr_runs PID: wait for the process. Fail once it has ended (status in KR_ENDED). If a signal interrupts the wait, count
+# it in KR_TICK and succeed.
 kr_runs() {
   wait "$1"
   KR_ENDED=$?
   [ "$KR_ENDED" -gt 128 ] && kill -0 "$1" 2>/dev/null && KR_TICK=$((KR_TICK + 1))
 }
 
-# kr_section NAME SECONDS: what it says, then what its files have in common (kr_stats). That this node's API server
-# leaves requests without an answer (KR_SILENT) is known to the sections after it: each would wait for it again.
+# kr_section NAME SECONDS: run one section under a time limit, then stat its files (kr_stats). If the section finds the
+# API server hung, pass KR_SILENT on, so that later sections do not wait for it again.
 KR_SILENT=
 kr_section() {
   kr_until=$2 kr_late='' KR_TICK=0
@@ -32,14 +33,14 @@ kr_section() {
     [ "$KR_TICK" -ge "$kr_until" ] || continue
     # shellcheck disable=SC2046 # a list of pids
     kill -9 $(kr_descend "$kr_me" "$kr_ticker") 2>/dev/null
-    [ -z "$kr_late" ] || break # what cannot be killed, because it waits for a disk
+    [ -z "$kr_late" ] || break # give up on a process that cannot be killed, because it waits for a disk
     kr_late=1 kr_until=$((kr_until + 2))
   done
   [ "$KR_ENDED" -ne 9 ] || KR_SILENT=yes
   [ -z "$kr_late" ] || printf '\n%s late %s\n' "$KR_EDGE" "$2"
 }
 
-# kr_for_several: what more than one of the sections needs is asked once.
+# kr_for_several: fetch once what several of the requested sections need.
 kr_for_several() {
   case " $KR_SECTIONS" in *" host:"* | *" runtime:"* | *" kubelet:"*) kr_systemd ;; esac
   case " $KR_SECTIONS" in *" kubelet:"* | *" etcd:"* | *" apiserver:"*) kr_awk_lines ;; esac
@@ -49,8 +50,8 @@ kr_for_several() {
   esac
 }
 
-# What reads the node's files has its own process, for even a test of a file can hang. $$ is not a subshell's own pid,
-# and wait ends for a stuck child only by a trapped signal: hence /proc/self and the ticker.
+# kr_work: run discovery and the sections. This has its own process, because even testing a file can hang. $$ is not a
+# subshell's pid, and only a trapped signal ends the wait for a stuck child: hence /proc/self and the ticker.
 kr_work() {
   trap : USR1
   trap 'KR_TICK=-1' WINCH # from kr_progress; kr_runs counts every signal
@@ -65,13 +66,13 @@ kr_work() {
   kill -USR2 "$kr_top"
   echo "$KR_EDGE kubelet $kr_there"
   echo "$KR_EDGE runs$KR_RUNS"
-  # Nothing of another distribution's node is inspected: every question after this one means a node as kubeadm makes it.
+  # Skip all sections on another distribution's node: they assume kubeadm's layout.
   [ -z "$KR_DISTRO" ] || { echo "$KR_EDGE distribution $KR_DISTRO"; KR_SECTIONS=; }
   for kr_w in $KR_SECTIONS; do kr_section "${kr_w%:*}" "${kr_w#*:}"; done
   kill "$kr_ticker"
 }
 
-# kr_lacks: what is missing of the tools without which an answer would be read as files that are empty or not there.
+# kr_lacks: print the essential tools that are missing. Without them, files would wrongly look empty or absent.
 kr_lacks() {
   for kr_t in awk base64 cat cut date grep head ls readlink sed sha256sum sort stat tail tr; do
     kr_have "$kr_t" || printf ' %s' "$kr_t"
@@ -98,7 +99,7 @@ kr_main() {
   echo "$KR_EDGE end"
 }
 
-# kr_relay_progress: line by line, so that the controller sees it at once.
+# kr_relay_progress: copy progress line by line, so that the controller sees it at once.
 kr_relay_progress() { while read -r kr_l && [ "$kr_l" != @end ]; do echo "$kr_l"; done; }
 
 # The relays quit at the end marks, and no child has the channel's stderr, so that a stuck one cannot keep it open

@@ -1,18 +1,18 @@
 # shellcheck shell=sh
-# This node's platform: the container runtime behind kubelet's endpoint, and whose units serve it.
+# Detect this node's platform: its container runtime, the state of its units, and its Kubernetes distribution.
 
 KR_DAEMONS="docker containerd crio"
 
-# kr_installed UNIT
+# kr_installed UNIT: succeed if the unit has a file.
 kr_installed() { kr_unit_files "$1" | grep -q .; }
 
-# kr_socket_of WORD: kubelet's endpoint as a path.
+# kr_socket_of ENDPOINT: set KR_SOCKET to the endpoint's path.
 kr_socket_of() {
   KR_SOCKET=${1#unix:}
   case $KR_SOCKET in //*) KR_SOCKET=${KR_SOCKET#//} ;; esac
 }
 
-# kr_containerd_listens: containerd's unit is configured to serve that socket.
+# kr_containerd_listens: succeed if containerd's unit is configured to serve KR_SOCKET.
 kr_containerd_listens() {
   kr_t=$(kr_unit containerd)
   kr_pick "$kr_t" address
@@ -21,8 +21,7 @@ kr_containerd_listens() {
   grep -qsF -e "\"$KR_SOCKET\"" -e "'$KR_SOCKET'" "$KR_PICK"
 }
 
-# kr_shim_unit: into KR_SHIM the unit of cri-dockerd, which its packages name differently; "?" if
-# several could be it.
+# kr_shim_unit: set KR_SHIM to the unit of cri-dockerd, whose name varies by package, or to "?" if it is ambiguous.
 kr_shim_unit() {
   kr_units=
   for kr_d in $KR_UNIT_DIRS; do [ -L "${kr_d%/systemd/system}" ] || kr_units="$kr_units $kr_d/*.service"; done
@@ -40,8 +39,8 @@ kr_shim_unit() {
   esac
 }
 
-# kr_runtime_unnamed: no endpoint is named. A single installed runtime is used; with several, kubelet's version
-# determines the default.
+# kr_runtime_unnamed: set KR_RUNTIME when the kubelet names no endpoint: to the only installed runtime or, if there are
+# several, to the default of the kubelet's version.
 kr_runtime_unnamed() {
   kr_pick "$KUBELET_TEXT" network-plugin # only dockershim has it
   if [ -n "$KR_PICK" ] && kr_installed docker; then KR_RUNTIME=docker; return; fi
@@ -61,8 +60,8 @@ kr_runtime_unnamed() {
   esac
 }
 
-# kr_runtime_kind: into KR_RUNTIME what runs the containers (unknown: that cannot be determined), KR_SHIM what stands
-# before Docker, KR_SOCKET where kubelet asks.
+# kr_runtime_kind: set KR_RUNTIME to the container runtime (or none, or unknown), KR_RUNTIME_UNIT to its unit, KR_SHIM
+# to Docker's CRI shim, and KR_SOCKET to the kubelet's endpoint.
 kr_runtime_kind() {
   KR_SHIM=
   kr_setting containerRuntimeEndpoint container-runtime-endpoint
@@ -70,14 +69,14 @@ kr_runtime_kind() {
   case $KR_SOCKET in
     */cri-docker*.sock) KR_RUNTIME=docker; kr_shim_unit ;;
     */dockershim.sock | */docker.sock)
-      # kubelet itself serves that of dockershim; what it needs is Docker's own.
+      # The kubelet serves dockershim's socket itself; the socket that it needs is Docker's.
       KR_RUNTIME=docker
       kr_pick "$KUBELET_TEXT" docker-endpoint
       kr_socket_of "${KR_PICK:-unix:///var/run/docker.sock}" ;;
     /run/containerd/* | /var/run/containerd/*) KR_RUNTIME=containerd ;;
     /run/crio/* | /var/run/crio/*) KR_RUNTIME=crio ;;
     "") kr_runtime_unnamed ;;
-    *) # A socket elsewhere is of the unit that is configured to serve it, and of no other that is called the same.
+    *) # Any other socket belongs to a runtime only if its unit is configured to serve it; the name proves nothing.
       KR_RUNTIME=unknown
       case $KR_SOCKET in
         *containerd*) ! kr_containerd_listens || KR_RUNTIME=containerd ;;
@@ -94,9 +93,8 @@ kr_runtime_kind() {
   case $KR_RUNTIME in none | unknown) KR_RUNTIME_UNIT='' ;; *) KR_RUNTIME_UNIT=$KR_RUNTIME ;; esac
 }
 
-# kr_systemd: into KR_SYSTEMD what systemd says of kubelet, the runtime, what keeps the time, what may stand before the
-# API servers or close ports, and of KR_PLANE_UNITS, the control plane's; into KR_SYSTEMD_RC how that ended.
-# One question for all sections.
+# kr_systemd: ask systemd once, for all sections, about the kubelet, the runtime, time services, load balancers,
+# firewalls and the control plane's units (KR_PLANE_UNITS). Set KR_SYSTEMD to the output, KR_SYSTEMD_RC to the status.
 KR_SYSTEMD='' KR_SYSTEMD_RC=0 KR_PLANE_UNITS=''
 KR_OTHER_UNITS='chronyd chrony systemd-timesyncd ntpd ntp ntpsec keepalived haproxy kube-vip systemd-resolved firewalld
 ufw nftables iptables netfilter-persistent kube-lb kube-proxy image-cri-shim registry nginx etcd-events'
@@ -118,7 +116,7 @@ kr_systemd() {
   KR_SYSTEMD_RC=$?
 }
 
-# kr_systemd_unit UNIT: into KR_SAID what KR_SYSTEMD has of that one.
+# kr_systemd_unit UNIT: set KR_SAID to the unit's properties from KR_SYSTEMD.
 kr_systemd_unit() {
   kr_rest=$KR_SYSTEMD$NL$NL
   while [ -n "$kr_rest" ]; do
@@ -135,7 +133,7 @@ kr_crio_listens() {
   grep -qsF -e "\"$KR_SOCKET\"" -e "'$KR_SOCKET'" /etc/crio/crio.conf /etc/crio/crio.conf.d/*
 }
 
-# kr_own_pid /proc/PID: a process of the node itself, not one of a container (a vcluster is k3s, too).
+# kr_own_pid /proc/PID: succeed if the process is the node's own, not a container's (a vcluster is k3s, too).
 kr_own_pid() {
   # shellcheck disable=SC3013 # every shell of a node has -ef
   [ "$1/ns/pid" -ef /proc/self/ns/pid ] || return 1
@@ -143,8 +141,7 @@ kr_own_pid() {
   case $KR_CGROUP in *kubepods*) return 1 ;; esac
 }
 
-# kr_distro_runs: into KR_DISTRO the distribution whose kubelet runs here; false if kubelet is one that
-# anybody could have installed.
+# kr_distro_runs: set KR_DISTRO to the distribution whose kubelet runs here. Fail for a plain kubelet, or none.
 kr_distro_runs() {
   for kr_p in $KR_PROCESSES; do
     kr_comm=${kr_p#*:} kr_p=${kr_p%/comm:*} kr_name=
@@ -164,7 +161,7 @@ kr_distro_runs() {
   [ -n "$KR_DISTRO" ]
 }
 
-# kr_distro_stands: nothing of it runs, and its unit is the only one that would start a kubelet.
+# kr_distro_stands: set KR_DISTRO to a stopped distribution, by its unit, unless a plain kubelet unit exists.
 kr_distro_stands() {
   for kr_u in kubelet:plain k3s:k3s k3s-agent:k3s rke2-server:rke2 rke2-agent:rke2 k0scontroller:k0s k0sworker:k0s \
     snap.microk8s.daemon-kubelite:microk8s snap.microk8s.daemon-kubelet:microk8s snap.k8s.kubelet:canonical; do
@@ -176,8 +173,7 @@ kr_distro_stands() {
   done
 }
 
-# kr_distro_managed: kubelet is one that anybody could have, and was configured for a managed
-# cluster, or is in a whole image.
+# kr_distro_managed: set KR_DISTRO if a plain kubelet belongs to EKS, AKS, GKE, kind, Talos or OpenShift.
 kr_distro_managed() {
   case $KUBELET_TEXT in
     *[=,]eks.amazonaws.com/nodegroup=*) KR_DISTRO=eks ;;
@@ -201,8 +197,7 @@ kr_distro_managed() {
   done 2>/dev/null </etc/os-release
 }
 
-# kr_distribution: into KR_DISTRO whose node this is, if its own tools and not kubeadm's layout
-# say how it is repaired.
+# kr_distribution: set KR_DISTRO if the node belongs to a distribution with its own layout and repair tools.
 kr_distribution() {
   KR_DISTRO=
   if kr_distro_runs; then return; fi

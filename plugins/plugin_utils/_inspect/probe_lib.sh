@@ -2,8 +2,8 @@
 # Helpers for all sections. A record is one line, fields separated by tabs; a text follows as it is, between marks.
 # A mark begins with KR_EDGE, a word made for this one inspection: nothing that is on a node can contain it.
 # Nothing here writes: no temporary file, no here-document (bash would make one on the full disk).
-# What decides what may leave the node has examples above it: "guard" is run on a FILE with each of them (\n is a line
-# break), and hunter2 is the secret. A test tries them all, in every shell.
+# Each function that filters what leaves the node has examples above it. A test runs "guard" on a FILE with each
+# example, in every shell; \n is a line break, and hunter2 is the secret.
 PATH=$PATH:/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin:/opt/bin
 LC_ALL=C
 export PATH LC_ALL
@@ -13,8 +13,8 @@ NL='
 
 kr_have() { command -v "$1" >/dev/null 2>&1; }
 
-# What a look costs is the starting of programs (tests/unit/plugins/inspection/budgets.yml): what every file or process needs is
-# asked of all of them at once.
+# kr_val KEY VALUE: print a value record, if possible without starting a program. Starting programs is the main cost of
+# an inspection (tests/unit/plugins/inspection/budgets.yml), which is also why files and processes are read in bulk.
 kr_val() {
   case $2 in
     *"$NL"* | *"$TAB"*) printf 'val\t%s\t%s\n' "$1" "$(printf %s "$2" | tr '\n\t' '  ')" ;;
@@ -22,7 +22,8 @@ kr_val() {
   esac
 }
 
-# kr_limit SECONDS COMMAND…: if timeout(1) is missing the section's own limit still holds. KR_FACTOR scales all limits.
+# kr_limit SECONDS COMMAND…: run the command under a time limit, scaled by KR_FACTOR. Without timeout(1), only the
+# section's own limit applies.
 : "${KR_FACTOR:=1}"
 kr_limit() {
   KR_WITHIN=$(($1 * KR_FACTOR))
@@ -30,14 +31,14 @@ kr_limit() {
   if kr_have timeout; then timeout "$KR_WITHIN" "$@"; else "$@"; fi
 }
 
-# kr_progress: the time limit of the section starts anew, and so does that of the controller (see main.sh).
+# kr_progress: restart the time limits of the section and of the controller (see main.sh).
 kr_progress() {
   [ -n "${KR_WORKER:-}" ] || return 0
   kill -WINCH "$KR_WORKER" 2>/dev/null
   echo @progress >&8
 }
 
-# kr_out NAME COMMAND…: its output, and how it ended. Runs in this shell: a function keeps what it sets.
+# kr_out NAME COMMAND…: report the command's output and status. Runs in this shell, so a function's variables persist.
 kr_out() {
   printf '%s out %s\n' "$KR_EDGE" "$1"
   shift
@@ -53,10 +54,10 @@ kr_redacted() {
   return "$1"
 }
 
-# kr_text NAME TEXT [RC]: the same of an output that is known already.
+# kr_text NAME TEXT [RC]: report a known text as kr_out would.
 kr_text() { printf '%s out %s\n%s\n%s rc %s\n' "$KR_EDGE" "$1" "$2" "$KR_EDGE" "${3:-0}"; }
 
-# kr_blob NAME <TEXT: a long one, packed if the node can.
+# kr_blob NAME <TEXT: report a long text, compressed if the node has gzip.
 kr_blob() {
   if ! kr_have gzip; then # not by kr_out, which gives its command no input
     printf '%s out %s\n' "$KR_EDGE" "$1"
@@ -69,7 +70,7 @@ kr_blob() {
   printf '%s\n' "$KR_EDGE"
 }
 
-# kr_state PATH: into KR_STATE; starts no program. A file full of NUL bytes is found at the section's end.
+# kr_state PATH: set KR_STATE to the file's state, starting no program. kr_stats finds files full of NUL bytes later.
 kr_state() {
   if [ -L "$1" ] && [ ! -e "$1" ]; then KR_STATE=dangling
   elif [ ! -e "$1" ]; then KR_STATE=missing
@@ -79,8 +80,8 @@ kr_state() {
   else KR_STATE=ok; fi
 }
 
-# kr_stat PATH [STATE|data]: reports a file; what all files are asked follows at the section's end (kr_stats). STATE:
-# instead of what it finds. data: a database, which may be long and begin with anything.
+# kr_stat PATH [STATE|data]: report a file's state, and queue the file for kr_stats. STATE overrides the state found.
+# "data" skips the check for NUL bytes: a database may be long and begin with anything.
 kr_stat() {
   kr_link=
   [ ! -L "$1" ] || kr_link=$(readlink "$1" 2>/dev/null)
@@ -91,7 +92,7 @@ kr_stat() {
   printf 'file\t%s\t%s\t%s\n' "$1" "$KR_STATE" "$kr_link"
 }
 
-# kr_body PATH COMMAND…: what may leave the node of that file's content.
+# kr_body PATH COMMAND…: report the command's output as the file's content. The command must leave out secrets.
 kr_body() {
   printf '%s body - %s\n' "$KR_EDGE" "$1"
   shift
@@ -99,8 +100,8 @@ kr_body() {
   printf '\n%s\n' "$KR_EDGE"
 }
 
-# kr_stats: of all files that the section reported, in one call each: size, mode, owner and time; which are full of NUL
-# bytes; the certificates in those of KR_PEMS; the content of those of KR_GUARDED.
+# kr_stats: report on all queued files, with one call each for: size, mode, owner and time; which are full of NUL bytes;
+# the certificates in KR_PEMS; the content of KR_GUARDED.
 KR_STATS='' KR_TEXTS='' KR_PEMS='' KR_GUARDED=''
 kr_stats() {
   kr_ifs=$IFS
@@ -118,8 +119,7 @@ kr_stats() {
   KR_STATS='' KR_TEXTS='' KR_PEMS='' KR_GUARDED=''
 }
 
-# kr_file PATH: with its content (first 256 KiB). Of a manifest with a key in it only whether it is
-# a Pod leaves the node.
+# kr_file PATH: report a file with its first 256 KiB. For a manifest that holds a key, report only whether it is a Pod.
 kr_file() {
   case $KR_SECRET in
     *"$NL$1$NL"*)
@@ -130,7 +130,7 @@ kr_file() {
   esac
 }
 
-# kr_pem PATH: only the certificates in it, whatever else is in the file (a torn one may have a key before its end).
+# kr_pem PATH: report a file with only its certificates. A key never leaves, even from inside a truncated certificate.
 # guard:            kr_pem FILE; kr_stats
 # leaves the node:  -----BEGIN CERTIFICATE-----\nMIIBszCCAVmgAwIBAgIBATAK\n-----END CERTIFICATE-----
 # stays:            -----BEGIN EC PRIVATE KEY-----\nhunter2\n-----END EC PRIVATE KEY-----
@@ -147,8 +147,8 @@ KR_CERTIFICATES='
   /-END CERTIFICATE-/ { if (on) print "val\tpem\t" FILENAME "|" b; on = 0; next }
   on { gsub(/[\r \t]/, ""); b = b $0 }'
 
-# kr_kubeconfig PATH: its record, with what may leave the node (see kubeconfig.sh). Into KR_CRT and KR_OWN the files of
-# its user's certificate and key, if it names them and does not hold them.
+# kr_kubeconfig PATH: report a kubeconfig without its secrets (see kubeconfig.sh). Set KR_CRT and KR_OWN to the paths of
+# its user's certificate and key, unless they are embedded.
 kr_kubeconfig() {
   kr_said=
   [ ! -f "$1" ] || kr_said=$(kr_conf_word "$1" "")
@@ -164,7 +164,7 @@ kr_kubeconfig() {
   esac
 }
 
-# kr_openssl WORD…: into KR_HALF the public key that openssl prints for these words, in one line of base64.
+# kr_openssl ARG…: run openssl, and set KR_HALF to the public key that it prints, as one line of base64.
 kr_openssl() {
   KR_HALF=
   for kr_part in $(openssl "$@" 2>/dev/null); do
@@ -172,8 +172,7 @@ kr_openssl() {
   done
 }
 
-# kr_public PATH [-in PATH]: the public half of a private key, of that file or of stdin; the key itself never leaves the
-# node.
+# kr_public PATH [-in PATH]: report the public half of the private key in a file or on stdin, never the key itself.
 kr_public() {
   kr_name=$1
   shift
@@ -183,14 +182,14 @@ kr_public() {
   else printf 'key\t%s\tunparsable\t\n' "$kr_name"; fi
 }
 
+# kr_key PATH: report a private key file's state and its public half.
 kr_key() {
   kr_state "$1"
   if [ "$KR_STATE" = ok ]; then kr_public "$1" -in "$1"; else printf 'key\t%s\t%s\t\n' "$1" "$KR_STATE"; fi
 }
 
-# kr_log_tail COMPONENT [UNIT]: the newest container log of a kube-system static pod, as kubelet left it on disk;
-# NAME.log its path (the file's name counts the restarts), NAME.tail its end. Of a unit what is in the journal of this
-# boot, and NAME.unit_state what systemd says of it.
+# kr_log_tail COMPONENT [UNIT]: report a static pod's newest container log: its path as COMPONENT.log (the file name
+# counts the restarts) and its end as COMPONENT.tail. For a unit, report this boot's journal and COMPONENT.unit_state.
 kr_log_tail() {
   if [ -n "${2:-}" ]; then
     kr_val "$1.log" "journalctl -u $2"
@@ -208,8 +207,8 @@ kr_log_tail() {
   done
 }
 
-# kr_s_client WORD…: one TLS connection. Nothing is verified by it: what is served is inspected, not used. Without an
-# empty list of CAs openssl reads all of the system's first, which costs five times the handshake.
+# kr_s_client ARG…: make one TLS connection. It verifies nothing: the served certificate is inspected, not trusted. The
+# CA list is emptied, because loading the system's costs five times as much as the handshake.
 kr_s_client() {
   (
     SSL_CERT_FILE=/dev/null SSL_CERT_DIR=/dev/null

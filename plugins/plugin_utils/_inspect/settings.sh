@@ -1,9 +1,8 @@
 # shellcheck shell=sh
-# The kubelet's effective settings: its flags over the files of --config-dir over --config. All sections
-# read them here.
+# The kubelet's effective settings, for all sections: flags override --config-dir, which overrides --config.
 
 KUBELET_SETTINGS=
-# kr_settings: into KUBELET_SETTINGS all that these files set.
+# kr_settings: read the kubelet's configuration files into KUBELET_SETTINGS.
 kr_settings() {
   kr_fs=
   [ ! -e "$KUBELET_CONFIG" ] || kr_fs=$KUBELET_CONFIG # awk would end at a file that is not there
@@ -14,7 +13,7 @@ kr_settings() {
   KUBELET_SETTINGS=$NL$(IFS=$NL; set -f; [ -z "$kr_fs" ] || awk "$KR_YAML" $kr_fs 2>/dev/null)$NL
 }
 
-# kr_setting KEY [FLAG [DEFAULT]]: into KR_PICK what counts. Starts no process once the files were read.
+# kr_setting KEY [FLAG [DEFAULT]]: set KR_PICK to the effective value. Starts no process once the files were read.
 kr_setting() {
   [ -n "$KUBELET_SETTINGS" ] || kr_settings
   KR_PICK=
@@ -28,7 +27,7 @@ kr_setting() {
   KR_PICK=${KR_PICK:-${3:-}}
 }
 
-# kr_switched KEY FLAG: the same for a boolean.
+# kr_switched KEY FLAG: set KR_PICK to the effective value of a boolean setting.
 kr_switched() {
   kr_switch "$KUBELET_TEXT" "$2"
   [ -n "$KR_PICK" ] || kr_setting "$1"

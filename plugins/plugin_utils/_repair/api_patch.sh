@@ -1,6 +1,6 @@
 # shellcheck shell=sh
-# Changes objects through the API: to each of KR_ARG_PATHS the line of KR_ARG_BODIES with the same number, a merge patch
-# or (in brackets) a JSON patch. Needs object_lib.sh.
+# Patch each API object in KR_ARG_PATHS with the corresponding line of KR_ARG_BODIES: a merge patch or, in brackets, a
+# JSON patch. Needs object_lib.sh.
 # Requires: bodies paths
 kr_admin
 kr_n=0

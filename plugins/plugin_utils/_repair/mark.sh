@@ -1,5 +1,5 @@
 # shellcheck shell=sh
-# Notes that the change KR_ARG_MARK begins (kr_mark_unfinished), or with KR_ARG_FINISHED, removes these marks.
+# Mark the change KR_ARG_MARK as begun (kr_mark_unfinished), and remove the mark files in KR_ARG_FINISHED.
 # Optional: finished mark
 [ -z "${KR_ARG_MARK:-}" ] || kr_mark_unfinished "$KR_ARG_MARK"
 for kr_mark in ${KR_ARG_FINISHED:-}; do
