@@ -81,7 +81,8 @@ def kubeconfig_missing(node: Node, cluster: Cluster) -> Verdict:
 def config_missing(node: Node, cluster: Cluster) -> Iterator[Verdict]:
     """The kubelet's config.yaml is missing, damaged or cut off, or its kubeadm-flags.env is missing or cut off.
 
-    Repair: `kubelet_config` for config.yaml; `kubelet_flags_file` for the flags, if those of the other nodes fit this one.
+    Repair: `kubelet_config` for config.yaml; `kubelet_flags_file` for the flags, if those of the other nodes fit this
+    one.
     """
     kubelet = facts_of(node, KubeletFacts)
     if kubelet.load == "not-found" or not kubelet.config_named or kubelet.config is None:
@@ -113,20 +114,22 @@ def config_missing(node: Node, cluster: Cluster) -> Iterator[Verdict]:
 def embedded_admin_credential(node: Node, cluster: Cluster) -> Verdict:
     """The kubelet's files contain a credential with cluster-admin rights.
 
-    Repair: `kubelet_credential` or `kubelet_admin_credential`: moves it to the backup directory and reports it as leaked.
+    Repair: `kubelet_credential` or `kubelet_admin_credential`: moves it to the backup directory and reports it as
+    leaked.
     """
     leaks = leaked(node)
     if not leaks:
         return Ok()
     return Found(
         "critical",
-        "the kubelet's files contain a cluster-admin credential: anyone who can read this node's disk controls the cluster",
+        "the kubelet's files contain a cluster-admin credential:"
+        " anyone who can read this node's disk controls the cluster",
         tuple(f"{a.path}: subject {a.subject}" for a in leaks),
     )
 
 
 def _with_own_checks(node: Node) -> set[str]:
-    """Control plane manifests, which their components' layers check."""
+    """Return the paths of the control plane's manifests, which the layers of their components check."""
     of = [x.manifest for x in (node.etcd, node.apiserver) if x is not None]
     of += [each.manifest for each in node.controllers.controllers] if node.controllers is not None else []
     return {file.path for file in of if file is not None} if node.is_master else set()
@@ -134,8 +137,8 @@ def _with_own_checks(node: Node) -> set[str]:
 
 @check("kubelet.manifest_broken", on="kubelets", needs=("kubelet",))
 def manifest_broken(node: Node, cluster: Cluster) -> Iterator[Verdict]:
-    """The kubelet cannot read a static pod manifest; or it also loads a backup or another unexpected file from that directory
-    (warning).
+    """The kubelet cannot read a static pod manifest; or it also loads a backup or another unexpected file from that
+    directory (warning).
 
     Repair: reported only.
     """
@@ -207,7 +210,8 @@ def bootstrap_kubeconfig_missing(node: Node, cluster: Cluster) -> Verdict:
         return NotApplicable("the last log line of the kubelet is about something else")
     return Found(
         "info",
-        "the kubelet asks for a bootstrap kubeconfig because its own credential is unusable; the file itself is not needed",
+        "the kubelet asks for a bootstrap kubeconfig because its own credential is unusable;"
+        " the file itself is not needed",
         kubelet.log_tail[-2:],
     )
 
@@ -246,7 +250,8 @@ def bootstrap_kubeconfig_missing(node: Node, cluster: Cluster) -> Verdict:
     ),
 )
 def down(node: Node, cluster: Cluster) -> Verdict:
-    """The kubelet is not running or not healthy. The summary says [why](report.md#why-a-component-does-not-run), or another finding does.
+    """The kubelet is not running or not healthy. The summary says [why](report.md#why-a-component-does-not-run), or
+    another finding does.
 
     Repair: `kubelet_start`, after its cause was repaired.
     """
@@ -255,7 +260,8 @@ def down(node: Node, cluster: Cluster) -> Verdict:
         return Found("critical", "there is no kubelet unit on this node", ("systemctl: kubelet.service not found",))
     if kubelet.running and kubelet.healthz == "listens":
         return CouldNotTell(
-            "the kubelet is listening, but its health is unknown: there is neither curl nor wget on this node to query it"
+            "the kubelet is listening, but its health is unknown:"
+            " there is neither curl nor wget on this node to query it"
         )
     if kubelet.healthy:
         return Ok()

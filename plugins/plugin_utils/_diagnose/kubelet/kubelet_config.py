@@ -1,4 +1,4 @@
-"""Whether the kubelet's configuration file is cut off at a place where it still can be read: by those of its peers. Pure."""
+"""Detects a kubelet configuration that is cut off but still parses, by comparing it with those of peers. Pure."""
 
 from __future__ import annotations
 
@@ -13,17 +13,19 @@ from ..controllers.leases import kubelet_version
 __all__ = ["last_setting", "lost_settings"]
 
 _LINE = re.compile(r"^([A-Za-z]\w*):[^\r\n]*", re.MULTILINE)
-# Without one of these a kubelet runs, but not as before: no control plane, no DNS in its pods, no logs, no next certificate.
+# Without one of these settings a kubelet still runs, but loses its static pods, DNS in its pods, access to their logs,
+# or certificate rotation.
 _VITAL = frozenset(("authentication", "clusterDNS", "rotateCertificates", "staticPodPath"))
 
-_Outline = tuple[str, ...]  # names of its settings in the order of the file, those that are vital with their value
+# The names of a file's settings in their order; vital settings with their value.
+_Outline = tuple[str, ...]
 
 
 def lost_settings(node: Node, cluster: Cluster) -> tuple[str, ...]:
-    """Vital settings that the file ends before and that no flag or drop-in has; empty: it is whole, or that is unknown.
+    """Return the vital settings that were cut off the file and that no flag or drop-in supplies; none if unknown.
 
-    Peers may differ on purpose, also in what was added at the end. Only a file whose last line has no newline may be cut off, and only
-    peers count whose files are not written in this way.
+    Peers may differ on purpose, also at the end of the file. So only a file without a final newline counts as cut off,
+    and it is only compared with files that have one.
     """
     kubelet = node.kubelet
     own = _outline(kubelet)
@@ -40,7 +42,7 @@ def lost_settings(node: Node, cluster: Cluster) -> tuple[str, ...]:
 
 
 def last_setting(text: str) -> str:
-    """Name of the last setting of such a file."""
+    """Return the name of the last top-level setting in a kubelet configuration."""
     return next(reversed(_LINE.findall(text)), "")
 
 
@@ -57,6 +59,7 @@ def _outline(kubelet: KubeletFacts | None) -> _Outline:
 
 @once
 def _outlines(cluster: Cluster) -> dict[tuple[bool, int | None], Counter[_Outline]]:
+    """Count the outlines of the complete configurations, by (is a master, minor version)."""
     found: dict[tuple[bool, int | None], Counter[_Outline]] = {}
     for node in cluster.nodes:
         if node.kubelet is not None and _ends_with_newline(node.kubelet) and (outline := _outline(node.kubelet)):
@@ -69,14 +72,14 @@ def _minor(node: Node, cluster: Cluster) -> int | None:
 
 
 def _behind(own: _Outline, theirs: _Outline) -> frozenset[str]:
-    """Vital settings after the last one of its own, and that one if only a part of its value is there."""
+    """Return the peer's vital settings that follow our last setting, and that setting if its value is cut off."""
     names = [line.partition(":")[0] for line in theirs]
     last = own[-1].partition(":")[0]
     if last not in names:
         return frozenset()
     at = names.index(last)
     rest = set(names[at + 1 :])
-    if len(rest) < 2 or rest & {line.partition(":")[0] for line in own}:  # one alone may have been added by hand there
+    if len(rest) < 2 or rest & {line.partition(":")[0] for line in own}:  # a single one may be the peer's edit
         return frozenset()
     part = {last} if theirs[at] != own[-1] and theirs[at].startswith(own[-1]) else set()
     return frozenset(_VITAL & rest | part)

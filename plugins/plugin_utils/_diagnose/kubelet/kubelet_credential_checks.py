@@ -14,7 +14,7 @@ __all__ = ["client_cert_empty", "client_cert_expired", "client_cert_near_expiry"
 
 
 def _client(kubelet: KubeletFacts) -> Cert | NotApplicable | CouldNotTell:
-    """The certificate kubelet shows to the API, or why there is none to judge."""
+    """Return the kubelet's client certificate, or the verdict if there is none to judge."""
     if kubelet.load == "not-found":
         return NotApplicable("there is no kubelet unit on this node")
     if not kubelet.kubeconfig_problem and not kubelet.kubeconfig_cert:
@@ -63,7 +63,8 @@ def client_cert_not_yet_valid(node: Node, cluster: Cluster) -> Verdict:
 @check(
     "kubelet.client_cert_empty",
     needs=("kubelet",),
-    vital="it is unknown whether the kubelet's client certificate is usable; without one, the kubelet does not start again",
+    vital="it is unknown whether the kubelet's client certificate is usable;"
+    " without one, the kubelet does not start again",
     explained_by=("kubelet.node_reset", "host.mount_missing@mount"),
 )
 def client_cert_empty(node: Node, cluster: Cluster) -> Verdict:
@@ -118,7 +119,7 @@ def client_cert_untrusted(node: Node, cluster: Cluster) -> Verdict:
 
 
 def _rotated(kubelet: KubeletFacts, cluster: Cluster) -> Cert | None:
-    """A kubelet that rotates its certificate prefers the newest valid one in its directory to the one in its kubeconfig."""
+    """Return the newest valid certificate file if a rotating kubelet prefers it to the embedded one, else None."""
     if kubelet.kubeconfig_cert != "embedded" or not kubelet.rotates:
         return None
     valid = (each for each in kubelet.spare_clients if each.state == "ok" and not each.expired(cluster.now))

@@ -13,17 +13,18 @@ __all__ = ["needed_to_start", "rejected_driver", "rejected_flag", "rejected_sett
 
 
 def _exits_on(kubelet: KubeletFacts, rule: str) -> Match | None:
+    """Match the last logged error of an unhealthy kubelet against a log rule."""
     return None if kubelet.healthy else last_is(rule, kubelet.log_tail)
 
 
 def rejected_driver(kubelet: KubeletFacts) -> tuple[str, str]:
-    """The kubelet's cgroup driver and Docker's, if it last exited because they differ; else two empty strings."""
+    """Return the cgroup drivers of the kubelet and Docker if their mismatch ended the kubelet, else empty strings."""
     found = _exits_on(kubelet, "cgroup_driver_differs")
     return (found.groups["own"], found.groups["other"]) if found else ("", "")
 
 
 def rejected_flag(kubelet: KubeletFacts) -> str:
-    """The flag that caused its last exit, without its dashes; empty: something else did, it runs, or it may be half of a flag."""
+    """Return the unknown flag (without dashes) that ended the kubelet, or "". A flag that may be cut off is ignored."""
     return "" if has_cut_flags(kubelet) else _unknown_flag(kubelet)
 
 
@@ -34,23 +35,23 @@ def _unknown_flag(kubelet: KubeletFacts) -> str:
 
 
 def rejected_setting(kubelet: KubeletFacts) -> str:
-    """The configuration error that keeps crashing it, as logged; empty: something else does, or it was stopped."""
+    """Return the logged feature gate error that keeps crashing the kubelet, or ""."""
     is_rejected = kubelet.active == "activating" and _exits_on(kubelet, "feature_gate")
     return cleaned(kubelet.log_tail[-1]) if is_rejected else ""
 
 
 def rejects_cgroup(kubelet: KubeletFacts) -> bool:
-    """Whether it last exited because the machine uses cgroup v1."""
+    """Return whether the kubelet last exited because the machine uses cgroup v1."""
     return _exits_on(kubelet, "cgroup_v1") is not None
 
 
 def needed_to_start(node: Node, cluster: Cluster) -> list[str]:
-    """The kinds of repair without which this kubelet would not start, or not with all that it had."""
+    """Return the kinds of repair that the kubelet needs to start with all its former settings."""
     kubelet = facts_of(node, KubeletFacts)
     kinds = ["kubelet_flags"] if rejected_flag(kubelet) else []
     driver = rejected_driver(kubelet)[1]
     if has_damaged_flags(node, cluster) and (driver or is_renamed(kubelet) or (_unknown_flag(kubelet) and not kinds)):
-        kinds.append("kubelet_flags_file")  # it may have had the driver, the name, or the rest of that flag
+        kinds.append("kubelet_flags_file")  # the file may have had the driver, the name, or the rest of that flag
         driver = ""
     kinds += ["kubelet_cgroup"] if rejects_cgroup(kubelet) or driver else []
     cert = kubelet.client

@@ -15,11 +15,11 @@ __all__: list[str] = []
 
 @check("kubelet.cgroup_outdated", needs=("kubelet",), explained_by=("kubelet.drop_in_missing",))
 def _cgroup(node: Node, cluster: Cluster) -> Verdict:
-    """The kubelet exits immediately because the machine uses cgroup v1, which version 1.35 and newer only accept if configured
-    to. Usually the kubelet was upgraded.
+    """The kubelet exits immediately because the machine uses cgroup v1, which version 1.35 and newer only accept if
+    configured to. Usually the kubelet was upgraded.
 
-    Repair: `kubelet_cgroup`, with consent: sets `failCgroupV1: false`. A future version will not support it, so preferably boot the
-    machine with cgroup v2 (`systemd.unified_cgroup_hierarchy=1`).
+    Repair: `kubelet_cgroup`, with consent: sets `failCgroupV1: false`. A future version will not support it, so
+    preferably boot the machine with cgroup v2 (`systemd.unified_cgroup_hierarchy=1`).
     """
     kubelet = facts_of(node, KubeletFacts)
     if not rejects_cgroup(kubelet):
@@ -30,7 +30,8 @@ def _cgroup(node: Node, cluster: Cluster) -> Verdict:
 
 @check("kubelet.flag_rejected", needs=("kubelet",), explained_by=("kubelet.node_reset",))
 def _flag_rejected(node: Node, cluster: Cluster) -> Verdict:
-    """The kubelet exits immediately because its version does not have one of its flags any more, usually after an upgrade.
+    """The kubelet exits immediately because its version does not have one of its flags any more, usually after an
+    upgrade.
 
     Repair: `kubelet_flags`: removes it, if it has no effect any more; otherwise reported only.
     """
@@ -46,8 +47,8 @@ def _flag_rejected(node: Node, cluster: Cluster) -> Verdict:
 
 @check("kubelet.version_too_new", needs=("kubelet",))
 def _too_new(node: Node, cluster: Cluster) -> Verdict:
-    """The kubelet has a higher minor version than kube-apiserver, which Kubernetes does not support. Usually its package was upgraded
-    with the rest of the machine.
+    """The kubelet has a higher minor version than kube-apiserver, which Kubernetes does not support. Usually its
+    package was upgraded with the rest of the machine.
 
     Repair: reported only: install the earlier version, and hold the packages.
     """
@@ -60,9 +61,11 @@ def _too_new(node: Node, cluster: Cluster) -> Verdict:
         return Ok()
     return Found(
         "warning",
-        f"the kubelet of {node.name} ({own}) is newer than kube-apiserver on {master.name} ({api}), which is not supported",
+        f"the kubelet of {node.name} ({own}) is newer than kube-apiserver on {master.name} ({api}),"
+        " which is not supported",
         (
-            f"upgrade the control plane, or install kubelet 1.{theirs} and hold it: apt-mark hold kubelet, or dnf versionlock add kubelet",
+            f"upgrade the control plane, or install kubelet 1.{theirs} and hold it: apt-mark hold kubelet,"
+            " or dnf versionlock add kubelet",
         ),
     )
 
@@ -74,8 +77,8 @@ def _too_new(node: Node, cluster: Cluster) -> Verdict:
     also={"kubelet.restart_unsafe": ("host.unit_damaged",)},
 )
 def _drop_in(node: Node, cluster: Cluster) -> Verdict:
-    """kubeadm has set up the node, but systemd starts the kubelet without a kubeconfig: the drop-in 10-kubeadm.conf is missing, edited or
-    overridden, for example because the package kubeadm was removed.
+    """kubeadm has set up the node, but systemd starts the kubelet without a kubeconfig: the drop-in 10-kubeadm.conf is
+    missing, edited or overridden, for example because the package kubeadm was removed.
 
     Repair: reported only: install the package kubeadm again.
 
@@ -87,11 +90,16 @@ def _drop_in(node: Node, cluster: Cluster) -> Verdict:
     if not when:
         return Ok()
     advice = (
-        "systemctl cat kubelet should show kubelet.service.d/10-kubeadm.conf as on the other nodes, and no later ExecStart",
-        "install the package kubeadm again, in the version of the cluster; then: systemctl daemon-reload; systemctl restart kubelet",
+        "systemctl cat kubelet should show kubelet.service.d/10-kubeadm.conf as on the other nodes,"
+        " and no later ExecStart",
+        "install the package kubeadm again, in the version of the cluster; then: systemctl daemon-reload;"
+        " systemctl restart kubelet",
     )
     if when == "next":
-        summary = f"the unit of the kubelet on {node.name} has lost its flags, so it would leave the cluster at its next start"
+        summary = (
+            f"the unit of the kubelet on {node.name} has lost its flags,"
+            " so it would leave the cluster at its next start"
+        )
         return Found("warning", summary, advice, code="kubelet.restart_unsafe")
     summary = f"the kubelet of {node.name} is started without --kubeconfig, so it does not join the cluster"
     return Found("critical", summary, advice)

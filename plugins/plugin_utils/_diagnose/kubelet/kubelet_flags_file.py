@@ -10,12 +10,12 @@ __all__ = ["has_cut_flags", "has_damaged_flags"]
 
 
 def has_cut_flags(kubelet: KubeletFacts) -> bool:
-    """Whether it is cut off, maybe in the name or the value of a flag."""
+    """Return whether kubeadm-flags.env is cut off, maybe in the middle of a flag."""
     return kubelet.flags_env is not None and kubelet.flags_env.state == "torn"
 
 
 def has_damaged_flags(node: Node, cluster: Cluster) -> bool:
-    """Whether it is cut off; or empty or missing, while a peer has one whose version is not known to differ."""
+    """Return whether kubeadm-flags.env is cut off, or lost while a peer of the same or an unknown version has one."""
     own = facts_of(node, KubeletFacts)
     if own.flags_env is None or own.flags_env.usable:
         return False

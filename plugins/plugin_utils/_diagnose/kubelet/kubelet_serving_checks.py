@@ -18,13 +18,13 @@ from .serving_csr import expected, objection, waiting, waiting_of
 
 __all__: list[str] = []
 
-_FRESH = timedelta(seconds=90)  # if something approves them, it does so within seconds
+_FRESH = timedelta(seconds=90)  # an automatic approver acts within seconds
 _ONE_BY_ONE = 3  # more requests of unknown users are one finding: a large cluster can have thousands
 _UNASKED = "certificate signing requests could not be read from any API server"
 
 
 def _own(kubelet: KubeletFacts) -> Cert | NotApplicable:
-    """The certificate it signed itself, or why there is none to judge."""
+    """Return the kubelet's self-signed serving certificate, or the verdict if there is none to judge."""
     if kubelet.load == "not-found":
         return NotApplicable("there is no kubelet unit on this node")
     if kubelet.serving_by != "itself":
@@ -34,11 +34,11 @@ def _own(kubelet: KubeletFacts) -> Cert | NotApplicable:
 
 @check("kubelet.serving_cert_near_expiry", needs=("kubelet",))
 def serving_cert_near_expiry(node: Node, cluster: Cluster) -> Verdict:
-    """The kubelet's self-signed serving certificate has expired or expires soon, and the kubelet does not renew it. No client
-    verifies it.
+    """The kubelet's self-signed serving certificate has expired or expires soon, and the kubelet does not renew it. No
+    client verifies it.
 
-    Repair: `kubelet_serving`: moves it away, restarts the kubelet and verifies the new one with a TLS handshake; if that
-    fails, the old one is restored.
+    Repair: `kubelet_serving`: moves it away, restarts the kubelet and verifies the new one with a TLS handshake; if
+    that fails, the old one is restored.
     """
     cert = _own(facts_of(node, KubeletFacts))
     if not isinstance(cert, Cert):
@@ -57,8 +57,8 @@ def serving_cert_near_expiry(node: Node, cluster: Cluster) -> Verdict:
 
 @check("kubelet.serving_cert_unusable", needs=("kubelet",))
 def serving_cert_unusable(node: Node, cluster: Cluster) -> Verdict:
-    """The kubelet's self-signed serving certificate or its key is missing or empty, or they do not match. The kubelet does not
-    start with it.
+    """The kubelet's self-signed serving certificate or its key is missing or empty, or they do not match. The kubelet
+    does not start with it.
 
     Repair: `kubelet_serving`.
     """
@@ -78,11 +78,11 @@ def serving_cert_unusable(node: Node, cluster: Cluster) -> Verdict:
 
 @check("kubelet.serving_csr_pending", needs=("kubelet",))
 def serving_csr_pending(node: Node, cluster: Cluster) -> Verdict:
-    """Rotation of serving certificates is on, but the kubelet's request (CSR) was not approved. Critical if the kubelet has no
-    valid serving certificate: `kubectl logs`, `kubectl exec` and metrics of its pods fail.
+    """Rotation of serving certificates is on, but the kubelet's request (CSR) was not approved. Critical if the kubelet
+    has no valid serving certificate: `kubectl logs`, `kubectl exec` and metrics of its pods fail.
 
-    Repair: `kubelet_serving_approve`: approves the newest request if it contains only names and addresses of this node; a
-    kubelet without a pending request is restarted.
+    Repair: `kubelet_serving_approve`: approves the newest request if it contains only names and addresses of this node;
+    a kubelet without a pending request is restarted.
     """
     kubelet = facts_of(node, KubeletFacts)
     if kubelet.load == "not-found" or kubelet.serving_by != "rotation" or kubelet.serving is None:
@@ -110,12 +110,12 @@ def serving_csr_pending(node: Node, cluster: Cluster) -> Verdict:
 
 
 def _after(request: ServingRequest, cert: Cert) -> bool:
-    """Whether it was made after the certificate was stored: kubelet has forgotten the keys of older ones."""
+    """Return whether the request is newer than the certificate file. The kubelet has lost the keys of older ones."""
     return request.created is None or request.created.timestamp() > cert.mtime
 
 
 def _unfit(cert: Cert, cluster: Cluster) -> tuple[str, bool]:
-    """What is wrong with the certificate itself, and whether nothing can be served with it."""
+    """Return the problem of the serving certificate (or ""), and whether it makes the certificate unusable."""
     if broken(cert):
         return "the kubelet has no usable serving certificate", True
     if cert.expired(cluster.now):
@@ -141,8 +141,8 @@ def _pending(own: tuple[ServingRequest, ...], readable: bool) -> str:
 
 @check("kubelet.serving_csr_unexpected", needs=("kubelet",))
 def serving_csr_unexpected(node: Node, cluster: Cluster) -> Iterator[Verdict]:
-    """A request (CSR) for a kubelet's serving certificate contains more than the names, addresses and usages of that node. The
-    report gives the reason.
+    """A request (CSR) for a kubelet's serving certificate contains more than the names, addresses and usages of that
+    node. The report gives the reason.
 
     Repair: reported only; the request is neither approved nor denied.
     """
@@ -160,7 +160,7 @@ def serving_csr_unexpected(node: Node, cluster: Cluster) -> Iterator[Verdict]:
 
 
 def _unlisted(cluster: Cluster) -> Verdict:
-    """Without an API server that works, other checks say so."""
+    """Return the verdict for CSRs that were not listed. Other checks report an API server that is down."""
     why = why_unlisted(cluster, "requests")
     return CouldNotTell(why) if why else NotApplicable(_UNASKED)
 
@@ -184,7 +184,8 @@ def serving_csr_unknown_node(node: Node, cluster: Cluster) -> Iterator[Verdict]:
         users = briefly(sorted({request.username or "an unknown user" for request in unknown}))
         yield Found(
             "warning",
-            f"at least {len(unknown)} requests for serving certificates of kubelets are not approved: they were made by users"
+            f"at least {len(unknown)} requests for serving certificates of kubelets are not approved:"
+            " they were made by users"
             " that are no inspected nodes of the inventory",
             (f"made by {users}; they are not denied either", "all of them: kubectl get csr"),
         )
@@ -207,7 +208,7 @@ def _not_approved(request: ServingRequest, why: str) -> Found:
 
 @once
 def _users(cluster: Cluster) -> frozenset[str]:
-    """The users of the kubelets in the inventory."""
+    """Return the API user names of the kubelets in the inventory."""
     names = [n.kubelet.node_name for n in cluster.nodes if n.kubelet is not None]
     names += [known or host for host, known in names_unseen(cluster).items()]
     return frozenset(f"system:node:{name}" for name in names)

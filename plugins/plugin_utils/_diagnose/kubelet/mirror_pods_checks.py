@@ -1,4 +1,4 @@
-"""Checks of the pods by which the API shows the static pods of the control plane."""
+"""Checks of the mirror pods, which represent the control plane's static pods in the API."""
 
 from __future__ import annotations
 
@@ -16,8 +16,8 @@ _NOT_RUNNING = ("missing", "Pending", "Terminating", "Unknown")  # any other sta
 
 @check("node.mirror_pod_outdated", layer="controllers", on="masters", needs=("controllers", "kubelet"))
 def _mirror_pods(node: Node, cluster: Cluster) -> Verdict:
-    """A static pod of the control plane has been running for five minutes, but its mirror pod in the API is missing, Pending or
-    Terminating: `kubectl get pods` is wrong, and `kubectl logs` and `kubeadm upgrade` fail.
+    """A static pod of the control plane has been running for five minutes, but its mirror pod in the API is missing,
+    Pending or Terminating: `kubectl get pods` is wrong, and `kubectl logs` and `kubeadm upgrade` fail.
 
     Repair: reported only, with the commands. Finalizers are never removed.
     """
@@ -48,7 +48,8 @@ def _mirror_pods(node: Node, cluster: Cluster) -> Verdict:
         "warning",
         f"the API does not show what runs on {node.name}: the mirror pod {states}",
         (
-            "a finalizer or an admission policy may keep the kubelet from replacing it: journalctl -u kubelet | grep -i 'mirror pod'",
+            "a finalizer or an admission policy may keep the kubelet from replacing it:"
+            " journalctl -u kubelet | grep -i 'mirror pod'",
             "otherwise restart the kubelet, which stops no container: systemctl restart kubelet",
         ),
     )

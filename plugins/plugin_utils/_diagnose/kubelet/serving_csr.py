@@ -1,4 +1,4 @@
-"""Whether a kubelet's request for a serving certificate asks for what is that node's own, and for nothing else. Pure."""
+"""Verifies that a kubelet's CSR for a serving certificate has only that node's names and addresses. Pure."""
 
 from __future__ import annotations
 
@@ -28,12 +28,13 @@ with suppress(ImportError):  # ansible-core depends on it; only ansible-test imp
 __all__ = ["Expected", "approval", "expected", "newest_right", "objection", "requests_of", "waiting", "waiting_of"]
 
 _WAITS = timedelta(minutes=13)  # kubelet waits a quarter of an hour, and then asks again
-_APART = timedelta(seconds=5)  # clocks that are right
+_APART = timedelta(seconds=5)  # tolerated difference between clocks
 _MUST = frozenset(("digital signature", "server auth"))
 _MAY = _MUST | {"key encipherment"}
 _EXTENSION_REQUEST = "1.2.840.113549.1.9.14"
 _CURVES = ("secp256r1", "secp384r1", "secp521r1")
-# Of containers, tunnels and services (kube-ipvs0 has every service's address): other machines are reached there as well.
+# Interfaces of containers, tunnels and Services (kube-ipvs0 has every Service's address). Their addresses do not
+# identify one machine.
 _VIRTUAL = re.compile(
     r"^(lo|kube-|nodelocaldns|dummy|docker|cni|br-|veth|flannel|cali|tunl|vxlan|weave|cilium|lxc|virbr)"
 )
@@ -42,15 +43,19 @@ _SERVICE = re.compile(r"^(localhost|kubernetes)(\.|$)|\.(svc|cluster\.local)(\.|
 
 @dataclass(frozen=True)
 class Expected:
-    """What a node may ask for."""
+    """The names and addresses that a node's CSR may contain."""
 
-    node: str  # as the cluster calls it
+    # The name of the Node object.
+    node: str
     names: tuple[str, ...]
     addresses: tuple[str, ...]
 
 
 def expected(node: Node, cluster: Cluster) -> Expected | str:
-    """What was seen on the node and another source confirms, minus what is also another's; or why that is unknown."""
+    """Return the names and addresses that the node may request, or the reason why they are unknown.
+
+    An address must be on the node, be confirmed by another source, and belong to no other node.
+    """
     kubelet = node.kubelet
     if not node.reachable or kubelet is None:
         return f"{node.name} could not be inspected, so its addresses are unknown"
@@ -68,12 +73,15 @@ def expected(node: Node, cluster: Cluster) -> Expected | str:
     networks = [each for m in cluster.masters if m.apiserver is not None for each in m.apiserver.service_networks]
     addresses = [a for a in seen if a in known and not any(ipaddress.ip_address(a) in network for network in networks)]
     if not addresses:
-        return f"none of its addresses ({', '.join(seen)}) is in its Node object, its previous serving certificate or ansible_host"
+        return (
+            f"none of its addresses ({', '.join(seen)}) is in its Node object,"
+            " its previous serving certificate or ansible_host"
+        )
     return Expected(names[0], _names(node, kubelet, names[0], known, cluster), tuple(addresses))
 
 
 def _names(node: Node, kubelet: KubeletFacts, name: str, known: Collection[str], cluster: Cluster) -> tuple[str, ...]:
-    """Its name, and its host name if that is the same one with a domain, or was in its certificate before."""
+    """Return the DNS names that the node may request: its node name, and its host name if similar or confirmed."""
     alike = same_host(kubelet.hostname, name) or kubelet.hostname in known
     names = (name, kubelet.hostname) if alike else (name,)
     foreign = _of_others(names, node, name, cluster)
@@ -81,6 +89,7 @@ def _names(node: Node, kubelet: KubeletFacts, name: str, known: Collection[str],
 
 
 def _addresses(kubelet: KubeletFacts) -> list[str]:
+    """Return the node's addresses, except special ones and those on virtual interfaces."""
     found = []
     for interface, text in kubelet.addresses:
         try:
@@ -94,7 +103,7 @@ def _addresses(kubelet: KubeletFacts) -> list[str]:
 
 
 def _witnessed(node: Node, name: str, cluster: Cluster) -> frozenset[str]:
-    """Names and addresses that the cluster, the CA or the operator knows as this node's; its own interfaces confirm nothing."""
+    """Return the node's names and addresses according to its Node object, old serving certificate and the inventory."""
     kubelet, beats = node.kubelet, heartbeats(cluster)
     there = beats.nodes.get(name) if beats is not None else None
     known = {node.login, *(there.addresses if there is not None else ())}
@@ -105,7 +114,7 @@ def _witnessed(node: Node, name: str, cluster: Cluster) -> frozenset[str]:
 
 
 def _of_others(candidates: Iterable[str], node: Node, name: str, cluster: Cluster) -> set[str]:
-    """Those that are names and addresses of other nodes, or of what all clients know as the API server."""
+    """Return the candidates that are names or addresses of other nodes or of the cluster's API endpoint."""
     holders, endpoints, api = _holders(cluster), _endpoints(cluster), _api_names(cluster)
     own: set[str] = set()
     if node.is_master:  # its API server's certificate has its own name and address as well
@@ -120,7 +129,7 @@ def _of_others(candidates: Iterable[str], node: Node, name: str, cluster: Cluste
 
 @once
 def _holders(cluster: Cluster) -> dict[str, set[tuple[str, str]]]:
-    """Every name and address of a node: the Node objects and hosts that have it."""
+    """Map each name and address to the Node objects and hosts that have it."""
     found: dict[str, set[tuple[str, str]]] = {}
     beats = heartbeats(cluster)
     for there in beats.nodes.values() if beats is not None else ():
@@ -135,8 +144,10 @@ def _holders(cluster: Cluster) -> dict[str, set[tuple[str, str]]]:
 
 
 def _of_object(master: Node, there: NodeObject, endpoints: Collection[str]) -> set[str]:
-    """Its Node object's addresses. Of what all clients know as the API server (it may be a virtual IP that was there when the
-    kubelet started) only the one that its own API server advertises or the operator logs in at.
+    """Return the addresses in a master's Node object that are its own.
+
+    The API endpoint may be a virtual IP that was there when the kubelet started. It only counts if the master's API
+    server advertises it or the operator logs in at it.
     """
     advertised = {plain(master.apiserver.address) if master.apiserver is not None else "", plain(master.login)}
     return {a for a in map(plain, there.addresses) if a not in endpoints or a in advertised}
@@ -144,13 +155,13 @@ def _of_object(master: Node, there: NodeObject, endpoints: Collection[str]) -> s
 
 @once
 def _endpoints(cluster: Cluster) -> frozenset[str]:
-    """Where kubelets and administrators look for the API server."""
+    """Return the hosts at which kubelets and administrators reach the API server."""
     return frozenset(host for node in cluster.nodes for host in _servers(node))
 
 
 @once
 def _api_names(cluster: Cluster) -> frozenset[str]:
-    """The same, and what the certificates of API servers are for."""
+    """Return the API endpoints and the SANs of all API server certificates."""
     return _endpoints(cluster) | {san for node in cluster.nodes for san in _certified(node)}
 
 
@@ -161,13 +172,13 @@ def _servers(node: Node) -> set[str]:
 
 
 def _certified(master: Node) -> set[str]:
-    """What the certificate of its API server is for: the endpoint, the first service address, names that clients trust."""
+    """Return the SANs of the master's API server certificate."""
     cert = master.pki.cert("apiserver") if master.pki is not None else None
     return {plain(san.partition(":")[2]) for san in (cert.sans if cert is not None else ())}
 
 
 def waiting(cluster: Cluster) -> tuple[ServingRequest, ...] | None:
-    """What the first master that could be asked reports; None: none could."""
+    """Return the pending serving CSRs from the first master that could list them, or None."""
     advertised = (m.controllers.requests for m in witnesses(cluster) if m.controllers is not None)
     return next((requests for requests in advertised if requests is not None), None)
 
@@ -181,12 +192,12 @@ def _by_user(cluster: Cluster) -> dict[str, list[ServingRequest]]:
 
 
 def waiting_of(name: str, cluster: Cluster) -> tuple[ServingRequest, ...]:
-    """This node's requests in it, newest first."""
+    """Return the cluster's pending serving CSRs of the named node, newest first."""
     return requests_of(name, _by_user(cluster).get(f"system:node:{name}", ()))
 
 
 def requests_of(name: str, requests: Iterable[ServingRequest]) -> tuple[ServingRequest, ...]:
-    """This node's requests, newest first."""
+    """Return the requests that the named node made, newest first."""
     own = [r for r in requests if r.username == f"system:node:{name}"]
     return tuple(sorted(own, key=lambda r: (str(r.created), r.name), reverse=True))
 
@@ -194,7 +205,10 @@ def requests_of(name: str, requests: Iterable[ServingRequest]) -> tuple[ServingR
 def newest_right(
     requests: Iterable[ServingRequest], expects: Expected, began: datetime | None, now: datetime, seen: Collection[str]
 ) -> ServingRequest | None:
-    """The newest that may be approved, if the kubelet that began then still waits for it: it forgets the keys of older ones."""
+    """Return the newest approvable CSR if it is not in `seen` and the kubelet still waits for it, else None.
+
+    `began` is the start of the kubelet, which has lost the keys of older requests.
+    """
     found = next((r for r in requests_of(expects.node, requests) if not objection(r, expects)), None)
     if found is None or found.name in seen or found.created is None or now - found.created > _WAITS:
         return None
@@ -202,7 +216,7 @@ def newest_right(
 
 
 def approval(line: str, api: str, run: str) -> dict[str, Any]:
-    """The object of that line as it was judged, its resourceVersion with it, and the one thing that is new: approved."""
+    """Return the CSR in the JSON line with the condition Approved. Its resourceVersion pins what was judged."""
     judged, __ = json.JSONDecoder().raw_decode(line)
     meta = {key: value for key, value in judged["metadata"].items() if key != "managedFields"}
     condition = {
@@ -221,7 +235,7 @@ def approval(line: str, api: str, run: str) -> dict[str, Any]:
 
 
 def objection(request: ServingRequest, expects: Expected) -> str:
-    """Why it must not be approved, in one clause; empty: it asks for what is the node's own, and nothing else."""
+    """Return why the CSR must not be approved, or "" if it only asks for what belongs to the node."""
     return _asker(request, expects) or _content(request.pem, expects)
 
 

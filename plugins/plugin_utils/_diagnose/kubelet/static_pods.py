@@ -21,17 +21,21 @@ class Shadow:
 
     component: str
     manifest: StaticPod
-    copies: tuple[StaticPod, ...]  # the last one runs
+    # Other files that define the same pod. The kubelet runs the last one.
+    copies: tuple[StaticPod, ...]
 
 
 def own_manifests(node: Node) -> dict[str, StaticPod]:
-    """Component -> its manifest, if it has the name that kubeadm gives it."""
+    """Map each control plane component to its readable manifest, if that has the name that kubeadm gives it."""
     pods = {pod.path.rpartition("/")[2]: pod for pod in (node.kubelet.pods if node.kubelet else ()) if not pod.problem}
     return {name: pods[f"{name}.yaml"] for name in CONTROL_PLANE if f"{name}.yaml" in pods}
 
 
 def shadows(node: Node) -> tuple[Shadow, ...]:
-    """Backups that differ from the manifest, and any copy for a kube-apiserver that exits. Of two files, the later name wins."""
+    """Return the manifests that the kubelet ignores in favour of a copy, whose name sorts later.
+
+    A copy counts if it is a backup that differs from the manifest, or if its kube-apiserver has exited.
+    """
     api, found = node.apiserver, []
     has_exited = api is not None and not api.listening and not api.started and 0 < api.kubelet_started < api.log_written
     for name, own in own_manifests(node).items():
@@ -46,7 +50,7 @@ def shadows(node: Node) -> tuple[Shadow, ...]:
 
 
 def versions(node: Node) -> dict[str, tuple[int, ...]]:
-    """Of the components that kubeadm upgrades to one version, by the tags of their images."""
+    """Map each control plane component except etcd to the version in the tag of its image."""
     found = {
         name: _version(pod) for name, pod in own_manifests(node).items() if name != "etcd" and _tag(pod).startswith("v")
     }
@@ -58,16 +62,16 @@ def _tag(pod: StaticPod) -> str:
 
 
 def _version(pod: StaticPod) -> tuple[int, ...]:
-    """Without the suffix of a vendor. Empty: the tag is no version."""
+    """Return the version in the pod's image tag without a vendor's suffix, or () if the tag is no version."""
     found = re.match(r"v?(\d+)\.(\d+)\.(\d+)", _tag(pod))
     return tuple(map(int, found.groups())) if found else ()
 
 
 def upgraded(node: Node, cluster: Cluster) -> dict[str, tuple[str, str]]:
-    """Component -> the old and the new tag of its image, if an upgrade of this node has got no further than that.
+    """Map each component that an unfinished upgrade of this node has reached to its old and new image tag.
 
-    kubeadm begins with etcd, which has versions of its own: it counts if all other control plane nodes differ in just that,
-    and its image is missing. A node that a later kubeadm has joined has a newer etcd, too.
+    kubeadm begins with etcd, which has versions of its own. etcd counts if all other masters differ only in an older
+    etcd, and the new image is missing: a node that a later kubeadm has joined has a newer etcd, too.
     """
     own, found = own_manifests(node), versions(node)
     if len(set(found.values())) > 1:
@@ -81,7 +85,7 @@ def upgraded(node: Node, cluster: Cluster) -> dict[str, tuple[str, str]]:
 
 
 def _has_never_run(node: Node, newer: dict[str, tuple[str, str]]) -> bool:
-    """The node lacks the new images, and only those. If it has lost its images, they may have run before."""
+    """Return whether the node lacks the new images and no others. If it lost others too, the new ones may have run."""
     own = own_manifests(node)
     if {name for name in own if _lacks_image(node, name)} != set(newer):
         return False
@@ -89,7 +93,7 @@ def _has_never_run(node: Node, newer: dict[str, tuple[str, str]]) -> bool:
 
 
 def _is_unlisted(node: Node, component: str, tag: str) -> bool:
-    """By the runtime's list of images, which has neither digests nor images of other names."""
+    """Return whether the runtime's image list proves that tag missing. The list omits digests and other image names."""
     pod, listed = own_manifests(node)[component], node.runtime.plane_images if node.runtime is not None else None
     would_be_listed = pod.image.rpartition("/")[2] == f"{component}:{_tag(pod)}"
     return listed is not None and would_be_listed and f"{component}:{tag}" not in listed
@@ -107,18 +111,18 @@ def _lacks_image(node: Node, component: str) -> bool:
 
 
 def tag_of(version: tuple[int, ...]) -> str:
-    """One of versions(), as in the name of an image: v1.36.3."""
+    """Format a version as an image tag, such as v1.36.3."""
     return "v" + ".".join(map(str, version))
 
 
 def not_started(node: Node, cluster: Cluster) -> tuple[str, ...]:
-    """The upgraded components, if none of them has run in its new version."""
+    """Return the upgraded components if none of them has run in its new version, else ()."""
     newer = upgraded(node, cluster)
     return tuple(newer) if _has_never_run(node, newer) else ()
 
 
 def running(node: Node) -> frozenset[str]:
-    """The components of the node that have a process."""
+    """Return the names of the node's components that are running."""
     found = {
         "kubelet": node.kubelet is not None and node.kubelet.running,
         "etcd": node.etcd is not None and node.etcd.listening,

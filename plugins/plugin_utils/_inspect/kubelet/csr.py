@@ -23,18 +23,22 @@ class ServingRequest:
 
     name: str
     uid: str
-    version: str  # resourceVersion: of exactly this object
+    # The resourceVersion.
+    version: str
     created: datetime | None
-    username: str  # who asked, as the API server knew it
+    # The user who made the request, as the API server authenticated it.
+    username: str
     groups: tuple[str, ...]
     usages: tuple[str, ...]
     signer: str
-    pem: str  # the request itself
-    api: str = "v1"  # version of certificates.k8s.io it was read in
+    # The request itself.
+    pem: str
+    # The version of certificates.k8s.io in which the request was read.
+    api: str = "v1"
 
 
 def read_requests(text: str) -> tuple[ServingRequest, ...] | None:
-    """Newest first; None unless all were read. text: what kr_rows prints of them, behind @version= unless that is v1."""
+    """Parse the pending CSRs that kr_rows printed, newest first. Return None if the list is incomplete."""
     listed = read_lists(text)[-1]
     if listed.why:
         return None
@@ -44,7 +48,7 @@ def read_requests(text: str) -> tuple[ServingRequest, ...] | None:
 
 
 def read_request(line: str, api: str) -> ServingRequest | None:
-    """One of them, possibly followed by the end of the list; nothing unless it is pending."""
+    """Parse the CSR at the start of a JSON line. Return None unless it is well-formed and pending."""
     try:
         data, __ = json.JSONDecoder().raw_decode(line)
         meta, spec = data["metadata"], data["spec"]

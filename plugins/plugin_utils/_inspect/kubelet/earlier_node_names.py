@@ -18,7 +18,7 @@ _SELF_MADE = re.compile(r"(.+)@\d+")  # CN of the serving certificate that a kub
 def older_names(
     files: Iterable[FileFact], cert_dir: str, clients: Iterable[Cert], kubeconfig: FileFact
 ) -> tuple[str, ...]:
-    """Each as "where=name"."""
+    """Return "PATH=NAME" for each node name in the kubelet's spare and serving certificates and its kubeconfig."""
     found = [f"{c.path}={_name(c.common_name)}" for c in clients if c.common_name.startswith(NODE_PREFIX)]
     for file in files:
         place, __, base = file.path.rpartition("/")

@@ -35,7 +35,7 @@ from .static_pods import StaticPod, static_pods
 __all__ = ["ADMIN_GROUPS", "AdminCredential", "Checkpoint", "KubeletFacts", "StaticPod", "parse", "settings_in"]
 
 ADMIN_GROUPS = frozenset(("system:masters", "kubeadm:cluster-admins"))
-_OWN_CA = re.compile(r"^CN=[^,]*-ca@\d+$")  # under which a kubelet signs its own
+_OWN_CA = re.compile(r"^CN=[^,]*-ca@\d+$")  # the issuer of a kubelet's self-signed certificate
 _ERROR = re.compile(
     r"^[EF]\d{4} |^Error: |failed to run Kubelet|\"command failed\"|It has been 5m0s since a valid client"
 )
@@ -43,7 +43,7 @@ _ERROR = re.compile(
 
 @dataclass(frozen=True)
 class AdminCredential:
-    """A certificate with cluster-admin rights where only a node's own may lie."""
+    """A certificate with cluster-admin rights among the kubelet's files."""
 
     path: str
     subject: str
@@ -54,87 +54,126 @@ class Endpoint:
     """How the node resolves the API server's name in the kubelet's kubeconfig."""
 
     name: str
-    source: str  # hosts: /etc/hosts | dns: whatever else the resolver asks | timeout: it did not answer in time
-    address: str  # empty: it is unknown there
+    # "hosts" (/etc/hosts), "dns" (any other source of the resolver) or "timeout".
+    source: str
+    # Empty if the name does not resolve.
+    address: str
 
 
 @dataclass(frozen=True)
 class KubeletFacts:
     """The kubelet as installed, configured and seen running."""
 
-    version: str = ""  # empty also if its Node object has it: see kubelet_version
-    node_name: str = ""  # from its client certificate, else --hostname-override, else hostname
+    # May be empty if the Node object has the version: see kubelet_version.
+    version: str = ""
+    # From its client certificate, else --hostname-override, else hostname.
+    node_name: str = ""
     running: bool = False
-    healthz: str = ""  # "ok", an error text, "listens" where nobody could ask, or empty where nobody listened
-    config: FileFact | None = None  # config.yaml with content
-    config_kind_ok: bool = False  # kind: KubeletConfiguration
-    setting_names: tuple[str, ...] = ()  # names of the settings that it has from that file, drop-ins or flags
-    flags_env: FileFact | None = None  # kubeadm-flags.env, None where the unit names none
-    kubeconfig: FileFact | None = None  # kubelet.conf, keys blanked
+    # "ok", an error text, "listens" if the node has no tool to ask with, or empty if nothing listens.
+    healthz: str = ""
+    # config.yaml with content
+    config: FileFact | None = None
+    # Whether that file is a KubeletConfiguration.
+    config_kind_ok: bool = False
+    # The names of the settings from that file, drop-ins and flags.
+    setting_names: tuple[str, ...] = ()
+    # kubeadm-flags.env, None where the unit names none
+    flags_env: FileFact | None = None
+    # kubelet.conf, keys blanked
+    kubeconfig: FileFact | None = None
     kubeconfig_server: str = ""
-    kubeconfig_authority: str = field(default="", repr=False)  # the CAs that it embeds, in base64
-    kubeconfig_cert: str = ""  # the client-certificate path it names, or "embedded", or empty
-    bootstrap: FileFact | None = None  # None where the unit names none
-    root: str = "/var/lib/kubelet"  # --root-dir
+    # The CAs that the kubeconfig embeds, in base64.
+    kubeconfig_authority: str = field(default="", repr=False)
+    # The kubeconfig's client-certificate path, "embedded", or empty.
+    kubeconfig_cert: str = ""
+    # The bootstrap kubeconfig; None if the unit names none.
+    bootstrap: FileFact | None = None
+    # --root-dir
+    root: str = "/var/lib/kubelet"
     cert_dir: str = "/var/lib/kubelet/pki"
-    client: Cert | None = None  # what the kubeconfig makes it use (usually kubelet-client-current.pem)
-    spare_clients: tuple[Cert, ...] = ()  # other dated kubelet-client-*.pem
-    ca: Cert | None = None  # clientCAFile
+    # The client certificate in use, usually kubelet-client-current.pem.
+    client: Cert | None = None
+    # Other dated kubelet-client-*.pem.
+    spare_clients: tuple[Cert, ...] = ()
+    # clientCAFile
+    ca: Cert | None = None
     admin_credentials: tuple[AdminCredential, ...] = ()
     manifests: str = Layout().manifests_dir
     fail_swap_on: bool = True
-    fail_swap_known: bool = False  # a flag, a drop-in or its configuration says so
+    # Whether a flag, a drop-in or the configuration sets failSwapOn.
+    fail_swap_known: bool = False
     rotates: bool = True
-    log_tail: tuple[str, ...] = ()  # last lines of its journal that name an error, newest last
-    name_sources: tuple[str, ...] = ()  # "client certificate=w1", "--hostname-override=w1", "hostname=w1"
-    active: str = ""  # ActiveState of its unit
-    enabled: str = ""  # UnitFileState
-    load: str = ""  # LoadState: loaded | masked | not-found
-    active_for: int | None = None  # seconds since its unit became active; None: not reported
-    healthz_at: str = "127.0.0.1:10248"  # address and port of its own health endpoint; empty: switched off
-    kubeconfig_problem: str = ""  # why kubelet.conf cannot be used, or empty
-    pods: tuple[StaticPod, ...] = ()  # the files in its manifests directory, as it reads them
+    # Last lines of its journal that name an error, newest last.
+    log_tail: tuple[str, ...] = ()
+    # "client certificate=w1", "--hostname-override=w1", "hostname=w1"
+    name_sources: tuple[str, ...] = ()
+    # ActiveState of its unit
+    active: str = ""
+    # UnitFileState
+    enabled: str = ""
+    # LoadState: loaded | masked | not-found
+    load: str = ""
+    # Seconds since its unit became active; None: not reported.
+    active_for: int | None = None
+    # Address and port of its own health endpoint; empty: switched off.
+    healthz_at: str = "127.0.0.1:10248"
+    # Why kubelet.conf cannot be used, or empty.
+    kubeconfig_problem: str = ""
+    # The files in its manifests directory, as it reads them.
+    pods: tuple[StaticPod, ...] = ()
     checkpoints: tuple[Checkpoint, ...] = ()
-    plugins: tuple[str, ...] | None = None  # registered with it, and no volume drivers; None: not looked at
+    # Registered plugins other than volume drivers; None if they were not inspected.
+    plugins: tuple[str, ...] | None = None
     cpu_policy: str = "none"
     memory_policy: str = "None"
-    config_named: bool = True  # it was configured to read a configuration file
-    standalone: str = ""  # now | next: this or its next start is without a kubeconfig, although kubeadm set up the node
-    ca_public: tuple[str, ...] = ()  # public keys of every CA in clientCAFile
-    ca_others: tuple[Cert, ...] = ()  # the other certificates in clientCAFile
-    serving: Cert | None = None  # what it shows to who asks it; None: it has not made one yet
-    serving_at: str = "127.0.0.1:10250"  # address and port where it does so, as this node itself asks it
-    addresses: tuple[tuple[str, str], ...] = ()  # (interface, address) of this node, of global scope; none of a Service
-    addresses_cut: bool = False  # it has more than these
-    floating: tuple[str, ...] = ()  # of them those that look like virtual IPs, which another node may hold tomorrow
+    # Whether the kubelet is told to read a configuration file.
+    config_named: bool = True
+    # "now" or "next" if this or the next start lacks --kubeconfig, although kubeadm set up the node.
+    standalone: str = ""
+    # Public keys of every CA in clientCAFile.
+    ca_public: tuple[str, ...] = ()
+    # The other certificates in clientCAFile.
+    ca_others: tuple[Cert, ...] = ()
+    # The serving certificate; None if the kubelet has not made one yet.
+    serving: Cert | None = None
+    # The address and port at which the node itself reaches the kubelet's API.
+    serving_at: str = "127.0.0.1:10250"
+    # (interface, address) of this node, of global scope; none of a Service
+    addresses: tuple[tuple[str, str], ...] = ()
+    # Whether the list of addresses is incomplete.
+    addresses_cut: bool = False
+    # The addresses that look like virtual IPs, which may move to another node.
+    floating: tuple[str, ...] = ()
     hostname: str = ""
-    # told (a flag or its configuration names the file) | rotation | itself (self-signed) | placed (by somebody, where its own would lie)
+    # The origin of the serving certificate: "configuration" (a flag or setting names the file), "rotation", "itself"
+    # (self-signed) or "placed" (somebody replaced the self-signed one).
     serving_by: str = ""
-    older_names: tuple[
-        str, ...
-    ] = ()  # what its other certificates and its kubeconfig say it is called: "<path>=<name>"
-    endpoint: Endpoint | None = None  # None: its kubeconfig has an address, or no resolver could be asked
-    unreached: tuple[Unreached, ...] = ()  # the endpoint, where a running kubelet has no connection and could make none
-    cloud_provider: str = ""  # --cloud-provider: one within the kubelet names the node itself
-    stray_container: str = (
-        ""  # the group of a container that is not in its pod's; only reported of containerd with cgroup v2
-    )
+    # The node names in the other certificates and the kubeconfig, as PATH=NAME.
+    older_names: tuple[str, ...] = ()
+    # None if the kubeconfig has an IP address, or no resolver could be asked.
+    endpoint: Endpoint | None = None
+    # The API endpoint, if a running kubelet has no connection to it and none could be made.
+    unreached: tuple[Unreached, ...] = ()
+    # --cloud-provider. An in-tree provider chooses the node name itself.
+    cloud_provider: str = ""
+    # The cgroup of a container that is outside its pod's cgroup. Only read for containerd with cgroup v2.
+    stray_container: str = ""
     needs: PodNeeds = field(default_factory=PodNeeds)
     ending: Ending = field(default_factory=Ending)
 
     @property
     def healthy(self) -> bool:
-        """Whether it runs and nothing speaks against it: it says so itself, or listens where nobody could ask."""
+        """Return whether the kubelet runs, and its healthz is ok, switched off, or listens but could not be asked."""
         return self.running and (self.healthz in ("ok", "listens") or not self.healthz_at)
 
     @property
     def current_pem(self) -> str:
-        """The link through which kubelet finds its own certificate."""
+        """Return the path of the link to the kubelet's current client certificate."""
         return f"{self.cert_dir}/kubelet-client-current.pem"
 
 
 def parse(section: Section) -> KubeletFacts:
-    """Typed facts from the section's records."""
+    """Parse the records of section kubelet into facts."""
     config = section.file(section.value("config_path"))
     settings = _settings(section, config)
     kubeconfig = section.file(section.value("kubeconfig_path"))
@@ -192,7 +231,7 @@ def parse(section: Section) -> KubeletFacts:
 
 
 def _running(section: Section) -> KubeletFacts:
-    """The facts that do not come from its files: the unit, the process and the network."""
+    """Return the facts about the kubelet's unit, process and network."""
     unit = _unit(section)
     addresses = [parts for line in section.all("address") if len(parts := line.split()) > 1]
     needs = parse_needs(section)
@@ -220,14 +259,14 @@ def _running(section: Section) -> KubeletFacts:
 
 
 def _endpoint(text: str, server: str) -> Endpoint | None:
-    """None if the name is that of another cluster in the kubeconfig."""
+    """Parse how the API server's name resolves. Return None unless it is the name in `server`."""
     name, __, rest = text.partition(" ")
     source, __, address = rest.partition(" ")
     return Endpoint(name, source, address) if name and f"//{name}".lower() in server.lower() else None
 
 
 def _unusable(file: FileFact, login: Kubeconfig | None) -> str:
-    """Why the kubelet cannot use its kubeconfig, or empty."""
+    """Return why the kubelet cannot use its kubeconfig, or ""."""
     if not file.usable:
         return file.state
     if login is None:
@@ -280,6 +319,7 @@ def _client(
 
 
 def _spares(section: Section, cert_dir: str, client: Cert | None, authorities: Authorities) -> tuple[Cert, ...]:
+    """Return the client certificates in the kubelet's directory that are not in use."""
     current = f"{cert_dir}/kubelet-client-current.pem"
     used = {client.path} if client else set()
     if current in used:
@@ -301,7 +341,7 @@ def _authority(section: Section, authorities: Authorities) -> Cert | None:
 
 
 def _settings(section: Section, config: FileFact) -> dict[str, Any]:
-    """Its configuration file, with what flags and drop-ins say in their places."""
+    """Return the settings of the configuration file, overridden by flags and drop-ins."""
     settings = settings_in(config.content) if config.usable else {}
     for line in section.all("setting"):
         key, __, value = line.partition("=")
@@ -317,7 +357,7 @@ def _setting_names(section: Section, settings: dict[str, Any]) -> tuple[str, ...
 def _serving(
     section: Section, settings: dict[str, Any], cert_dir: str, authorities: Authorities
 ) -> tuple[Cert | None, str]:
-    """The certificate it serves, and by whom it is there."""
+    """Return the kubelet's serving certificate and its origin (see KubeletFacts.serving_by)."""
     configured = section.value("serving_path")
     if configured:
         path, by = configured, "configuration"
@@ -328,7 +368,7 @@ def _serving(
         key = f"{cert_dir}/kubelet.key"
         if path not in section.files and section.keys.get(key, ("missing", ""))[0] == "missing":
             return None, by
-    # All of cert_dir was told, and what lies elsewhere by name.
+    # The probe reports all of cert_dir and the configured file, so an unreported file is missing.
     file = section.files.get(path, FileFact(path, "missing"))
     key = {"rotation": path, "itself": f"{cert_dir}/kubelet.key"}.get(by, "")
     cert = with_key(cert_of_pem("kubelet-serving", "pair", file, key, authorities), section.keys.get(key))
@@ -338,6 +378,7 @@ def _serving(
 
 
 def _names(section: Section, client: Cert | None, spares: tuple[Cert, ...]) -> tuple[str, ...]:
+    """Return the node's name according to each source, as SOURCE=NAME."""
     found: list[str] = []
     for cert in (client, *spares):
         if cert and cert.common_name.startswith(NODE_PREFIX) and not any(n.startswith("client") for n in found):

@@ -1,8 +1,8 @@
 # shellcheck shell=sh
 # Section kubelet: unit, configuration, credentials, static pods; a few lines of its journal.
 
-# kr_credential PATH: certificates in a file and the public half of the key beside them. The first one's key counts
-# again for the file that it is a link to.
+# kr_credential PATH: report the certificates in a file and the public half of its key. The result for the first file is
+# reused for the target of its link.
 KR_FIRST=
 kr_credential() {
   kr_pem "$1"
@@ -15,8 +15,8 @@ kr_credential() {
   fi
 }
 
-# kr_kubelet_healthz ADDRESS PORT: ok, what else it said, listens (nobody could ask), or nothing. A proxy of
-# root's environment is not asked.
+# kr_kubelet_healthz ADDRESS PORT: print the answer of healthz, or "listens" if the port is open and there is neither
+# curl nor wget. Bypass any proxy in root's environment.
 kr_kubelet_healthz() {
   kr_url=http://$(kr_host "$1"):$2/healthz
   if kr_have curl; then curl -s -m $((3 * KR_FACTOR)) --noproxy '*' "$kr_url" 2>/dev/null
@@ -24,7 +24,7 @@ kr_kubelet_healthz() {
   elif kr_listens "$2"; then echo listens; fi
 }
 
-# kr_kubelet_settings: the effective settings that checks need, flags and drop-ins laid over its configuration.
+# kr_kubelet_settings: report the effective settings that checks need. Flags and drop-ins override the configuration.
 kr_kubelet_settings() {
   kr_pick "$KUBELET_TEXT" config-dir
   kr_val config_dir "$KR_PICK"
@@ -40,10 +40,9 @@ kr_kubelet_settings() {
   done
 }
 
-# kr_kubelet_addresses: of this node, interface and address. Those of Services are no node's: kube-proxy and the like
-# put each of them, hundreds, on an interface of their own. A truncated list, or ip not finishing in
-# time, is reported. After one that looks like a virtual IP (keepalived, kube-vip), which may move to another node:
-# "floating". That is one that is secondary, deprecated or on an interface of VRRP, and a static /32 beside the own
+# kr_kubelet_addresses: report each interface and address of this node, and whether the list is incomplete. Skip the
+# hundreds of Service addresses that kube-proxy puts on an interface of its own. Mark a likely virtual IP (keepalived,
+# kube-vip) as "floating": one that is secondary, deprecated or on a VRRP interface, or a static /32 beside the own
 # address of its interface, or on lo while another interface has an address of the node.
 kr_kubelet_addresses() {
   kr_have ip || return 0
@@ -68,7 +67,7 @@ kr_kubelet_addresses() {
     }'
 }
 
-# Where it serves, and which addresses a certificate of it may have in it.
+# kr_kubelet_served_at: report where the kubelet serves, and the addresses that its certificate may contain.
 kr_kubelet_served_at() {
   kr_setting port port 10250
   kr_integer
@@ -81,7 +80,7 @@ kr_kubelet_served_at() {
   [ -z "$KR_ADDRESSES" ] || printf '%s\n' "$KR_ADDRESSES"
 }
 
-# The certificate that it serves, if one is configured: its own are in KUBELET_PKI.
+# kr_kubelet_serving: report the serving address, key and settings, and a configured certificate outside KUBELET_PKI.
 kr_kubelet_serving() {
   kr_kubelet_served_at
   [ ! -e "$KUBELET_PKI/kubelet.crt" ] && [ ! -e "$KUBELET_PKI/kubelet.key" ] || kr_key "$KUBELET_PKI/kubelet.key"
@@ -92,8 +91,8 @@ kr_kubelet_serving() {
   case $KR_PICK in "$KUBELET_PKI"/*.pem | "$KUBELET_PKI"/*.crt) ;; *) kr_pem "$KR_PICK" ;; esac
 }
 
-# kr_kubelet_endpoint: where the API server's name in the kubeconfig that was just read leads, and who says so; and
-# whether a kubelet that runs can connect there. A resolver is only asked for a name that is not in the file.
+# kr_kubelet_endpoint: report how the server of the kubeconfig just read resolves, and whether a running kubelet can
+# connect to it. Ask a resolver only for a name that is not in /etc/hosts.
 kr_kubelet_endpoint() {
   kr_server || return 0
   case $kr_name in
@@ -112,7 +111,8 @@ kr_kubelet_endpoint() {
   if kr_talks "$kr_at" "$kr_port"; then KR_CONNECTED=yes; else kr_unreached "$kr_at" "$kr_port"; fi
 }
 
-# kr_kubelet_reports: a worker cannot see whether it is Ready, and the connection to the API server may be kube-proxy's.
+# kr_kubelet_reports: report the API errors of a worker's healthy kubelet. A worker cannot see whether it is Ready, and
+# an open connection to the API server may be kube-proxy's.
 kr_kubelet_reports() {
   [ "$kr_health" != ok ] || [ -n "$APISERVER_TEXT" ] || kr_out api_errors kr_kubelet_api_errors
 }
@@ -163,16 +163,15 @@ kr_kubelet_state() {
   fi
 }
 
-# kr_kubelet_stray DIR: with cgroup v2, a container of a pod that containerd has put into its own group: it took the
-# name that it got, which is one for systemd, for a path.
+# kr_kubelet_stray DIR: report a pod's container that is in containerd's own cgroup (v2). That happens when containerd
+# takes a systemd cgroup name for a path.
 kr_kubelet_stray() {
   for kr_d in "$1"/system.slice/containerd.service/kubepods*.slice:cri-containerd:*; do
     [ ! -d "$kr_d" ] || { kr_val stray_container "${kr_d##*/}"; return; }
   done
 }
 
-# kr_kubelet_plugins: what is registered with kubelet and is not known as a volume driver, which has
-# nothing to do with claims.
+# kr_kubelet_plugins: report the registered plugins, except volume drivers, which prepare no resource claims.
 kr_kubelet_plugins() {
   kr_val plugins looked
   for kr_f in "$KUBELET_ROOT"/plugins_registry/* "$KUBELET_ROOT"/plugins/*/dra*.sock; do
@@ -182,7 +181,7 @@ kr_kubelet_plugins() {
   done
 }
 
-# The environment file of kubeadm that its unit names, the last one.
+# kr_kubelet_env: print the path of the last kubeadm-flags.env that the kubelet's unit names.
 kr_kubelet_env() {
   kr_said=
   # shellcheck disable=SC2086 # a list of paths
@@ -191,7 +190,7 @@ kr_kubelet_env() {
   printf '%s\n' "${kr_said##*"$NL"}"
 }
 
-# kr_kubelet_flags FILE: a flag may be a secret, and none leaves the node: only whether the last line was cut off.
+# kr_kubelet_flags FILE: report whether the last line is cut off. No flag leaves the node: it may be a secret.
 kr_kubelet_flags() {
   kr_l='' kr_how=''
   while IFS= read -r kr_l; do :; done 2>/dev/null <"$1"
@@ -203,8 +202,8 @@ kr_kubelet_flags() {
   kr_stat "$1" "$kr_how"
 }
 
-# kr_kubelet_pods LOGS: of each static pod beside the control plane's own, when the oldest of its processes began (its
-# pause not counted). The UID of a static pod is a hash without dashes; the names of its cgroups have it in them.
+# kr_kubelet_pods LOGS: report when the oldest process (except pause) of each static pod outside the control plane
+# began. The UID of a static pod is a hash without dashes, and is part of the names of its cgroups.
 kr_kubelet_pods() {
   for kr_d in "$1"/*; do
     case ${kr_d##*/} in
@@ -226,8 +225,8 @@ kr_kubelet_pods() {
   done
 }
 
-# kr_kubelet_standalone ENV-FILE: whether it lacks the --kubeconfig of kubeadm, which has set up this node, now or at
-# its next start. ENV-FILE: that of kubeadm, if its unit has it. A wrapper may pass flags of its own.
+# kr_kubelet_standalone ENV-FILE: report whether the kubelet of a kubeadm node lacks --kubeconfig now or at its next
+# start. ENV-FILE is kubeadm-flags.env if the unit names it. A wrapper may pass flags of its own.
 kr_kubelet_standalone() {
   [ -n "$KUBELET_TEXT" ] && [ -s "$KUBELET_ROOT/kubeadm-flags.env" ] || return 0
   # shellcheck disable=SC2086 # a list of paths
@@ -241,8 +240,8 @@ kr_kubelet_standalone() {
   esac
 }
 
-# kr_kubelet_version: starting it costs a third of this section. The Node object has the version of a healthy kubelet
-# that is the installed one and reaches its API server (KR_CONNECTED); that of kube-apiserver is in layer pki, too.
+# kr_kubelet_version: report the kubelet's version. That costs a third of this section, so skip it if the installed
+# kubelet is healthy and connected: the Node object has its version, and layer pki has that of kubeadm.
 kr_kubelet_version() {
   [ -z "${KR_SET_VERSION:-}" ] || { kr_text version "$KR_SET_VERSION"; return; }
   kr_f=$(command -v kubelet) || return 0

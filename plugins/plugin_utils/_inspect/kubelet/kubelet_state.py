@@ -12,7 +12,7 @@ from ..records import FileFact, Section
 __all__ = ["OUTDATED", "Checkpoint", "checkpoints"]
 
 OUTDATED = "does not match the policy or the hardware of the node any more"
-# Its last log lines after a file of another policy, or from before the machine got another number of CPUs.
+# What the kubelet logs last if a file is from another policy, or from before the machine's CPUs or memory changed.
 _OUTDATED = {
     "cpu_manager_state": re.compile(r"differs from state checkpoint policy|doesn't match with CPUs in state"),
     "memory_manager_state": re.compile(
@@ -26,13 +26,16 @@ class Checkpoint:
     """A state file kubelet reads at its start."""
 
     path: str
-    problem: str = ""  # empty string: it is JSON
-    assigns: bool = False  # it lists CPUs or memory of pods
-    claims: bool = False  # what can be read of it names a prepared resource claim
+    # Empty if the file is usable.
+    problem: str = ""
+    # Whether the file assigns CPUs or memory to pods.
+    assigns: bool = False
+    # Whether the remains of the file name a prepared resource claim.
+    claims: bool = False
 
 
 def checkpoints(section: Section, log: Sequence[str]) -> tuple[Checkpoint, ...]:
-    """log: of the kubelet, the newest line last."""
+    """Return the kubelet's state files, each with its problem. `log` has the kubelet's errors, the newest last."""
     last = log[-1].replace("\\", "") if log and section.value("healthz").strip() != "ok" else ""
     found = [_checkpoint(section.file(path)) for path in section.all("checkpoint")]
     return tuple(replace(each, problem=each.problem or _outdated(each, last)) for each in found)

@@ -18,18 +18,26 @@ class StaticPod:
     """A file in the manifests directory as kubelet would read it."""
 
     path: str
-    problem: str = ""  # empty | nul | not YAML | … ; empty string: a good Pod
-    pod: str = ""  # namespace/name
-    mounts: tuple[str, ...] = ()  # files and directories of the node that it mounts
-    paths: tuple[str, ...] = ()  # files of the node that its commands name
-    image: str = ""  # of the container that the pod is named after, or else of its first
-    digest: str = field(default="", compare=False)  # of what has left the node, which is less for other pods
-    began: int = 0  # epoch seconds of its oldest process; 0: not reported (of the control plane's own it is not)
-    content: str = field(default="", compare=False, repr=False)  # without secrets; only of the control plane
+    # Why the file is no valid Pod, such as "empty" or "nul"; "" if it is one.
+    problem: str = ""
+    # namespace/name
+    pod: str = ""
+    # Files and directories of the node that it mounts.
+    mounts: tuple[str, ...] = ()
+    # Files of the node that its commands name.
+    paths: tuple[str, ...] = ()
+    # The image of the container that the pod is named after, or else of the first container.
+    image: str = ""
+    # A hash of the content that the probe sent, which is less for pods outside the control plane.
+    digest: str = field(default="", compare=False)
+    # When the pod's oldest process began, in epoch seconds; 0 if not reported, as for the control plane.
+    began: int = 0
+    # The text without secrets; only kept for the control plane.
+    content: str = field(default="", compare=False, repr=False)
 
 
 def static_pods(section: Section) -> tuple[StaticPod, ...]:
-    """In the order of their names."""
+    """Parse the files of the manifests directory, in the order of their names."""
     files = map(section.file, section.all("static_pod"))
     return tuple(_begun(replace(_static_pod(file), content=_own_content(file)), section) for file in files)
 
@@ -58,7 +66,7 @@ def _static_pod(fact: FileFact) -> StaticPod:
 
 
 def _begun(pod: StaticPod, section: Section) -> StaticPod:
-    """With the time its processes began: <namespace>_<name>-<node>_<uid>|<second>."""
+    """Add the start time of the pod's processes, from the records <namespace>_<name>-<node>_<uid>|<second>."""
     start = pod.pod.replace("/", "_") + "-"
     rows = [row.rpartition("|")[2] for row in section.all("pod_began") if pod.pod and row.startswith(start)]
     return replace(pod, began=max((int(row) for row in rows if row.isdigit()), default=0))

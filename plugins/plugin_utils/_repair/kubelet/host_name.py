@@ -15,13 +15,13 @@ __all__ = ["effect_host_name", "plan_host_name"]
 
 
 def plan_host_name(node: Node, cluster: Cluster, findings: tuple[Finding, ...]) -> Planned:
-    """The name in its certificate: nobody else has it, else there is no such finding."""
+    """Plan to restore the host name in the kubelet's certificate. The check has ruled out another owner."""
     name = certified(facts_of(node, KubeletFacts))[0]
     return Planned(f"restore the host name {name}", {"name": name})
 
 
 def effect_host_name(node: Node, args: Mapping[str, Any]) -> Node:
-    """The host is called as its node."""
+    """Predict the node with its host name restored."""
     name = str(args["name"])
     kubelet = facts_of(node, KubeletFacts)
     sources = tuple(f"hostname={name}" if s.startswith("hostname=") else s for s in kubelet.name_sources)

@@ -7,7 +7,7 @@ read -r kr_w </proc/sys/kernel/hostname
 if [ "$kr_w" != "$KR_ARG_NAME" ] || ! grep -qsxF "$KR_ARG_NAME" /etc/hostname; then
   kr_backup /etc/hostname
   kr_stop_kubelet
-  # In its place: on some machines this file is a mount of its own, which cannot be replaced.
+  # Write in place: on some machines this file is a mount of its own, which cannot be replaced.
   printf '%s\n' "$KR_ARG_NAME" >/etc/hostname || kr_fail "/etc/hostname could not be written"
   kr_wrote /etc/hostname
   printf '%s\n' "$KR_ARG_NAME" >/proc/sys/kernel/hostname || kr_fail "the host name could not be set"

@@ -1,4 +1,4 @@
-"""Repairs of layer kubelet: when they are possible and what they would change."""
+"""Repairs kubelet_kubeconfig, kubelet_config and kubelet_admin_credential: their plans and effects."""
 
 from __future__ import annotations
 
@@ -41,7 +41,7 @@ _PER_HOST = ("providerID", "address", "staticPodURLHeader")
 
 
 def plan_kubeconfig(node: Node, cluster: Cluster, findings: tuple[Finding, ...]) -> Planned:
-    """Recreate kubelet.conf with the cluster entry of a peer and the client certificate of this node."""
+    """Plan to recreate kubelet.conf with the cluster entry of a peer and the client certificate of this node."""
     kubelet = facts_of(node, KubeletFacts)
     name, why = name_to_sign(node, cluster)
     if why:
@@ -72,7 +72,7 @@ def _cluster_entries(node: Node, cluster: Cluster) -> Iterator[tuple[str, str, s
 
 
 def _peers(node: Node, donors: tuple[Node, ...]) -> Iterator[Node]:
-    """The donors without the node itself, those of its own group first."""
+    """Yield the donors other than the node itself, those with its role first."""
     groups = (node.is_master, not node.is_master)
     return (n for group in groups for n in donors if n.is_master == group and n.name != node.name)
 
@@ -97,7 +97,11 @@ def _kubeconfig_of(cluster: Cluster, peer: str) -> Kubeconfig | None:
 
 
 def _server(node: Node, peer: Node, server: str, cluster: Cluster) -> str:
-    """The server in the peer's kubeconfig. If that is the peer's own API server: this master's own, else that of another."""
+    """Return the API server URL for the node's kubeconfig, or "".
+
+    Use the peer's URL, unless it is the peer's own API server. Then prefer the node's own, that of admin.conf, or that
+    of any master.
+    """
     if not _is_own(peer, server) or (node.is_master and loopback(server)):
         return server
     if node.is_master and node.apiserver and _has_api(node.apiserver):
@@ -110,19 +114,19 @@ def _server(node: Node, peer: Node, server: str, cluster: Cluster) -> str:
 
 
 def _is_own(peer: Node, server: str) -> bool:
-    """Whether that is the peer's own API server; with kubespray, masters use 127.0.0.1."""
+    """Return whether the URL is the peer's own API server. With Kubespray, masters use 127.0.0.1."""
     api = peer.apiserver
     return api is not None and bool(api.address) and (same_host(server, own_url(api)) or loopback(server))
 
 
 def _has_api(api: ApiserverFacts) -> bool:
-    """Whether the node should run an API server, at an address that other nodes can use."""
+    """Return whether the node should run an API server, at an address that other nodes can use."""
     here = (api.manifest is not None and api.parses) or bool(api.unit) or bool(api.started)
     return here and bool(api.address) and not api.address.startswith("127.") and api.address != "::1"
 
 
 def effect_kubeconfig(node: Node, args: Mapping[str, Any]) -> Node:
-    """kubelet.conf exists and refers to the node's own certificate."""
+    """Predict the node with a kubelet.conf that refers to its own certificate."""
     kubelet = facts_of(node, KubeletFacts)
     fact = replace(kubelet.kubeconfig or FileFact(str(args.get("path", "")), "missing"), state="ok")
     changed = replace(
@@ -139,7 +143,7 @@ def effect_kubeconfig(node: Node, args: Mapping[str, Any]) -> Node:
 
 
 def plan_config(node: Node, cluster: Cluster, findings: tuple[Finding, ...]) -> Planned:
-    """Copy config.yaml from a peer of the same version, unless it has settings that are specific to that host."""
+    """Plan to copy config.yaml from a peer of the same version that has no host-specific settings."""
     kubelet = facts_of(node, KubeletFacts)
     path = kubelet.config.path if kubelet.config else "/var/lib/kubelet/config.yaml"
     reasons: dict[str, list[str]] = {}
@@ -173,12 +177,13 @@ def _settings(cluster: Cluster, peer: str) -> dict[str, Any]:
 
 
 def _addresses(peer: Node, node: Node) -> dict[str, str]:
-    """Kubespray writes each node's own into its configuration."""
+    """Map the peer's addresses to the node's. Kubespray writes each node's address into its configuration."""
     own = {address for __, address in facts_of(peer, KubeletFacts).addresses}
     return {theirs: ours for theirs, ours in swaps_of(peer, node).items() if theirs in own}
 
 
 def _not_for(node: Node, peer: Node, cluster: Cluster) -> str:
+    """Return why the peer's kubelet configuration cannot be copied to the node, or ""."""
     own, theirs = kubelet_version(node, cluster), kubelet_version(peer, cluster)
     if own and not theirs:
         return "the version of its kubelet is unknown until an API server can be queried"
@@ -196,7 +201,7 @@ def _not_for(node: Node, peer: Node, cluster: Cluster) -> str:
 
 
 def effect_config(node: Node, args: Mapping[str, Any]) -> Node:
-    """config.yaml is a KubeletConfiguration."""
+    """Predict the node with a valid config.yaml."""
     kubelet = facts_of(node, KubeletFacts)
     fact = FileFact(str(args.get("path", "")), "ok", content=str(args.get("content", "")))
     return replace(node, kubelet=replace(kubelet, config=fact, config_kind_ok=True))
@@ -206,19 +211,19 @@ def effect_config(node: Node, args: Mapping[str, Any]) -> Node:
 
 
 def plan_admin(node: Node, cluster: Cluster, findings: tuple[Finding, ...]) -> Planned:
-    """Move them away. Certificates cannot be revoked, so they are reported as leaked."""
+    """Plan to move cluster-admin credentials away. They cannot be revoked, so they are reported as leaked."""
     kubelet = facts_of(node, KubeletFacts)
     paths = [a.path for a in leaked(node) if a.path.startswith(kubelet.cert_dir + "/")]
     return Planned(f"move {len(paths)} cluster-admin credentials out of {kubelet.cert_dir}", {"paths": paths})
 
 
 def effect_admin(node: Node, args: Mapping[str, Any]) -> Node:
-    """No cluster-admin credential is left in the kubelet's files."""
+    """Predict the node without cluster-admin credentials in the kubelet's files."""
     return replace(node, kubelet=replace(facts_of(node, KubeletFacts), admin_credentials=()))
 
 
 def effect_start(node: Node, args: Mapping[str, Any]) -> Node:
-    """The kubelet is running, and enabled."""
+    """Predict the node with its kubelet running and enabled."""
     kubelet = replace(
         facts_of(node, KubeletFacts), running=True, healthz="ok", active="active", enabled="enabled", log_tail=()
     )

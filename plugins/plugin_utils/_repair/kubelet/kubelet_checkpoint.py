@@ -19,7 +19,7 @@ _CONSENT = "kubelet.checkpoint_broken"
 
 
 def plan_checkpoint(node: Node, cluster: Cluster, findings: tuple[Finding, ...]) -> Planned:
-    """The kubelet recreates these files by itself. If data of running pods may be lost, this needs consent."""
+    """Plan to move damaged state files away, which the kubelet recreates. Losing data of pods needs consent."""
     kubelet = facts_of(node, KubeletFacts)
     broken = [c for c in kubelet.checkpoints if c.problem]
     lost = [why for each in broken if (why := _lost_with(each, node, cluster))]
@@ -31,7 +31,7 @@ def plan_checkpoint(node: Node, cluster: Cluster, findings: tuple[Finding, ...])
 
 
 def _lost_with(each: Checkpoint, node: Node, cluster: Cluster) -> str:
-    """Which data of running pods would be lost with that file, or empty."""
+    """Return which data of running pods may be lost with that state file, or ""."""
     kubelet = facts_of(node, KubeletFacts)
     name = each.path.rpartition("/")[2]
     if name == "dra_manager_state":
@@ -57,7 +57,7 @@ def _lost_with(each: Checkpoint, node: Node, cluster: Cluster) -> str:
 
 
 def _policy(kind: str, node: Node, cluster: Cluster) -> str | None:
-    """From the configuration of this node, or the one that will be restored; None: unknown."""
+    """Return the CPU or memory manager's policy in the present or to-be-restored configuration; None if unknown."""
     kubelet = facts_of(node, KubeletFacts)
     if kubelet.config_kind_ok or not kubelet.config_named:
         return kubelet.cpu_policy if kind == "cpu" else kubelet.memory_policy
@@ -69,7 +69,7 @@ def _policy(kind: str, node: Node, cluster: Cluster) -> str | None:
 
 
 def effect_checkpoint(node: Node, args: Mapping[str, Any]) -> Node:
-    """The damaged files no longer exist."""
+    """Predict the node without the damaged state files."""
     kubelet = facts_of(node, KubeletFacts)
     gone = set(args.get("paths") or ())
     return replace(

@@ -1,6 +1,6 @@
 # shellcheck shell=sh
-# State files kubelet cannot read: it makes new ones. A running one would write them again, so it is stopped (the copy
-# is made before: without room for it nothing happens), and kubelet_start, planned with this step, starts it.
+# Moves unreadable state files away; the kubelet makes new ones. A running kubelet would write them again, so it is
+# stopped, but only once the backup has succeeded. kubelet_start, planned with this step, starts it.
 # Requires: paths
 kr_ignore_changes # a kubelet that exits may write its state files at each start
 IFS='

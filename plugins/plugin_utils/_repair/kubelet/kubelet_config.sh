@@ -1,5 +1,5 @@
 # shellcheck shell=sh
-# config.yaml as a peer has it. KR_ARG_LAST: the setting at its end, if the file is only cut off.
+# Writes a peer's config.yaml. KR_ARG_LAST: the last setting of a complete file, if this one is only cut off.
 # KR_ARG_REJECTED: size and time of a file that could not be parsed, and with which the kubelet does not run.
 # Requires: content path
 # Optional: last rejected

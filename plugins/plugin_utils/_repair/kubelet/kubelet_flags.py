@@ -16,13 +16,14 @@ __all__ = ["effect_flags", "is_obsolete", "plan_cgroup", "plan_flags"]
 
 _CONSENT = "kubelet.cgroup_outdated"
 
-# Flags that were removed and had no effect any more, with the first minor version without them (cmd/kubelet/app/options and
-# pkg/kubelet/config/flags.go of these versions). Without dockershim, the container runtime has these settings itself.
+# Flags that were removed and had no effect any more, with the first minor version without them (cmd/kubelet/app/options
+# and pkg/kubelet/config/flags.go of these versions). Without dockershim, the container runtime has these settings
+# itself.
 _DOCKERSHIM = (
     *("network-plugin", "network-plugin-mtu", "cni-bin-dir", "cni-conf-dir", "cni-cache-dir", "docker-endpoint"),
     *("image-pull-progress-deadline", "experimental-dockershim-root-directory", "non-masquerade-cidr"),
 )
-# klog writes to stderr alone, as all of these units want it to.
+# Without these flags klog writes only to stderr, which suits a systemd unit.
 _KLOG = (
     *("logtostderr", "alsologtostderr", "log-dir", "log-file", "log-file-max-size", "stderrthreshold"),
     *("add-dir-header", "one-output", "skip-headers", "skip-log-headers", "log-backtrace-at"),
@@ -39,12 +40,12 @@ _REMOVED = {
 
 
 def is_obsolete(kubelet: KubeletFacts) -> bool:
-    """Whether it exits because of a flag that had no effect any more."""
+    """Return whether the kubelet exits because of a removed flag that had no effect any more."""
     return rejected_flag(kubelet) in _REMOVED
 
 
 def plan_flags(node: Node, cluster: Cluster, findings: tuple[Finding, ...]) -> Planned:
-    """The kubelet names only the first one: all that its version has no more are removed at once."""
+    """Plan to remove all obsolete flags of this version at once, because the kubelet only logs the first."""
     kubelet = facts_of(node, KubeletFacts)
     flag = rejected_flag(kubelet)
     if flag not in _REMOVED:
@@ -57,7 +58,10 @@ def plan_flags(node: Node, cluster: Cluster, findings: tuple[Finding, ...]) -> P
 
 
 def plan_cgroup(node: Node, cluster: Cluster, findings: tuple[Finding, ...]) -> Planned:
-    """Only a person knows whether the machine can be booted with cgroup v2."""
+    """Plan to adopt Docker's cgroup driver, or to allow cgroup v1.
+
+    The latter needs consent: only the operator knows whether the machine can boot with cgroup v2.
+    """
     kubelet = facts_of(node, KubeletFacts)
     if driver := rejected_driver(kubelet)[1]:
         return _plan_driver(node, kubelet, driver)
@@ -72,10 +76,14 @@ def plan_cgroup(node: Node, cluster: Cluster, findings: tuple[Finding, ...]) -> 
 
 
 def _plan_driver(node: Node, kubelet: KubeletFacts, driver: str) -> Planned:
-    """Docker's containers are of its own driver, unless they outlived the change: the kubelet would kill those, also of etcd."""
+    """Plan to give the kubelet Docker's cgroup driver.
+
+    Refuse with live-restore: the kubelet would kill containers that still have the old driver, including etcd.
+    """
     if node.runtime is None or node.runtime.live_restore:
         raise Refuse(
-            f"Docker's containers may have outlived a change of its driver (live-restore): set cgroupDriver to {driver} manually, one"
+            "Docker's containers may have outlived a change of its driver (live-restore):"
+            f" set cgroupDriver to {driver} manually, one"
             " node at a time"
         )
     if kubelet.config is None or not kubelet.config_kind_ok:
@@ -85,5 +93,5 @@ def _plan_driver(node: Node, kubelet: KubeletFacts, driver: str) -> Planned:
 
 
 def effect_flags(node: Node, args: Mapping[str, Any]) -> Node:
-    """The kubelet is down, and nothing is known against its start."""
+    """Predict the node without the logged error that kept the kubelet from starting."""
     return replace(node, kubelet=replace(facts_of(node, KubeletFacts), log_tail=()))

@@ -1,12 +1,12 @@
 # shellcheck shell=sh
 # Removes KR_ARG_FLAGS (names without dashes) from the environment files of the kubelet's unit, where kubeadm and
-# packages keep its flags. Of --container-runtime only the value remote means nothing.
+# packages keep its flags. --container-runtime is only removed if its value is remote.
 # Writes only: the kubelet's own flags.
 # Requires: flags
 kr_names=$(printf '%s' "$KR_ARG_FLAGS" | tr ' \n' '||' | sed 's/container-runtime/container-runtime=remote/')
 kr_before="(^|[[:space:]\"'=])--($kr_names)"
 
-# kr_without_flags <FILE: each with its value, joined by "=" or a blank, wherever it stands in the line.
+# kr_without_flags <FILE: print the file without the flags and their values, whether joined by "=" or a blank.
 kr_without_flags() {
   sed -E -e ':again' \
     -e "s/${kr_before}[[:space:]]+[^-[:space:]\"'\\\\][^[:space:]\"']*[[:space:]]*/\1/" -e 't again' \

@@ -28,7 +28,7 @@ _BY_HAND = "write it manually, with the file of another node as an example"
 
 
 def plan_flags_file(node: Node, cluster: Cluster, findings: tuple[Finding, ...]) -> Planned:
-    """The peers have the same version and container runtime; those of the node's own group are preferred."""
+    """Plan to recreate kubeadm-flags.env from peers with the same version and runtime, preferably of the same role."""
     kubelet = facts_of(node, KubeletFacts)
     name, why = name_to_sign(_as_certified(node), cluster)
     if why or kubelet.flags_env is None:
@@ -50,7 +50,7 @@ def plan_flags_file(node: Node, cluster: Cluster, findings: tuple[Finding, ...])
 
 
 def _as_certified(node: Node) -> Node:
-    """With the name in its certificate alone, if there is one: the damaged file may have overridden the host name."""
+    """Return the node as named by its certificate, if it has one name: the damaged file may have set that name."""
     kubelet = facts_of(node, KubeletFacts)
     names = certified(kubelet)
     if len(names) != 1:
@@ -60,15 +60,18 @@ def _as_certified(node: Node) -> Node:
 
 
 def _alike(one: Node, other: Node, cluster: Cluster) -> bool:
-    """While no API server answers, the version of a kubelet that runs is unknown; that of kubeadm, which wrote the file, is not."""
+    """Return whether two nodes have the same minor version and container runtime.
+
+    Without an API server, the version of a running kubelet is unknown. Then use that of kubeadm, which wrote the file.
+    """
     versions = {minor_of(kubelet_version(n, cluster) or (n.pki.kubeadm if n.pki else "")) for n in (one, other)}
     return len(versions) == 1 and len({n.runtime.kind if n.runtime else "" for n in (one, other)}) == 1
 
 
 def adapted(text: str, name: str, addresses: list[str], override: bool = False) -> str:
-    """Another node's file with the name and the address of this one. Raises Refuse, which quotes no value.
+    """Adapt a peer's flags file to this node's name and addresses. Raises Refuse, which quotes no value.
 
-    override: the name is not the host name.
+    `override` adds --hostname-override, for a name that is not the host name.
     """
     line = _LINE.fullmatch(text)
     if line is None:
@@ -88,7 +91,7 @@ def adapted(text: str, name: str, addresses: list[str], override: bool = False) 
 
 
 def _beside(other: str, addresses: list[str]) -> str:
-    """The only address of this node in the network of another node's."""
+    """Return this node's address in the network of the address `other`. Refuse unless there is exactly one."""
     try:
         networks = [
             ipaddress.ip_network(f"{other}/{bits}", strict=False) for bits in ((64,) if ":" in other else (24, 16))
@@ -102,7 +105,7 @@ def _beside(other: str, addresses: list[str]) -> str:
 
 
 def effect_flags_file(node: Node, args: Mapping[str, Any]) -> Node:
-    """The file is whole, and what the kubelet has said of the damaged one does not apply any more."""
+    """Predict the node with a complete flags file, and without the errors logged about the damaged one."""
     kubelet = facts_of(_as_certified(node), KubeletFacts)
     whole = kubelet.flags_env and replace(kubelet.flags_env, state="ok")
     return replace(node, kubelet=replace(kubelet, flags_env=whole, log_tail=()))

@@ -16,7 +16,10 @@ __all__ = ["apply"]
 
 
 def apply(work: Work, step: Step) -> Iterator[Part]:
-    """Only if they differ in nothing but names and addresses. They are read like keys, because a flag may be a secret."""
+    """Write the flags file if those of the peers differ only in names and addresses.
+
+    They are fetched like keys, because a flag may be a secret.
+    """
     path, peers = step.args["path"], step.args["peers"]
     texts = set()
     for peer in peers:

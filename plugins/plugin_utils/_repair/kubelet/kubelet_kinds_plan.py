@@ -21,7 +21,7 @@ __all__: list[str] = []
 
 
 def _used(finding: Finding, node: Node, cluster: Cluster) -> bool:
-    """The kubelet uses this credential, so it needs another one first."""
+    """Return whether the kubelet logs in with the admin credential, and so needs another one first."""
     return logs_in_as_admin(node)
 
 
@@ -117,8 +117,8 @@ register(
         undo=Undoing("if_named", "the kubelet would not start", stops=True),  # without its staticPodPath
         doc="""Restore the kubelet's configuration file from another node.
 
-Copies a missing, empty, damaged or cut off configuration file from a node with the same kubelet version, preferably one with
-the same role.
+Copies a missing, empty, damaged or cut off configuration file from a node with the same kubelet version, preferably one
+with the same role.
 
 A file is not copied if it has settings that are specific to its host, or names a file that this node lacks.
 One that was edited by hand is corrected by
@@ -142,9 +142,9 @@ register(
         undo=Undoing("if_named", "the kubelet would start without some of its flags"),
         doc="""Recreate the kubelet's kubeadm-flags.env from those of other nodes.
 
-Only if these have the same version and container runtime, only have flags that kubeadm writes, and differ in nothing but their names and
-addresses. A flag that only this node had is lost. If its certificate has another name than the machine,
-C(--hostname-override) is set to that.
+Only if these have the same version and container runtime, only have flags that kubeadm writes, and differ in nothing
+but their names and addresses. A flag that only this node had is lost. If its certificate has another name than the
+machine, C(--hostname-override) is set to that.
 
 Stops the kubelet before the file is changed,
 and starts it again if it was running; otherwise, use M(kuberevive.cluster.kubelet_start).
@@ -169,7 +169,8 @@ register(
 Recreates a missing, empty or damaged kubelet.conf from public data - the server and CA from the kubeconfig of another
 node, and the path of the node's own certificate.
 
-Refused if the other node has a different CA. A file that was edited by hand is only replaced with the consent C(config.revert).
+Refused if the other node has a different CA. A file that was edited by hand is only replaced with the consent
+C(config.revert).
 
 Stops the kubelet before the file is changed,
 and starts it again if it was running; otherwise, use M(kuberevive.cluster.kubelet_start).

@@ -31,7 +31,7 @@ NO_RESTART = "the kubelet is running, but could not start again after this repai
 
 
 def plan_start(node: Node, cluster: Cluster, findings: tuple[Finding, ...]) -> Planned:
-    """Last in the phase; refused if a repair that the start needs is refused."""
+    """Plan to start the kubelet. Refuse if that is unsafe or futile, or if a repair that it needs is refused."""
     kubelet = facts_of(node, KubeletFacts)
     damaged = (f for f in damaged_units(node, cluster) if f.state != "empty" or not is_local_unit(f.path))
     if units := [file.path for file in damaged if "/kubelet.service" in file.path]:
@@ -70,9 +70,9 @@ def plan_start(node: Node, cluster: Cluster, findings: tuple[Finding, ...]) -> P
 
 
 def _dead_etcd(node: Node) -> str:
-    """The client port of this node's etcd, if etcd is known to be down and an API server without other endpoints still runs.
+    """Return the client port of the node's etcd if it is known to be down while its API server still runs, else "".
 
-    That API server would block the kubelet. Also empty if this is unknown.
+    Only an API server without other etcd endpoints counts. It would block the kubelet.
     """
     etcd, api = node.etcd, node.apiserver
     if etcd is None or etcd.manifest is None or etcd.listening is not False or api is None or not api.started:
@@ -84,7 +84,7 @@ def _dead_etcd(node: Node) -> str:
 
 
 def plan_own_start(node: Node, cluster: Cluster, findings: tuple[Finding, ...]) -> Planned:
-    """plan_start, but never under another host's name: two such kubelets would overwrite each other's pods and status."""
+    """Plan the kubelet's start, but refuse under another host's name: both would overwrite the same pods and status."""
     for name in reported_names(node):
         if why := may_be_taken(node, name, cluster):
             raise Refuse(f"the kubelet would register as {name}, but {why}")
@@ -92,12 +92,12 @@ def plan_own_start(node: Node, cluster: Cluster, findings: tuple[Finding, ...]) 
 
 
 def moved(key: str) -> Callable[[Node, Mapping[str, Any]], list[str]]:
-    """The files that a step moves or overwrites: the paths in that argument."""
+    """Return a function that lists the files that a step moves or overwrites: the paths in its argument `key`."""
     return lambda node, args: [str(p) for p in (args[key] if isinstance(args[key], list) else [args[key]])]
 
 
 def by_credential(node: Node, args: Mapping[str, Any]) -> list[str]:
-    """Leaked credentials, the link to the certificate, and the kubeconfig if it does not refer to that link yet."""
+    """List the files that kubelet_credential replaces: leaked credentials, the link, and a kubeconfig without it."""
     kubelet = facts_of(node, KubeletFacts)
     renamed = [str(args["kubeconfig"])] if kubelet.kubeconfig_cert not in ("", kubelet.current_pem) else []
     return [*moved("admin_paths")(node, args), kubelet.current_pem, *renamed]
@@ -119,7 +119,10 @@ _STOPPED: dict[str, Plan] = {
 
 
 def together(own: str) -> Plan:
-    """Refused if the kubelet could not start afterwards: a running kubelet is not stopped, a stopped one not partially repaired."""
+    """Return the plan function of the kind `own`, made to refuse if the kubelet could not start afterwards.
+
+    So a running kubelet is not stopped in vain, and a stopped one is not partially repaired.
+    """
 
     def decide(node: Node, cluster: Cluster, findings: tuple[Finding, ...]) -> Planned:
         decided = _STOPPED[own](node, cluster, findings)

@@ -3,11 +3,11 @@
 # Requires: dead_etcd etcd_loose etcd_manifest etcd_wal healthz manifests
 # Optional: etcd_lost etcd_overdue
 
-# kr_static NAME: pid of a static pod's process on this node.
+# kr_static NAME: print the pid of a static pod's process on this node.
 kr_static() { kr_own_process "$1" static; }
 
-# kr_flag_value FLAG <TEXT: its last value (of --etcd-servers all) in a manifest, or in a command line with one argument
-# per line; a value may be a separate argument.
+# kr_flag_value FLAG <TEXT: print the flag's last value (all values for --etcd-servers) in a manifest, or in a command
+# line with one argument per line. A value may be a separate argument.
 kr_flag_value() {
   awk -v flag="--$1" '
     function take(text) { value = (flag == "--etcd-servers" && value != "" ? value "," : "") text }
@@ -26,10 +26,10 @@ kr_flag_value() {
     END { if (value != "") print value }'
 }
 
-# kr_no_empty_etcd: of an empty directory the first member makes a new, empty cluster; a joined one is
-# filled by a survivor and votes.
-# KR_ARG_ETCD_MANIFEST, KR_ARG_ETCD_WAL (where its WAL is on this node), KR_ARG_ETCD_LOST: it must have been held
-# before. KR_ARG_ETCD_LOOSE: masters whose lost members may start at any moment, while those with data are no majority.
+# kr_no_empty_etcd: refuse if the kubelet would start etcd without its data. The first member would found a new, empty
+# cluster; a joined one would be filled by a survivor and vote.
+# KR_ARG_ETCD_WAL: the WAL directory for KR_ARG_ETCD_MANIFEST. KR_ARG_ETCD_LOST: that member must be held first.
+# KR_ARG_ETCD_LOOSE: masters whose lost members may start at any moment, while those with data are no majority.
 kr_no_empty_etcd() {
   kr_first="that must be kept from starting first (etcd_hold)"
   [ -z "${KR_ARG_ETCD_LOOSE:-}" ] || kr_refuse etcd_not_held \
@@ -50,10 +50,9 @@ kr_no_empty_etcd() {
   done
 }
 
-# An API server that keeps running without its etcd never answers the kubelet's requests, and etcd's pod waits
-# for minutes. It is stopped only if its one etcd is this node's and is proven dead: KR_ARG_DEAD_ETCD, a port,
-# if the inspection before found that so, and then again here: a static pod with its manifest in place, nothing that
-# listens on that port, no process.
+# kr_stop_orphaned_apiserver: stop an API server whose only etcd is this node's and is dead. It would never answer the
+# kubelet, and etcd's pod would wait for minutes. KR_ARG_DEAD_ETCD is etcd's port if the inspection found it dead. Prove
+# that again here: the manifest is in place, nothing listens on the port, and there is no process.
 kr_stop_orphaned_apiserver() {
   [ -n "$KR_ARG_DEAD_ETCD" ] && [ -r /proc/net/tcp ] || return 0
   grep -qs -- '--initial-advertise-peer-urls' "$KR_ARG_MANIFESTS"/* || return 0
@@ -68,7 +67,7 @@ kr_stop_orphaned_apiserver() {
 
 kr_gone() { ! kill -0 "$1" 2>/dev/null; }
 
-# kr_etcd_overdue: the kubelet is running, but still has not started etcd (KR_ARG_ETCD_OVERDUE: when it was inspected).
+# kr_etcd_overdue: succeed if etcd was overdue at the inspection, and kube-apiserver still runs without it.
 kr_etcd_overdue() {
   [ -n "${KR_ARG_ETCD_OVERDUE:-}" ] && kr_static kube-apiserver >/dev/null && ! kr_static etcd >/dev/null
 }

@@ -1,1 +1,1 @@
-"""Repair: kubelet certificates."""
+"""Renews the kubelet's client and serving certificates, recreates its kubeconfig, and removes admin credentials."""

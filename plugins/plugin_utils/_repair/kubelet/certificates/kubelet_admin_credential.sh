@@ -1,5 +1,5 @@
 # shellcheck shell=sh
-# Cluster-admin credentials that the kubelet does not use itself go into the run's backups.
+# Moves cluster-admin credentials that the kubelet does not use into the run's backup directory.
 # Requires: paths
 IFS='
 '

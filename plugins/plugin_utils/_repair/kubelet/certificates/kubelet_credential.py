@@ -24,7 +24,7 @@ _DAYS = 365
 
 
 def plan_credential(node: Node, cluster: Cluster, findings: tuple[Finding, ...]) -> Planned:
-    """Use an older certificate that is still valid, else let a master sign a new one."""
+    """Plan to use an older client certificate that is still valid, else to let a master sign a new one."""
     kubelet = facts_of(node, KubeletFacts)
     name, why = name_to_sign(node, cluster)
     if why:
@@ -59,7 +59,10 @@ def plan_credential(node: Node, cluster: Cluster, findings: tuple[Finding, ...])
 
 
 def _outlasts(kubelet: KubeletFacts, findings: tuple[Finding, ...], days: int, cluster: Cluster) -> int:
-    """Seconds for which the certificate on the node must be valid to stay: longer than one that expires soon, if a new one would be."""
+    """Return for how many seconds the current certificate must be valid for the script to keep it.
+
+    For one that expires soon, this exceeds its remaining life, provided that a new one would last longer.
+    """
     ends = kubelet.client.not_after if kubelet.client else None
     if ends is None or not any(f.code == "kubelet.client_cert_near_expiry" for f in findings):
         return _HOUR
@@ -67,6 +70,7 @@ def _outlasts(kubelet: KubeletFacts, findings: tuple[Finding, ...], days: int, c
 
 
 def _spare(kubelet: KubeletFacts, name: str, cluster: Cluster) -> Cert | None:
+    """Return the node's best unused client certificate that is valid and outlasts the current one, or None."""
     soon = cluster.now + timedelta(hours=1)
     now_used = kubelet.client  # it may expire soon; the other one must be valid longer
     if now_used and now_used.state == "ok" and now_used.not_after and not now_used.expired(cluster.now):
@@ -86,6 +90,7 @@ def _spare(kubelet: KubeletFacts, name: str, cluster: Cluster) -> Cert | None:
 
 
 def _signer(node: Node, cluster: Cluster) -> tuple[Node, Cert]:
+    """Return a master that can sign for the node, preferably the node itself, and its CA. Refuse if there is none."""
     reasons: list[str] = []
     own_first = sorted(cluster.masters, key=lambda m: m.name != node.name)
     for master in own_first:
@@ -102,7 +107,7 @@ def _signer(node: Node, cluster: Cluster) -> tuple[Node, Cert]:
 
 
 def _authority(master: Node, node: Node, cluster: Cluster) -> Cert:
-    """The CA on that master. Refuses if it cannot sign for this node."""
+    """Return the master's CA. Refuse if it cannot sign for this node."""
     if not master.reachable:
         raise Refuse("unreachable")
     ca = master.pki.cert("ca") if master.pki else None
@@ -120,14 +125,14 @@ def _authority(master: Node, node: Node, cluster: Cluster) -> Cert:
 
 
 def _days(authority: Cert, kubelet: KubeletFacts, cluster: Cluster) -> int:
-    """If nothing rotates it, not fewer than the old one had."""
+    """Return the new lifetime in days: a year, or a longer old one without rotation; at most until the CA expires."""
     old = None if kubelet.rotates else kubelet.client
     days = max(_DAYS, (old.not_after - old.not_before).days if old and old.not_after and old.not_before else 0)
     return days if authority.not_after is None else max(1, min(days, (authority.not_after - cluster.now).days))
 
 
 def effect_credential(node: Node, args: Mapping[str, Any]) -> Node:
-    """The kubelet has its own valid client certificate."""
+    """Predict the node with a valid client certificate of its own."""
     kubelet = facts_of(node, KubeletFacts)
     fresh = Cert(
         name=kubelet.current_pem,

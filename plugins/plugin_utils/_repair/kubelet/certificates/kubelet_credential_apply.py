@@ -18,7 +18,7 @@ PARTS = {
 
 
 def apply(work: Work, step: Step) -> Iterator[Part]:
-    """Only the CSR and the certificate are copied between the nodes, which are both public."""
+    """Request, sign and install the certificate. Only the CSR and the certificate, both public, leave a node."""
     args = {"cert": "", **step.args}
     if not args["relink"]:
         requested = work.pipe(PARTS["request"], args)

@@ -1,5 +1,5 @@
 # shellcheck shell=sh
-# On the node: prove the certificate, put it beside its key where kubelet looks, and let kubelet.conf name it.
+# On the node: verifies the certificate, installs it with its key, and points kubelet.conf at it.
 # Optional: admin_paths ca_file cert cert_dir embed kubeconfig named node_name relink
 kr_ignore_changes # a kubelet that exits may write its kubeconfig at each start
 KR_CURRENT=$KR_ARG_CERT_DIR/kubelet-client-current.pem
@@ -27,11 +27,10 @@ kr_install() {
   kr_credential_good "$KR_TARGET" "$KR_ARG_NODE_NAME" "$KR_ARG_CA_FILE" || kr_fail "$KR_TARGET is not readable"
 }
 
-# kr_point: the link is replaced in one move; then everything older of kubelet's own goes away, so
-# that it cannot stumble over it.
+# kr_point: point the link at KR_TARGET atomically. Move older client certificates away, so the kubelet cannot use them.
 kr_point() {
   kr_link=$KR_ARG_CERT_DIR/.kuberevive.link.$$
-  kr_keep "$KR_CURRENT" # of a link only itself: what it led to is moved away below
+  kr_keep "$KR_CURRENT" # backs up only the link; its target is moved away below
   [ -z "$KR_BACKUP" ] || printf '@backup %s\n' "$KR_BACKUP"
   [ ! -d "$KR_CURRENT" ] || kr_fail "$KR_CURRENT is a directory, so no link is made there: move the directory away"
   ln -s "$KR_TARGET" "$kr_link" || kr_fail "could not create a link in $KR_ARG_CERT_DIR"
@@ -44,19 +43,19 @@ kr_point() {
   done
 }
 
-# kr_renamed: the kubelet's kubeconfig with $KR_CURRENT as its user's certificate and key.
+# kr_renamed: print the kubelet's kubeconfig with $KR_CURRENT as its user's certificate and key.
 kr_renamed() {
   printf 'client-certificate: %s\nclient-key: %s\n' "$KR_CURRENT" "$KR_CURRENT" | kr_relogin "$KR_ARG_KUBECONFIG"
 }
 
-# kr_names_current: it names them already, or logs in without a certificate.
+# kr_names_current: succeed if the kubeconfig already names $KR_CURRENT, or logs in without a certificate.
 kr_names_current() {
   kr_lies=$(kr_conf_word "$KR_ARG_KUBECONFIG" client-certificate)
   [ -n "$kr_lies$(kr_conf_word "$KR_ARG_KUBECONFIG" client-certificate-data)" ] || return 0
   [ "$kr_lies" = "$KR_CURRENT" ] && [ "$(kr_conf_word "$KR_ARG_KUBECONFIG" client-key)" = "$KR_CURRENT" ]
 }
 
-# kr_embed: the kubeconfig keeps its form, with a copy of the certificate and the key in it.
+# kr_embed: copy the current certificate and key into a kubeconfig that embeds its credential.
 kr_embed() {
   [ "$(kr_login "$KR_ARG_KUBECONFIG" client-certificate)" != "$(kr_x509 -in "$KR_CURRENT" </dev/null)" ] || return 0
   kr_backup "$KR_ARG_KUBECONFIG"

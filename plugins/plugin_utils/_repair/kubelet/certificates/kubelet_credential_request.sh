@@ -1,6 +1,6 @@
 # shellcheck shell=sh
-# On the node: a key that stays here, and a request for its certificate.
-# KR_ARG_OUTLASTS: seconds for which the current one would have to be valid to stay.
+# On the node: creates a key, which stays there, and a CSR.
+# KR_ARG_OUTLASTS: the current certificate is kept if it is valid for this many seconds.
 # Optional: ca_file cert_dir node_name outlasts
 KR_CURRENT=$KR_ARG_CERT_DIR/kubelet-client-current.pem
 KR_KEY=$KR_ARG_CERT_DIR/kuberevive-$KR_RUN.key

@@ -1,5 +1,5 @@
 # shellcheck shell=sh
-# kubelet.conf from public parts: where the API is, the cluster's CA, and the path of the node's own certificate.
+# Recreates kubelet.conf from public data: the server, the cluster's CA, and the path of the node's own certificate.
 # Requires: ca_data ca_file node_name path pem server
 # Optional: may_replace
 kr_ignore_changes # a kubelet that exits may write its kubeconfig at each start
@@ -12,7 +12,7 @@ kr_kubeconfig_text() {
     "    client-key: $KR_ARG_PEM"
 }
 
-# kr_publics <CERTIFICATES: the public half of each, in one line.
+# kr_publics <CERTIFICATES: print the public key of each certificate on one line.
 kr_publics() {
   kr_pem=
   while IFS= read -r kr_l || [ -n "$kr_l" ]; do
@@ -22,14 +22,14 @@ $kr_l"
   done | grep .
 }
 
-# The CA that a peer trusts must be this node's own, or the kubelet would be sent to another cluster. While it is being
-# replaced there are two, in any order, and perhaps not on every node yet: one in common is enough.
+# kr_same_ca: succeed unless the peer's CA differs from this node's, which would send the kubelet to another cluster.
+# During a CA rotation there are two, in any order and perhaps not on every node yet, so one in common is enough.
 kr_same_ca() {
   [ -s "$KR_ARG_CA_FILE" ] || return 0
   printf %s "$KR_ARG_CA_DATA" | base64 -d | kr_publics | grep -qxF -e "$(kr_publics <"$KR_ARG_CA_FILE")"
 }
 
-# The credentials come last, so a file that has them in a whole line was not cut off.
+# kr_is_edited: succeed if the file was edited rather than cut off: the credentials, which come last, are complete.
 kr_is_edited() {
   grep -qsE '^ +(client-key|token)[A-Za-z-]*: .' "$KR_ARG_PATH" && [ "$(tail -c 1 "$KR_ARG_PATH" | wc -l)" -eq 1 ] &&
     [ "$(tr -dc '\000' <"$KR_ARG_PATH" | wc -c)" -eq 0 ]

@@ -1,13 +1,13 @@
 # shellcheck shell=sh
-# The pair that the kubelet signed itself: kept, taken out of its way, and proven that it made and serves a new one;
-# else put back. If the kubelet does not run, only the pair is moved: kubelet_start starts it.
+# Moves the kubelet's self-signed certificate and key away, and verifies that it serves new ones; otherwise restores
+# them. If the kubelet does not run, the files are only moved: kubelet_start starts it.
 # Requires: at cert_dir healthz lives
 KR_CRT=$KR_ARG_CERT_DIR/kubelet.crt
 KR_KEY=$KR_ARG_CERT_DIR/kubelet.key
 kr_have openssl ||
   kr_refuse no_openssl "openssl is not installed on this node, so the served certificate cannot be verified"
 
-# kr_good: the files match and are valid long enough.
+# kr_good: succeed if certificate and key match and are valid long enough.
 kr_good() {
   [ -s "$KR_CRT" ] && [ -s "$KR_KEY" ] || return 1
   kr_x509 -in "$KR_CRT" -noout -checkend "$KR_ARG_LIVES" </dev/null >/dev/null 2>&1 || return 1
@@ -16,7 +16,7 @@ kr_good() {
 
 kr_serves_it() { kr_good && kr_shows "$KR_ARG_AT" "$KR_CRT"; }
 
-# kr_serving_take FILE: away; this run's copy of it was made before.
+# kr_serving_take FILE: remove the file if this run has an equal backup, else move it away.
 kr_serving_take() {
   [ -e "$1" ] || [ -L "$1" ] || return 0
   if kr_copy=$(kr_kept "$1") && [ ! -L "$1" ] && cmp -s "$1" "$kr_copy"; then
@@ -27,7 +27,7 @@ kr_serving_take() {
 
 kr_serving_healthy() { kr_kubelet_comes_up "$KR_ARG_HEALTHZ"; }
 
-# kr_put_back WHY: the old pair again, and a kubelet that runs with it; the certificate first, see below.
+# kr_put_back WHY: restore the old certificate and then its key (see below), start the kubelet, and fail.
 kr_put_back() {
   KR_DOWN=
   kr_limit 60 systemctl stop kubelet.service </dev/null >/dev/null 2>&1

@@ -1,4 +1,4 @@
-"""Approves a kubelet's CSR for a serving certificate: reads and checks it, approves exactly this one, verifies the certificate."""
+"""Checks and approves a kubelet's CSR for a serving certificate, and verifies the result."""
 
 from __future__ import annotations
 
@@ -32,14 +32,18 @@ _PATIENCE = 60  # seconds within which a restarted kubelet creates a CSR
 class _Pending:
     """The CSRs of the kubelet, read from an API server."""
 
-    request: ServingRequest | None  # the one to approve
-    line: str  # the unparsed CSR
-    seen: frozenset[str]  # names of all CSRs
-    why: str  # why none can be approved
+    # The CSR to approve.
+    request: ServingRequest | None
+    # The unparsed CSR.
+    line: str
+    # Names of all CSRs.
+    seen: frozenset[str]
+    # Why none can be approved.
+    why: str
 
 
 def apply(work: Work, step: Step) -> Iterator[Part]:
-    """If the kubelet has no pending CSR, it is restarted to create one."""
+    """Approve the kubelet's CSR and verify the certificate. Restart a kubelet that has no approvable CSR first."""
     args, title = step.args, step.title
     asked = _ask(work, args, title, name=str(args.get("request", "")))
     if asked.request is None and args.get("request"):  # the kubelet may have made another one since
@@ -54,7 +58,7 @@ def apply(work: Work, step: Step) -> Iterator[Part]:
 
 
 def _ask_again(work: Work, args: dict[str, Any], title: str, seen: Collection[str]) -> tuple[ServingRequest, str]:
-    """Waits for a new CSR. Returns it parsed, and unparsed."""
+    """Wait for a new approvable CSR, and return it parsed and as JSON. Refuse if none comes."""
     until = time.monotonic() + _PATIENCE
     while (asked := _ask(work, {**args, "began": 0}, title, seen)).request is None:
         if time.monotonic() > until:
@@ -65,7 +69,7 @@ def _ask_again(work: Work, args: dict[str, Any], title: str, seen: Collection[st
 
 
 def _ask(work: Work, args: dict[str, Any], title: str, seen: Collection[str] = (), name: str = "") -> _Pending:
-    """name: only that CSR is read, not all."""
+    """Read the kubelet's pending CSRs, or only the one called `name`, and choose the one to approve."""
     sent = {**args["api"], "node_name": args["node_name"], "name": name}
     answer = work.pipe("api.sh x509.sh admin.sh list.sh rows.sh kubelet_serving_ask.sh", sent, at=args["asker"])
     if why := work.outcome(answer, title).failed:
@@ -99,7 +103,7 @@ def _approve(work: Work, title: str, args: dict[str, Any], request: ServingReque
 
 
 def _args_of(args: dict[str, Any]) -> dict[str, Any]:
-    """The arguments for the scripts on the node, without those for the API server."""
+    """Return the arguments for the scripts on the node, without those for the API server."""
     return {name: value for name, value in args.items() if name != "api"}
 
 

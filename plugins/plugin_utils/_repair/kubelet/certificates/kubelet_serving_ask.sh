@@ -1,6 +1,6 @@
 # shellcheck shell=sh
-# On a master: the pending serving CSRs of the kubelet KR_ARG_NODE_NAME. If KR_ARG_NAME is set, only that one is read:
-# the API server cannot select them by who asks, and there may be many thousands. Needs admin.sh, list.sh and rows.sh.
+# On a master: prints the pending serving CSRs of the kubelet KR_ARG_NODE_NAME, or only the CSR KR_ARG_NAME: the API
+# server cannot select them by user, and there may be many thousands. Needs admin.sh, list.sh and rows.sh.
 # shellcheck disable=SC2034 # for list.sh
 # Optional: name node_name
 KR_LIST_SECONDS=180

@@ -25,7 +25,7 @@ _HALF = timedelta(days=182)  # half of the year for which the kubelet's self-sig
 
 
 def _plan_own(node: Node, cluster: Cluster, findings: tuple[Finding, ...]) -> Planned:
-    """Move the certificate and key away and restart the kubelet, if it can start. A stopped kubelet is started by kubelet_start."""
+    """Plan to move the self-signed pair away and restart the kubelet. kubelet_start starts a stopped one."""
     kubelet = facts_of(node, KubeletFacts)
     if kubelet.healthy:
         _check_start(node, cluster, NO_RESTART)
@@ -39,7 +39,7 @@ def _plan_own(node: Node, cluster: Cluster, findings: tuple[Finding, ...]) -> Pl
 
 
 def _check_start(node: Node, cluster: Cluster, reason: str) -> None:
-    """Refuses with that reason if the kubelet could not start again."""
+    """Refuse with that reason if the kubelet could not start again."""
     try:
         plan_start(node, cluster, ())
     except Refuse as no:
@@ -54,7 +54,7 @@ def _own_pair(node: Node, args: Mapping[str, Any]) -> list[str]:
 
 
 def _plan_approve(node: Node, cluster: Cluster, findings: tuple[Finding, ...]) -> Planned:
-    """Approve its newest CSR if it only contains the node's own names. If there is none, the kubelet is restarted to create one."""
+    """Plan to approve the newest CSR that has only the node's own names, or to restart the kubelet for a new one."""
     kubelet, expects, master = facts_of(node, KubeletFacts), expected(node, cluster), _reading_master(node, cluster)
     need_lists(cluster, "requests", "nodes")  # an address of another node must not be approved
     if master is None:  # the node's addresses are unknown, too
@@ -82,7 +82,7 @@ def _plan_approve(node: Node, cluster: Cluster, findings: tuple[Finding, ...]) -
 
 
 def _reading_master(node: Node, cluster: Cluster) -> Node | None:
-    """A master from whose API server CSRs could be read, preferably the node itself."""
+    """Return a master whose API server listed the CSRs, preferably the node itself, or None."""
     readable = [m for m in witnesses(cluster) if m.controllers and m.controllers.requests is not None]
     return min(readable, key=lambda m: m.name != node.name, default=None)
 

@@ -1,12 +1,11 @@
 # shellcheck shell=sh
-# On the node: the kubelet shows the certificate of the key that was approved, from the file where
-# it keeps it, signed by the CA.
+# On the node: verifies that the kubelet has stored and serves a CA-signed certificate for the approved key.
 # Optional: at ca_file current public
 kr_have openssl ||
   kr_refuse no_openssl "openssl is not installed on this node, so the served certificate cannot be verified"
 kr_can_look "$KR_ARG_AT"
 
-# kr_shown: KR_PEM is what is shown, and it is the new one.
+# kr_shown: set KR_PEM to the served certificate, and succeed if that is the new one.
 kr_shown() {
   KR_PEM=$(kr_served "$KR_ARG_AT")
   [ -n "$KR_PEM" ] && [ "$KR_PEM" = "$(kr_x509 -in "$KR_ARG_CURRENT" </dev/null 2>/dev/null)" ] || return 1

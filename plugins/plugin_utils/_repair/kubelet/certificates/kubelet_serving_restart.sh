@@ -1,5 +1,5 @@
 # shellcheck shell=sh
-# A kubelet that waits for no certificate asks again when it starts.
+# Restarts the kubelet, so that it requests a serving certificate again.
 # Optional: healthz
 kr_limit 60 systemctl restart kubelet.service </dev/null >/dev/null 2>&1 ||
   kr_fail "kubelet.service could not be restarted"

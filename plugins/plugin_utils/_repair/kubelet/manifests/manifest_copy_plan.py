@@ -33,7 +33,10 @@ def _plan(node: Node, cluster: Cluster, findings: tuple[Finding, ...]) -> Planne
             f"etcd on {node.name} is not known to answer, so a component may exit with any manifest", later=True
         )
     if (working := sorted(names & running(node))) and _SHADOWED not in cluster.allow:
-        why = f"{' and '.join(working)} would be restarted with a manifest that has never been in effect: compare the files first"
+        why = (
+            f"{' and '.join(working)} would be restarted with a manifest that has never been in effect:"
+            " compare the files first"
+        )
         raise Refuse(why, _SHADOWED)
     if "kube-apiserver" in names:
         keep_keys(node, cluster)
@@ -43,7 +46,10 @@ def _plan(node: Node, cluster: Cluster, findings: tuple[Finding, ...]) -> Planne
 
 
 def _of_etcd(shadow: Shadow, node: Node, cluster: Cluster) -> dict[str, Any]:
-    """After a restore by hand, the manifest often names another data directory than its backup."""
+    """Return the arguments for restarting etcd. Refuse if the manifest would change its data, version or cluster.
+
+    After a restore by hand, the manifest often names another data directory than its backup.
+    """
     own, running = shadow.manifest, shadow.copies[-1]
     if (own.image, own.mounts, own.paths) != (running.image, running.mounts, running.paths):
         raise Refuse(
@@ -79,13 +85,15 @@ register(
         undo=Undoing("never", "the kubelet would run the copy again; it is in the backup directory"),
         doc="""Move copies of the manifests of the control plane out of the manifests directory.
 
-The kubelet reads every file in that directory whose name does not start with a dot. Of two files for one pod, it runs the last one in
-alphabetical order, which is usually the backup.
+The kubelet reads every file in that directory whose name does not start with a dot. Of two files for one pod, it runs
+the last one in alphabetical order, which is usually the backup.
 
-The copies are moved to the backup directory, one component and one node at a time, and moved back if the component does not work with
-its manifest. For etcd, the others must have a quorum without this member, and both files must name the same data and image.
+The copies are moved to the backup directory, one component and one node at a time, and moved back if the component does
+not work with its manifest. For etcd, the others must have a quorum without this member, and both files must name the
+same data and image.
 
-If the component runs from the copy, this needs the consent C(kubelet.manifest_shadowed): changes that were made long ago take effect.
+If the component runs from the copy, this needs the consent C(kubelet.manifest_shadowed): changes that were made long
+ago take effect.
 """,
     )
 )
@@ -126,10 +134,10 @@ register(
         undo=Undoing("if_named", "the component would not start", stops=True),
         doc="""Restore the manifests from before an interrupted upgrade.
 
-Only for components whose new image is not on the node, so that the new version has never run there. That does not follow if other
-images of the control plane are missing as well. The manifests come from the newest
-C(tmp/kubeadm-backup-manifests-*) that has the version of the other components. etcd is only changed if the upgrade has got no further,
-and all other members have the old version.
+Only for components whose new image is not on the node, so that the new version has never run there. That does not
+follow if other images of the control plane are missing as well. The manifests come from the newest
+C(tmp/kubeadm-backup-manifests-*) that has the version of the other components. etcd is only changed if the upgrade has
+got no further, and all other members have the old version.
 
 Needs the consent C(kubelet.upgrade_undo).
 """,

@@ -8,7 +8,7 @@
 kr_newline='
 '
 
-# kr_copy_works: a new process, which serves, or has outlived the errors of a start.
+# kr_copy_works: succeed if the component has a new process that serves, or has survived its first ten seconds.
 kr_copy_works() {
   kr_newer "$KR_ARG_COMPONENT" "$KR_BEFORE" || return 1
   case $KR_ARG_COMPONENT:${KR_ARG_VOTER:-} in
@@ -18,7 +18,7 @@ kr_copy_works() {
   esac
 }
 
-# kr_copy_each COMMAND…: for each copy.
+# kr_copy_each COMMAND…: run the command for each copy.
 kr_copy_each() {
   kr_copies="$KR_ARG_COPIES$kr_newline"
   while [ -n "$kr_copies" ]; do

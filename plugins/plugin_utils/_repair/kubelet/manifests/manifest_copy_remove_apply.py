@@ -13,7 +13,7 @@ __all__ = ["apply"]
 
 
 def apply(work: Work, step: Step) -> Iterator[Part]:
-    """One component after the other, etcd first."""
+    """Move the copies away for one component after the other, etcd first."""
     common = {key: value for key, value in step.args.items() if key != "pods"}
     for each in step.args["pods"]:
         args = {**common, **each}

@@ -1,4 +1,4 @@
-"""Changes static pod manifests and kubeadm's ClusterConfiguration: text in, text out, all other content is kept. Pure."""
+"""Edits the text of static pod manifests and kubeadm's ClusterConfiguration, and keeps all other content. Pure."""
 
 from __future__ import annotations
 
@@ -72,7 +72,7 @@ def _dump(document: Any) -> str:
 
 
 def _container(pod: Any) -> Any:
-    """The container of kube-apiserver, even if the pod has others."""
+    """Return the pod's kube-apiserver container. Raises ManifestError if its command cannot be edited."""
     try:
         container = component_of(pod, "kube-apiserver")
         command = container["command"]
@@ -89,7 +89,7 @@ def _container(pod: Any) -> Any:
 
 
 def set_flags(text: str, remove: tuple[str, ...] = (), add: dict[str, str] | None = None) -> str:
-    """The manifest without the flags in remove and with those in add."""
+    """Return the manifest without the flags in `remove` and with those in `add`."""
     pod = _load(text)
     container = _container(pod)
     gone = {*remove, *(add or {})}
@@ -105,7 +105,7 @@ def set_flags(text: str, remove: tuple[str, ...] = (), add: dict[str, str] | Non
 
 
 def mount_file(text: str, name: str, path: str) -> str:
-    """The manifest with that file of the node mounted at the same path; unchanged if there is a mount with that name."""
+    """Return the manifest with a file of the node mounted at the same path, unless a mount has that name."""
     pod = _load(text)
     container = _container(pod)
     mounts = container.setdefault("volumeMounts", [])
@@ -118,7 +118,7 @@ def mount_file(text: str, name: str, path: str) -> str:
 
 
 def annotate(text: str, name: str, value: str) -> str:
-    """The manifest with that annotation. The change makes the kubelet restart the pod, which then reads its files again."""
+    """Return the manifest with the annotation. The kubelet then restarts the pod, which reads its files again."""
     pod = _load(text)
     _container(pod)
     pod["metadata"].setdefault("annotations", {})[name] = value
@@ -126,9 +126,9 @@ def annotate(text: str, name: str, value: str) -> str:
 
 
 def tcp_probes(text: str, kinds: tuple[str, ...], port: int, host: str) -> str:
-    """The manifest with these probes (startup, liveness, readiness) changed to a TCP connection to that port.
+    """Return the manifest with these probes (startup, liveness, readiness) changed to a TCP connection to the port.
 
-    host: where kube-apiserver listens on its node; empty: as the old probe has it.
+    `host` is where kube-apiserver listens on its node. If it is empty, each probe keeps its host.
     """
     pod = _load(text)
     container = _container(pod)
@@ -141,7 +141,7 @@ def tcp_probes(text: str, kinds: tuple[str, ...], port: int, host: str) -> str:
 
 
 def https_probes(text: str, kinds: tuple[str, ...], port: int, paths: dict[str, str], host: str) -> str:
-    """The manifest with these probes changed to HTTPS on that port, each with its path."""
+    """Return the manifest with these probes changed to HTTPS on the port, each with its path."""
     pod = _load(text)
     container = _container(pod)
     for kind in kinds:
@@ -153,7 +153,7 @@ def https_probes(text: str, kinds: tuple[str, ...], port: int, paths: dict[str, 
 
 
 def authentication_configuration(minor: int) -> str:
-    """One that only allows anonymous requests for health. Since 1.32; v1 since 1.34."""
+    """Return an AuthenticationConfiguration that allows anonymous requests for health only. Needs 1.32 or later."""
     version = "v1" if minor >= 34 else "v1beta1"
     paths = "\n".join(f"  - path: {path}" for path in HEALTH)
     return (
@@ -166,7 +166,7 @@ def authentication_configuration(minor: int) -> str:
 
 
 def allow_health(configuration: str) -> str:
-    """The operator's AuthenticationConfiguration, extended by anonymous health requests."""
+    """Return the operator's AuthenticationConfiguration with anonymous health requests allowed."""
     document = _load(configuration)
     if not isinstance(document, dict) or document.get("kind") != "AuthenticationConfiguration":
         raise ManifestError("it is not an AuthenticationConfiguration")
@@ -181,7 +181,7 @@ def allow_health(configuration: str) -> str:
 def edit_cluster_configuration(
     text: str, remove: tuple[str, ...] = (), add: dict[str, str] | None = None, mount: str = ""
 ) -> str:
-    """kubeadm's ClusterConfiguration with the same change of the kube-apiserver flags, and another mounted file.
+    """Return kubeadm's ClusterConfiguration with kube-apiserver flags removed and added, and a file mounted.
 
     extraArgs is a mapping up to v1beta3 and a list of name and value since v1beta4.
     """
@@ -213,7 +213,7 @@ def edit_cluster_configuration(
 
 
 def patch_for_kubeadm(text: str, kinds: tuple[str, ...]) -> str:
-    """These probes of the manifest as a strategic merge patch, for kubeadm --patches."""
+    """Return these probes of the manifest as a strategic merge patch, for kubeadm --patches."""
     container = _container(_load(text))
     probes: dict[str, Any] = {}
     for kind in kinds:

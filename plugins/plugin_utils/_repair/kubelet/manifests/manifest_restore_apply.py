@@ -25,7 +25,7 @@ _LISTENS = re.compile(r"""--(?:[a-z-]*(?:advertise|listen)[a-z-]*|bind-address)=
 
 
 def apply(work: Work, step: Step) -> Iterator[Part]:
-    """etcd comes last: what it refuses must not keep the others from being restored."""
+    """Recreate each manifest. etcd's comes last, so that its refusal does not block the others."""
     for each in sorted(step.args["manifests"], key=lambda m: m["component"] == "etcd"):
         content, source = (_of_peers(work, each), f"that of {each['peer']}") if each["peer"] else recovered(work, each)
         if each["peer"]:
@@ -42,7 +42,7 @@ def apply(work: Work, step: Step) -> Iterator[Part]:
 
 
 def _of_peers(work: Work, of: Mapping[str, Any]) -> str:
-    """If they differ, for example in encryption, it is unknown which of them this node was like."""
+    """Return the first peer's manifest, adapted. Refuse if peers differ: it is unknown which this node was like."""
     content = _of_peer(work, of)
     for other in of["others"]:
         if differing := _settings(content) ^ _settings(_of_peer(work, {**of, **other})):
@@ -54,7 +54,7 @@ def _of_peers(work: Work, of: Mapping[str, Any]) -> str:
 
 
 def _settings(text: str) -> set[str]:
-    """NAME=VALUE of all containers, except for what differs between any two nodes.
+    """Return the flags and images of the manifest as NAME=VALUE, except --etcd-servers, which differs by node.
 
     The registry is left out: some installers have moved to another one in between.
     """
@@ -64,7 +64,7 @@ def _settings(text: str) -> set[str]:
 
 
 def _foreign_hosts(content: str, address: str) -> list[str]:
-    """Where it would listen, or what it would advertise, except for that address and for those that every node has."""
+    """Return the hosts that the manifest listens on or advertises, except `address`, loopback and wildcards."""
     values = (value for found in _LISTENS.findall(content) for value in found.split(","))
     hosts = {(urlsplit(value).hostname or "") if "//" in value else value for value in values}
     return sorted(hosts - {address, "localhost", "127.0.0.1", "::1", "0.0.0.0", "::", ""})
@@ -79,7 +79,7 @@ def _of_peer(work: Work, of: Mapping[str, Any]) -> str:
 
 
 def adapted(text: str, of: Mapping[str, Any]) -> str:
-    """That manifest with the address and the etcd name of this node. Raises ManifestUnreadable.
+    """Adapt a peer's manifest to this node's address and etcd name. Raises ManifestUnreadable if that is unsafe.
 
     of: peer_address, address, name, members (of etcd: NAME=URL of all); see the plan.
     """

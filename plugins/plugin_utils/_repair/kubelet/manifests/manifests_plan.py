@@ -39,13 +39,15 @@ def _plan(node: Node, cluster: Cluster, findings: tuple[Finding, ...]) -> Planne
         if not lost:
             names = briefly([path.rpartition("/")[2] for path in moved])
             raise Refuse(
-                f"{names} may have been moved away on purpose, to stop the component: put it back, or allow this repair",
+                f"{names} may have been moved away on purpose, to stop the component: put it back,"
+                " or allow this repair",
                 _CONSENT,
             )
     address = _own_address(node)
     if not address:
         raise Refuse(
-            f"the address of {node.name} in its own certificates could not be determined: restore the manifests manually"
+            f"the address of {node.name} in its own certificates could not be determined:"
+            " restore the manifests manually"
         )
     if planned := _saved(node, cluster, lost, address):
         return planned
@@ -72,7 +74,7 @@ def _plan(node: Node, cluster: Cluster, findings: tuple[Finding, ...]) -> Planne
 
 
 def for_this_node(text: str, of: Mapping[str, Any]) -> str:
-    """A peer's manifest with this node's address and etcd name: what a consent shows, and what the repair writes."""
+    """Return a peer's manifest with this node's address and etcd name, for both the consent and the repair."""
     theirs = address_pattern(of["peer_address"])
     lines = []
     for line in text.splitlines():
@@ -82,7 +84,7 @@ def for_this_node(text: str, of: Mapping[str, Any]) -> str:
         elif flag[2] == "name":
             lines.append(f"{flag[1]}--name={of['name']}")
         elif flag[2] == "initial-cluster":
-            # With its data, a member does not read them. Without, it must never start a cluster of its own.
+            # A member with data ignores these flags. One without must never start a cluster of its own.
             lines.append(f"{flag[1]}--initial-cluster={','.join(of['members'])}")
             lines.append(f"{flag[1]}--initial-cluster-state=existing")
         elif flag[2] == "etcd-servers":
@@ -91,7 +93,10 @@ def for_this_node(text: str, of: Mapping[str, Any]) -> str:
 
 
 def _saved(node: Node, cluster: Cluster, lost: dict[str, tuple[str, bool]], address: str) -> Planned | None:
-    """From the backup, if no other node has one of them, and the node has neither moved nor been upgraded since."""
+    """Plan to restore the manifests from the backup, or return None.
+
+    The backup is used if no peer has one of them, and the node has neither moved nor been upgraded since.
+    """
     machine = saved(node, cluster)
     if machine is None or address not in (each[1] for each in machine.addresses):
         return None
@@ -115,7 +120,7 @@ def _saved(node: Node, cluster: Cluster, lost: dict[str, tuple[str, bool]], addr
 
 
 def _sources(node: Node, cluster: Cluster, component: str) -> list[tuple[Node, FileFact]]:
-    """The nodes of the same version, with their manifests. During an upgrade, another one would upgrade or downgrade the component."""
+    """Return the peers of the same version with their manifests, or refuse. Others would change the version."""
     peers = [(m, file) for m in cluster.masters if m.name != node.name and (file := _file(m, component)) is not None]
     phase = "etcd local" if component == "etcd" else f"control-plane {component.removeprefix('kube-')}"
     manually = f"create it again with kubeadm init phase {phase}"
@@ -129,12 +134,16 @@ def _sources(node: Node, cluster: Cluster, component: str) -> list[tuple[Node, F
         return peers
     here = f"runs {', '.join(map(tag_of, sorted(own)))}" if own else "has no manifest left that tells its version"
     raise Refuse(
-        f"{node.name} {here}, and the nodes with a manifest of {component} run {', '.join(map(tag_of, theirs))}: {manually}"
+        f"{node.name} {here}, and the nodes with a manifest of {component} run"
+        f" {', '.join(map(tag_of, theirs))}: {manually}"
     )
 
 
 def _alone(node: Node, cluster: Cluster, component: str, address: str) -> dict[str, Any]:
-    """Without another control plane node. kubeadm-config is read from etcd, because the API server may be the one that is lost."""
+    """Return the arguments for recovering a manifest on the only control plane node, or refuse.
+
+    kubeadm-config is read from etcd, because the API server may be the component that is lost.
+    """
     if node.pki is None or node.kubelet is None or node.runtime is None:
         raise Refuse(
             f"the certificates, the kubelet and the container runtime of {node.name} must be inspected first",
@@ -174,7 +183,7 @@ def _alone(node: Node, cluster: Cluster, component: str, address: str) -> dict[s
 
 
 def _lost(node: Node, codes: set[str]) -> dict[str, tuple[str, bool]]:
-    """Component -> where its manifest belongs, and whether a file is there."""
+    """Map each component with a lost manifest to the manifest's path, and whether a file is there."""
     found: dict[str, tuple[str, bool]] = {}
     api, etcd, controllers = node.apiserver, node.etcd, node.controllers
     directory = node.kubelet.manifests if node.kubelet is not None else node.layout.manifests_dir
@@ -190,14 +199,14 @@ def _lost(node: Node, codes: set[str]) -> dict[str, tuple[str, bool]]:
 
 
 def _size(node: Node, path: str) -> int:
-    """Of the broken file, in bytes: one of another size has been replaced since."""
+    """Return the size of the broken manifest, by which the script notices that it was replaced since."""
     pods = [x.manifest for x in (node.etcd, node.apiserver) if x is not None and x.manifest is not None]
     pods += [c.manifest for c in node.controllers.controllers if c.manifest is not None] if node.controllers else []
     return next((file.size for file in pods if file.path == path), 0)
 
 
 def _file(peer: Node, component: str) -> FileFact | None:
-    """The manifest of that component on another node, if it can be used here."""
+    """Return the peer's manifest of the component if it can serve as a source, else None."""
     api, etcd, controllers = peer.apiserver, peer.etcd, peer.controllers
     file: FileFact | None = None
     if component == "kube-apiserver" and api is not None and api.parses and not api.manifest_held:
@@ -215,7 +224,7 @@ def _file(peer: Node, component: str) -> FileFact | None:
 
 
 def _own_address(node: Node) -> str:
-    """The address of the node for which its own certificates were made."""
+    """Return the address of the node for which its own certificates were made, or ""."""
     certs = [node.pki.cert(name) for name in ("etcd-server", "apiserver")] if node.pki is not None else []
     names = [
         name.removeprefix("IP:") for cert in certs if cert is not None for name in cert.sans if name.startswith("IP:")
@@ -224,7 +233,10 @@ def _own_address(node: Node) -> str:
 
 
 def _etcd(node: Node, address: str, cluster: Cluster) -> dict[str, Any]:
-    """Its name is that of its certificate, as kubeadm makes both. Refuses if its data may not be part of this cluster any more."""
+    """Return the member name and member list for etcd's manifest. Refuse if the member cannot safely rejoin.
+
+    kubeadm gives the member the name in its certificate.
+    """
     cert = node.pki.cert("etcd-server") if node.pki is not None else None
     if cert is None or not cert.common_name:
         raise Refuse(f"the etcd certificate of {node.name} could not be read, so the name of its member is unknown")
@@ -232,7 +244,8 @@ def _etcd(node: Node, address: str, cluster: Cluster) -> dict[str, Any]:
     known = etcd_membership.reference(cluster, without=node.name)
     if known is not None and known.etcd is not None and not etcd_membership.entry_of([url], known.etcd.members):
         raise Refuse(
-            f"the etcd cluster of {known.name} has no member at {url}, so the data of {node.name} is not part of it: add the member again"
+            f"the etcd cluster of {known.name} has no member at {url}, so the data of {node.name} is not part of it:"
+            " add the member again"
             " with kubeadm join phase control-plane-join etcd"
         )
     loose = [n.name for n in cluster.etcd_hosts if n is not node and etcd_membership.may_start_empty(cluster, n.name)]
@@ -244,7 +257,7 @@ def _etcd(node: Node, address: str, cluster: Cluster) -> dict[str, Any]:
 
 
 def _effect(node: Node, args: Mapping[str, Any]) -> Node:
-    """What runs by them is not predicted: the next phases look again."""
+    """Predict the node with its manifests restored. Later phases inspect whether the components run."""
     for each in args["manifests"]:
         path = str(each["path"])
         file = FileFact(path, "ok")
@@ -274,20 +287,20 @@ register(
         undo=Undoing("never", "the kubelet would stop a component of the control plane"),
         doc="""Recreate static pod manifests of the control plane.
 
-Copies a missing, empty or damaged manifest from another control plane node of the same version, with the address and the name of this
-one. Refused if these nodes differ in its flags, or if it names other addresses of theirs. Refused for
+Copies a missing, empty or damaged manifest from another control plane node of the same version, with the address and
+the name of this one. Refused if these nodes differ in its flags, or if it names other addresses of theirs. Refused for
 etcd if its data directory has no write-ahead log or its member is not in the cluster any more, and for a manifest with
-variables that may contain a secret. One that was edited by hand is corrected by M(kuberevive.cluster.config_revert), or else
-replaced with the consent C(config.revert).
+variables that may contain a secret. One that was edited by hand is corrected by M(kuberevive.cluster.config_revert), or
+else replaced with the consent C(config.revert).
 
-On the only control plane node, it is the newest backup with the same version and address: the one that the run was given, one of
-an earlier run, or of C(kubeadm upgrade).
-Without one, kubeadm generates it from C(kubeadm-config); that of etcd from its defaults, if its image and data are the newest
-on the node. Later changes are lost, and the backup of a run has the fault that the run repaired. So this needs the consent
-C(kubelet.manifest_generated). Refused if Secrets are encrypted and the manifest would not decrypt them.
+On the only control plane node, it is the newest backup with the same version and address: the one that the run was
+given, one of an earlier run, or of C(kubeadm upgrade). Without one, kubeadm generates it from C(kubeadm-config); that
+of etcd from its defaults, if its image and data are the newest on the node. Later changes are lost, and the backup of a
+run has the fault that the run repaired. So this needs the consent C(kubelet.manifest_generated). Refused if Secrets are
+encrypted and the manifest would not decrypt them.
 
-A manifest that is missing may have been moved away on purpose, which is how a static pod is stopped. So this needs the consent
-C(kubelet.manifest_missing).
+A manifest that is missing may have been moved away on purpose, which is how a static pod is stopped. So this needs the
+consent C(kubelet.manifest_missing).
 """,
     )
 )

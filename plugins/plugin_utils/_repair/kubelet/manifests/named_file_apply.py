@@ -14,7 +14,7 @@ __all__ = ["apply"]
 
 
 def apply(work: Work, step: Step) -> Iterator[Part]:
-    """All sources are known before the first is copied. The kubelet would wait for minutes before it tried again."""
+    """Find a source for every file, then copy them. Restart the kubelet if planned: it would retry after minutes."""
     sources = [agreed(work, path, step.args["peers"]) for path in step.args["paths"]]
     for source in sources:
         need_named_by(work, source, step.args["paths"], source.path in step.args["secret"])

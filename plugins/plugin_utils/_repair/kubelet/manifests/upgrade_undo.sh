@@ -3,10 +3,10 @@
 # Writes only: a manifest whose pod cannot start.
 # Requires: conf_dir rows
 
-# kr_with_image IMAGE FILE
+# kr_with_image IMAGE FILE: succeed if the manifest uses the image.
 kr_with_image() { kr_images_in "$2" | grep -qxF -e "$1"; }
 
-# kr_upgrade_rows COMMAND: for each row that is still as it was seen, with the newest backup in KR_SAVED.
+# kr_upgrade_rows COMMAND: run it for each manifest that still has the new image, with the newest backup in KR_SAVED.
 kr_upgrade_rows() {
   printf '%s\n' "$KR_ARG_ROWS" | while IFS='|' read -r kr_new kr_old KR_PATH; do
     kr_with_image "$kr_new" "$KR_PATH" || continue
@@ -18,7 +18,7 @@ kr_upgrade_rows() {
   done || exit $?
 }
 
-# kr_upgrade_is_old: the process that kr_since found is older than the manifest.
+# kr_upgrade_is_old: succeed if the process that kr_since found is older than the manifest.
 kr_upgrade_is_old() { [ "$KR_SINCE" -lt "$(stat -c %Z "$KR_PATH")" ]; }
 kr_upgrade_old_has_ended() { ! kr_since "${KR_NAME%.yaml}" || ! kr_upgrade_is_old; }
 
