@@ -37,6 +37,7 @@ def lacks_of(machines: Sequence[Machine]) -> list[str]:
 
 
 def _elsewhere(machines: Sequence[Machine], resource: str, servers: Sequence[str]) -> str:
+    """Describe a resource that the backup lacks because another etcd stores it."""
     saved = {
         name
         for each in machines

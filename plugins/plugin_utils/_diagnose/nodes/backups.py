@@ -69,41 +69,41 @@ def other_backups(backup: Backup | None) -> str:
 
 
 def saved(node: Node, cluster: Cluster) -> Machine | None:
-    """What the backup has of that host."""
+    """Return the backup's record of the node, or None."""
     return cluster.backup.index.machine(node.name) if cluster.backup is not None else None
 
 
 def saved_file(node: Node, cluster: Cluster, path: str) -> Entry | None:
-    """That file of the host, unless it was empty."""
+    """Return the backup's entry for a file of the node, or None if it is missing or empty."""
     machine = saved(node, cluster)
     entry = machine.file(path) if machine is not None else None
     return entry if entry is not None and entry.size else None
 
 
 def restore_consent(cluster: Cluster) -> str:
-    """The name that allows to return to this backup, and to no other."""
+    """Return the consent that allows restoring exactly this backup, or "" without a backup."""
     return RESTORE.replace("TIME", cluster.backup.index.stamp) if cluster.backup is not None else ""
 
 
 def of_when(cluster: Cluster) -> str:
-    """The backup in words, with its age."""
+    """Return "the backup from" and its time for a message, or "" without a backup."""
     return f"the backup from {age(cluster.backup.index.made, cluster.now)}" if cluster.backup is not None else ""
 
 
 def or_backup(cluster: Cluster) -> str:
-    """The end of the title of a repair that copies files."""
+    """Return the suffix for a step's title that names the backup as a fallback, or "" without a backup."""
     return ", or else from the backup" if cluster.backup is not None else ""
 
 
 def authorities(cluster: Cluster) -> set[str]:
-    """public_sha256 of the CAs of Kubernetes that any node still has."""
+    """Return the public key hashes of the Kubernetes CAs that any node still has."""
     cas = (node.pki.cert("ca") for node in cluster.nodes if node.pki is not None)
     found = {key for node in cluster.nodes if node.kubelet is not None for key in node.kubelet.ca_public}
     return (found | {ca.public_sha256 for ca in cas if ca is not None}) - {""}
 
 
 def last_backup(cluster: Cluster) -> tuple[datetime, str] | None:
-    """Time and place of the newest proven backup that a node or this run knows of."""
+    """Return the time and location of the newest proven backup that a node or this run knows of, or None."""
     marks = (node.host.last_backup for node in cluster.hosts if node.host is not None)
     known = [(datetime.fromtimestamp(each.made, timezone.utc), each.location) for each in marks if each is not None]
     if cluster.backup is not None and not cluster.backup.index.proof.problems:
@@ -112,7 +112,7 @@ def last_backup(cluster: Cluster) -> tuple[datetime, str] | None:
 
 
 def backup_hint(cluster: Cluster) -> str:
-    """The end of a refusal that a backup would resolve."""
+    """Return the suffix for a refusal that says how to supply a backup, or "" if the run has one."""
     if cluster.backup is not None:
         return ""
     last = last_backup(cluster)

@@ -1,4 +1,4 @@
-"""Nodes that will not come back: what the cluster still has of them, and how another machine takes their place. Pure."""
+"""Finds what the cluster still has of hosts that will not come back, and says how to replace them. Pure."""
 
 from __future__ import annotations
 
@@ -14,7 +14,7 @@ __all__ = ["gone_servers", "joining", "left_objects"]
 
 @once
 def left_objects(cluster: Cluster) -> dict[str, NodeObject]:
-    """By host: its Node object, found by name, else by address; none that may be another host of the inventory."""
+    """Map each gone host to its Node object, found by name or address. Skip objects that may be another host's."""
     beats = heartbeats(cluster)
     found: dict[str, NodeObject] = {}
     for node in cluster.nodes:
@@ -28,7 +28,7 @@ def left_objects(cluster: Cluster) -> dict[str, NodeObject]:
 
 
 def gone_servers(node: Node, cluster: Cluster) -> list[str]:
-    """The URLs in --etcd-servers of this node that belong to such hosts; none that a remaining member has taken over."""
+    """Return the node's --etcd-servers URLs that point at gone hosts, unless a remaining member took them over."""
     names: set[str] = set()
     for each in (each for each in cluster.masters if is_gone(each, cluster)):
         there = left_objects(cluster).get(each.name)
@@ -40,12 +40,13 @@ def gone_servers(node: Node, cluster: Cluster) -> list[str]:
 
 
 def joining(cluster: Cluster) -> tuple[str, ...]:
-    """How a new machine becomes a control plane node, for the operator."""
+    """Return the instructions for joining a new control plane node."""
     made = (m for m in cluster.masters if m.pki is not None and m.pki.kubeadm and m.apiserver and not m.apiserver.unit)
     host = next((m.name for m in made if m.reachable), "")
     if not host:
         return ("to replace it, add a control plane node with the tool that installed this cluster",)
     return (
         f"to replace it, run on {host}: kubeadm init phase upload-certs --upload-certs (prints KEY)",
-        f"then on {host}: kubeadm token create --print-join-command --certificate-key KEY (prints the command for the new machine)",
+        f"then on {host}: kubeadm token create --print-join-command --certificate-key KEY"
+        " (prints the command for the new machine)",
     )

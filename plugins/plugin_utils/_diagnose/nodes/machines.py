@@ -23,11 +23,13 @@ _BALANCER = re.compile(r"haproxy|keepalived|nginx|envoy|kube-vip")
 
 @dataclass(frozen=True)
 class Wanted:
-    """What is read on one machine."""
+    """The paths and units to read from a machine for a backup or a rebuild."""
 
-    files: dict[str, str]  # path -> the component that it belongs to
+    # Maps each path to the component that uses it.
+    files: dict[str, str]
     trees: tuple[str, ...]
-    places: tuple[str, ...]  # directories without their content
+    # Directories without their content.
+    places: tuple[str, ...]
     units: tuple[str, ...]
     # For the runtime and each of these units, the directories of its settings.
     services: dict[str, tuple[str, ...]]
@@ -36,7 +38,7 @@ class Wanted:
 
 
 def unfit(node: Node) -> str:
-    """Why the files of this host would not make a working one; empty: nothing speaks against them."""
+    """Return why the host's files are no fit source for a backup or a rebuild, or ""."""
     if not node.reachable:
         return f"it is unreachable ({node.why})"
     if is_blank(node):
@@ -48,7 +50,7 @@ def unfit(node: Node) -> str:
 
 
 def wanted(node: Node, history: History) -> Wanted:
-    """history: its section changes, which lists what each component reads."""
+    """Return the paths and units to read from the node. `history` lists the files that each component reads."""
     files: dict[str, str] = {}
     for part, path in _files(node, history):
         if path.startswith("/") and (
@@ -78,6 +80,7 @@ def wanted(node: Node, history: History) -> Wanted:
 
 
 def _files(node: Node, history: History) -> Iterator[tuple[str, str]]:
+    """Yield (component or "", path) for each file that the node's facts name."""
     if (kubelet := node.kubelet) is not None:
         for cert in filter(None, (kubelet.ca, kubelet.client, kubelet.serving)):
             yield from (("kubelet", cert.path), ("kubelet", cert.cert_path), ("kubelet", cert.key_path))
@@ -97,7 +100,7 @@ def _files(node: Node, history: History) -> Iterator[tuple[str, str]]:
 
 
 def named_in(unit: str) -> tuple[list[str], list[str], list[str]]:
-    """The programs that the text of a unit starts, its working directories, and the other paths in it."""
+    """Return the programs, the working directories and the other paths that the text of a unit names."""
     text = re.sub(r"(?m)^\s*[#;].*", "", unit)
     programs = re.findall(r"(?m)^\s*ExecStart *= *[-@+!]*(/\S+)", text)
     places = re.findall(r"(?m)^\s*WorkingDirectory *= *-?(/\S+)", text)
@@ -120,7 +123,7 @@ def _units(node: Node) -> tuple[str, ...]:
 
 
 def outline(node: Node) -> Machine:
-    """All that its facts say. Its files, programs and addresses have to be read."""
+    """Build the node's Machine record from its facts. Files, programs and addresses are read later."""
     etcd, api, runtime = node.etcd, node.apiserver, node.runtime
     has_member = etcd is not None and etcd.here
     own = (etcd.unit or etcd.source, etcd.apiserver_unit or etcd.apiserver_manifest) if etcd and has_member else ()
@@ -153,6 +156,7 @@ def _overrides(flags: dict[str, str]) -> dict[str, tuple[str, ...]]:
 
 
 def _pairs(node: Node) -> Iterator[Pair]:
+    """Yield the key pairs of the node's CAs and service accounts."""
     if node.pki is None or not (node.is_master or (node.etcd is not None and node.etcd.here)):
         return
     for ca in (each for name in CAS if (each := node.pki.cert(name)) is not None):

@@ -1,4 +1,4 @@
-"""Who owns a node name: the node's own claim, against the inventory, the cluster's Node objects and etcd's members. Pure."""
+"""Decides which host owns a node name, by the inventory, certificates, Node objects and etcd's members. Pure."""
 
 from __future__ import annotations
 
@@ -35,20 +35,20 @@ _NAME = re.compile(r"[a-z0-9]([a-z0-9.-]*[a-z0-9])?")
 
 
 def reported_names(node: Node) -> tuple[str, ...]:
-    """The names that it reports; none if it was not inspected."""
+    """Return the node names that the host claims for itself; none if it was not inspected."""
     sources = node.kubelet.name_sources if node.kubelet is not None and node.reachable else ()
     return tuple(dict.fromkeys(source.partition("=")[2] for source in sources))
 
 
 def certified(kubelet: KubeletFacts) -> tuple[str, ...]:
-    """The names of client certificates in its files that the cluster's CA signed, however old they are."""
+    """Return the node names in the kubelet's CA-signed client certificates, including expired ones."""
     certs = [c for c in (kubelet.client, *kubelet.spare_clients) if c is not None and c.signed_by]
     names = (c.common_name.removeprefix(NODE_PREFIX) for c in certs if c.common_name.startswith(NODE_PREFIX))
     return tuple(dict.fromkeys(names))
 
 
 def is_renamed(kubelet: KubeletFacts) -> bool:
-    """Whether it would register under its host name, and its certificates are all for one other name."""
+    """Return whether the kubelet would register under its host name, while its certificates have one other name."""
     names = certified(kubelet)
     is_overridden = any(source.startswith("--hostname-override=") for source in kubelet.name_sources)
     by_host = not is_overridden and kubelet.cloud_provider in ("", "external")
@@ -56,21 +56,21 @@ def is_renamed(kubelet: KubeletFacts) -> bool:
 
 
 def same_host(inventory: str, name: str) -> bool:
-    """Whether an inventory host and a node have the same name, with or without a domain."""
+    """Return whether an inventory host and a node have the same name, with or without a domain."""
     short = (inventory.partition(".")[0], name.partition(".")[0])
     both_long = "." in inventory and "." in name
     return inventory == name or (short[0] == short[1] and not both_long and not short[0].isdigit())
 
 
 def _short(name: str) -> str:
-    """What names that match by same_host() share: all but the domain."""
+    """Strip the domain from a name; leave an IP address as it is."""
     short = name.partition(".")[0]
     return name if short.isdigit() else short
 
 
 @once
 def named_twice(cluster: Cluster) -> dict[str, tuple[str, ...]]:
-    """The names of each host that is in the inventory more than once."""
+    """Map each host whose machine is in the inventory more than once to all names of that machine."""
     names: dict[str, list[str]] = {}
     for node in cluster.nodes:
         if node.reachable and node.host is not None and node.host.machine:
@@ -80,7 +80,7 @@ def named_twice(cluster: Cluster) -> dict[str, tuple[str, ...]]:
 
 @once
 def _by_name(cluster: Cluster) -> dict[str, list[Node]]:
-    """The hosts by all their possible names."""
+    """Index the hosts by all their possible names, without domains."""
     found: dict[str, list[Node]] = {}
     for node in (*cluster.nodes, *cluster.unseen):
         names = (node.name, *reported_names(node), *(certified(node.kubelet) if node.kubelet is not None else ()))
@@ -90,13 +90,13 @@ def _by_name(cluster: Cluster) -> dict[str, list[Node]]:
 
 
 def called(name: str, cluster: Cluster) -> list[Node]:
-    """The hosts that may be that node: no other has that name by the inventory, itself or a certificate."""
+    """Return the hosts that may be the named node, by their inventory name, their own claim or a certificate."""
     return _by_name(cluster).get(_short(name), [])
 
 
 @once
 def names_unseen(cluster: Cluster) -> dict[str, str]:
-    """The node that each host outside --limit is by the inventory's name; empty: no node has that name."""
+    """Map each host outside --limit to the node with its inventory name, or to "" if there is none."""
     beats = heartbeats(cluster)
     by_short: dict[str, list[str]] = {}
     for name in beats.names if beats is not None else ():
@@ -109,7 +109,7 @@ def names_unseen(cluster: Cluster) -> dict[str, str]:
 
 @cache
 def plain(text: str) -> str:
-    """An address in canonical form; any other string unchanged."""
+    """Return an IP address in canonical form, and any other text unchanged."""
     try:
         return str(ipaddress.ip_address(text))
     except ValueError:
@@ -117,9 +117,10 @@ def plain(text: str) -> str:
 
 
 def holds(node: Node, *addresses: str) -> bool | None:
-    """Whether one of them is on it; None: could not tell, for its addresses could not all be read, or a virtual IP is asked for.
+    """Return whether the node owns one of the addresses, or None if that is unknown.
 
-    That it is here now does not make it this node's: keepalived or kube-vip put it there, and on another one tomorrow.
+    It is unknown if the node's addresses were not all read, or if only a virtual IP matches: keepalived or kube-vip may
+    move that to another node.
     """
     kubelet = node.kubelet
     if kubelet is None or not kubelet.addresses:
@@ -133,7 +134,7 @@ def holds(node: Node, *addresses: str) -> bool | None:
 
 @once
 def _objects(cluster: Cluster) -> dict[str, dict[int, NodeObject]]:
-    """The Node objects with their places in the list, by what may make a host theirs: name and addresses."""
+    """Index the Node objects, each with its position in the list, by short name and by address."""
     beats = heartbeats(cluster)
     found: dict[str, dict[int, NodeObject]] = {}
     for place, there in enumerate(beats.nodes.values() if beats is not None else ()):
@@ -143,7 +144,7 @@ def _objects(cluster: Cluster) -> dict[str, dict[int, NodeObject]]:
 
 
 def objects_near(node: Node, cluster: Cluster) -> list[NodeObject]:
-    """The Node objects that may be this host by name or address; all if not all its addresses could be read."""
+    """Return the Node objects that match the host's name or addresses; all if its addresses were not all read."""
     kubelet, beats = node.kubelet, heartbeats(cluster)
     if kubelet is None or not kubelet.addresses or kubelet.addresses_cut:
         return list(beats.nodes.values()) if beats is not None else []
@@ -158,7 +159,7 @@ def objects_near(node: Node, cluster: Cluster) -> list[NodeObject]:
 
 
 def _claims(node: Node, name: str) -> str:
-    """Why this inventory host is the node of that name, in one clause; empty: it is not."""
+    """Return the evidence that this host is the named node, or ""."""
     kubelet = node.kubelet
     if kubelet is not None and node.reachable:
         mine = certified(kubelet)
@@ -174,7 +175,7 @@ def _claims(node: Node, name: str) -> str:
 
 
 def _holder(name: str, claiming: list[Node], beats: Heartbeats | None) -> Node | None:
-    """Which of several owns it: by the operator's inventory, else by the Node object's address, else by the CA's signature."""
+    """Return the claimant that owns the name, or None. The inventory decides, then the Node's address, then the CA."""
     there = beats.nodes.get(name) if beats is not None else None
     for good in (
         [n for n in claiming if same_host(n.name, name)],
@@ -187,7 +188,7 @@ def _holder(name: str, claiming: list[Node], beats: Heartbeats | None) -> Node |
 
 
 def taken(node: Node, name: str, cluster: Cluster) -> str:
-    """Who else holds that name, in one clause; empty: nobody that is known, or it could not be determined (may_be_taken)."""
+    """Return a clause that says who else owns the node name, or "" if no other owner is known."""
     others = [(n, why) for n in called(name, cluster) if n.name != node.name and (why := _claims(n, name))]
     if others and _holder(name, [node, *(n for n, __ in others)], heartbeats(cluster)) is not node:
         return f"{name} is the node of inventory host {briefly([n.name for n, __ in others])} ({others[0][1]})"
@@ -196,7 +197,7 @@ def taken(node: Node, name: str, cluster: Cluster) -> str:
 
 
 def may_be_taken(node: Node, name: str, cluster: Cluster) -> str:
-    """The same, or why it cannot be determined, in one clause: steps that use the name must not run."""
+    """Return who else owns the node name or why that is unknown, or "" if steps may use the name."""
     hosts, here = _etcd_member(node, name, cluster)
     unsure = f"it is unknown whether it is the etcd member {name} at {hosts}: {_unread(node)}"
     return taken(node, name, cluster) or (unsure if here is None else "")
@@ -212,7 +213,10 @@ def _unread(node: Node) -> str:
 
 
 def _etcd_member(node: Node, name: str, cluster: Cluster) -> tuple[str, bool | None]:
-    """Where a member of that name runs, which may not be this node's, and whether that is here (yes if there is none)."""
+    """Return the addresses of the etcd member with that name, and whether the node has them (None: unknown).
+
+    Return ("", True) if no member conflicts with the node.
+    """
     if same_host(node.name, name) or (node.etcd is not None and node.etcd.name == name):
         return "", True
     for master in cluster.masters:
@@ -225,7 +229,10 @@ def _etcd_member(node: Node, name: str, cluster: Cluster) -> tuple[str, bool | N
 
 
 def name_to_sign(node: Node, cluster: Cluster) -> tuple[str, str]:
-    """(the one name a certificate may be signed for, why none may be): what several sources agree upon and nobody else holds."""
+    """Return (name, "") if a certificate may be signed for the node's name, else ("", reason).
+
+    Several sources must agree on the name, and no other host may own it.
+    """
     kubelet = node.kubelet
     names = reported_names(node)
     if kubelet is None or not names:
@@ -243,7 +250,7 @@ def name_to_sign(node: Node, cluster: Cluster) -> tuple[str, str]:
 
 
 def _contradicted(node: Node, kubelet: KubeletFacts, name: str, cluster: Cluster) -> str:
-    """Which source disagrees, or that there is none besides the node itself, in one clause."""
+    """Return why the node's name is contradicted or unconfirmed by other sources, or ""."""
     alike = same_host(node.name, name)
     older = [w for w in kubelet.older_names if w.partition("=")[2] != name]
     if older and name not in certified(kubelet):

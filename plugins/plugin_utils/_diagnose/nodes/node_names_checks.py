@@ -45,9 +45,9 @@ def twice(node: Node, cluster: Cluster) -> Verdict:
 
 @check("kubelet.node_name_taken", needs=("kubelet",))
 def node_name_taken(node: Node, cluster: Cluster) -> Verdict:
-    """The host uses the name of another node, for example after a machine was cloned. The owner of the name is determined from
-    the inventory, the address of the Node object, the CA's signature or an etcd member. If none of them can tell, all hosts
-    with that name are reported.
+    """The host uses the name of another node, for example after a machine was cloned. The owner of the name is
+    determined from the inventory, the address of the Node object, the CA's signature or an etcd member. If none of them
+    can tell, all hosts with that name are reported.
 
     Repair: reported only; nothing is signed or started under that name.
     """
@@ -76,8 +76,8 @@ def node_name_taken(node: Node, cluster: Cluster) -> Verdict:
 
 @check("kubelet.host_name_changed", needs=("kubelet",), explained_by=("kubelet.node_name_taken",))
 def host_name_changed(node: Node, cluster: Cluster) -> Verdict:
-    """The host name has changed since the node joined the cluster, for example by DHCP or cloud-init. The API server rejects a
-    kubelet that registers under a name other than the one in its certificate.
+    """The host name has changed since the node joined the cluster, for example by DHCP or cloud-init. The API server
+    rejects a kubelet that registers under a name other than the one in its certificate.
 
     Repair: `host_name`: restores the old name persistently.
     """
@@ -93,15 +93,16 @@ def host_name_changed(node: Node, cluster: Cluster) -> Verdict:
         return CouldNotTell(f"the host name is {kubelet.hostname}, the certificate that of {names[0]}, and {why}")
     return Found(
         "critical",
-        f"the host name of {node.name} has changed from {names[0]} to {kubelet.hostname}, which its certificate does not allow",
+        f"the host name of {node.name} has changed from {names[0]} to {kubelet.hostname},"
+        " which its certificate does not allow",
         (f"{', '.join(kubelet.name_sources)}",),
     )
 
 
 @check("node.missing", layer="controllers", needs=("kubelet",), explained_by=("kubelet.node_name_taken",))
 def node_missing(node: Node, cluster: Cluster) -> Iterator[Verdict]:
-    """There is a Node object with the inventory name or an address of this host, but no host uses that node name any more. A
-    warning if the host is a healthy node under another name. Unknown if the addresses could not be compared.
+    """There is a Node object with the inventory name or an address of this host, but no host uses that node name any
+    more. A warning if the host is a healthy node under another name. Unknown if the addresses could not be compared.
 
     Repair: reported only.
     """
@@ -124,7 +125,8 @@ def node_missing(node: Node, cluster: Cluster) -> Iterator[Verdict]:
     for name, was in lost.items():
         if was is None or elsewhere is None:
             yield CouldNotTell(
-                f"no host uses the node name {name}, and the addresses of that node could not be compared with those of {node.name}"
+                f"no host uses the node name {name},"
+                f" and the addresses of that node could not be compared with those of {node.name}"
             )
             continue
         if elsewhere and not same_host(node.name, name):
@@ -138,13 +140,13 @@ def node_missing(node: Node, cluster: Cluster) -> Iterator[Verdict]:
 
 
 def _was(node: Node, there: NodeObject) -> bool | None:
-    """By its name or its address; None: its addresses could not be compared."""
+    """Return whether the Node object has the host's name or address; None if the addresses could not be compared."""
     return same_host(node.name, there.name) or (bool(there.addresses) and holds(node, *there.addresses))
 
 
 @once
 def _unclaimed(cluster: Cluster) -> frozenset[str]:
-    """The Node objects whose name no host uses (for hosts that were not inspected: by the inventory)."""
+    """Return the names of Node objects that no host uses. An uninspected host counts with its inventory name."""
     beats = heartbeats(cluster)
     return frozenset(name for name in (beats.nodes if beats is not None else ()) if not _claimed(name, cluster))
 
@@ -156,7 +158,7 @@ def _claimed(name: str, cluster: Cluster) -> bool:
 
 
 def _registers_as_another(node: Node, names: tuple[str, ...], beats: Heartbeats, cluster: Cluster) -> bool | None:
-    """It was renamed and is a separate node now; None: its addresses could not be compared."""
+    """Return whether the host is a live node under its new name; None if the addresses could not be compared."""
     pulse = beats.pulses.get(("kube-node-lease", names[0]))
     there = beats.nodes.get(names[0])
     if len(names) != 1 or there is None or pulse is None or not pulse.fresh or may_be_taken(node, names[0], cluster):

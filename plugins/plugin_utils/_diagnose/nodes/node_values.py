@@ -1,4 +1,4 @@
-"""A file of another node, or of the whole cluster, as this node would have it: with its own names and addresses. Pure."""
+"""Adapts a configuration file of a peer or of the cluster to this node's names and addresses. Pure."""
 
 from __future__ import annotations
 
@@ -11,7 +11,7 @@ from ..edits.setting_lines import Line, said_in
 
 __all__ = ["address_swaps", "as_own", "is_own_value", "swapped", "swaps_of", "without_own_values"]
 
-# Their values cannot be derived from those of a peer. With a variable's or a setting's name for each flag.
+# Flags, variables and settings whose values cannot be derived from those of a peer.
 _OWN = (
     *(
         "initial-cluster",
@@ -30,14 +30,14 @@ _NAMES = ("cluster", "current-context", "name", "namespace", "user")  # those in
 
 
 def is_own_value(file: ConfigFile, line: Line) -> bool:
-    """Whether it says nothing that the line differs from that of another node."""
+    """Return whether the line is expected to differ from node to node."""
     if file.form == "kubeconfig":
         return line.path[-1] in _NAMES and bool(line.value)
     return line.flag.removeprefix("--") in _OWN or any(key in _OWN for key in line.path)
 
 
 def as_own(text: str, file: ConfigFile, peer: Node, node: Node) -> str:
-    """The peer's text for this node's file. A line that both have stays: it may name the peer for good reason."""
+    """Adapt the peer's text to this node. Keep a line that both files have: it may name the peer for good reason."""
     if file.form == "kubeconfig" and not (node.is_master and peer.is_master):
         return _with_server(text, file, peer, node)
     swaps, shared = swaps_of(peer, node), {line.text for line in said_in(file.text, file.form)}
@@ -46,7 +46,7 @@ def as_own(text: str, file: ConfigFile, peer: Node, node: Node) -> str:
 
 
 def swapped(text: str, swaps: Mapping[str, str]) -> str:
-    """With the names and addresses of swaps_of. A line that has those of both nodes stays: it lists all members."""
+    """Replace names and addresses as `swaps` says. Keep a line that already has a new one: it lists all members."""
     words = "|".join(map(re.escape, sorted({*swaps, *swaps.values()}, key=len, reverse=True))) or "(?!)"
     # Only where a value or the host of a URL begins: a node may be called "master" or "etcd".
     pattern = re.compile(rf"(?:(?<=[=,\[])|(?<=//)|(?<=: )|(?<=[= ][\"']))({words})(?![\w.-])")
@@ -59,14 +59,14 @@ def swapped(text: str, swaps: Mapping[str, str]) -> str:
 
 
 def without_own_values(text: str) -> str:
-    """A kubelet's flags or settings without those that only the node that has them may have."""
+    """Remove node-specific flags and settings, such as the provider ID, from a kubelet's file."""
     flags = "|".join(name for name in _OWN if name.islower() and not name.startswith("initial"))
     text = re.sub(rf"--({flags})[= ][^\s\"']*", "", text)
     return re.sub(r"(?m)^(podCIDR|providerID|reservedSystemCPUs):.*\n", "", text)
 
 
 def _with_server(text: str, file: ConfigFile, peer: Node, node: Node) -> str:
-    """The kubelet of a control plane node may use its own API server. All others use that of the administrator."""
+    """Adapt the server in a peer's kubeconfig: a master may use its own API server, a worker that of admin.conf."""
     own, theirs = _SERVER.search(file.text), _SERVER.search(text)
     if theirs is None or peer.is_master == node.is_master:
         return text
@@ -81,7 +81,7 @@ def _with_server(text: str, file: ConfigFile, peer: Node, node: Node) -> str:
 
 
 def swaps_of(peer: Node, node: Node) -> dict[str, str]:
-    """The peer's names and addresses, each with the one that has the same place on this node."""
+    """Map the peer's names and addresses to their counterparts on this node."""
     if peer.kubelet is None or node.kubelet is None:
         return {}
     theirs, ours = ([each for each in k.addresses if each[1] not in k.floating] for k in (peer.kubelet, node.kubelet))
@@ -138,13 +138,13 @@ def _host(server: str) -> str:
 
 
 def _in_common(one: str, other: str) -> int:
-    """How many parts two addresses begin with alike: the most for those of one network."""
+    """Count the leading parts that two addresses share. Addresses of one network share the most."""
     parts = list(zip(re.split("[.:]", one), re.split("[.:]", other), strict=False))
     return next((number for number, (a, b) in enumerate(parts) if a != b), len(parts))
 
 
 def _with_own_flags(line: str, own_text: str) -> str:
-    """In a line with several flags, as units have them."""
+    """Give node-specific flags in a peer's line this node's values, and drop those that this node does not set."""
     for name in _OPTIONAL:
         flag = rf"--{name}=[^\s\"']*"
         own = re.search(flag, own_text)

@@ -70,8 +70,8 @@ __all__ = ["node_not_ready"]
     },
 )
 def node_not_ready(node: Node, cluster: Cluster) -> Verdict:
-    """The kubelet does not renew the lease of its node, or it reports the node as not Ready (with reason and message of the
-    condition).
+    """The kubelet does not renew the lease of its node, or it reports the node as not Ready (with reason and message of
+    the condition).
 
     Repair: repair its cause.
 
@@ -102,7 +102,8 @@ def node_not_ready(node: Node, cluster: Cluster) -> Verdict:
             f"the kubelet of {pulse.lease.name} has not renewed its lease for {_age(pulse)}",
             (
                 *_last_error(node),
-                f"Lease kube-node-lease/{pulse.lease.name}: renewTime {pulse.lease.renewed}, more than {STALE:.0f} s ago",
+                f"Lease kube-node-lease/{pulse.lease.name}: renewTime {pulse.lease.renewed},"
+                f" more than {STALE:.0f} s ago",
                 f"read through {pulse.reported_by}",
             ),
             settling=True,
@@ -116,7 +117,7 @@ def node_not_ready(node: Node, cluster: Cluster) -> Verdict:
 
 
 def _last_error(node: Node) -> tuple[str, ...]:
-    """Why its kubelet failed to report, from its log."""
+    """Return as evidence the logged error with which the kubelet last failed to report, if any."""
     error = node.kubelet.needs.api_error if node.kubelet is not None else ""
     error = error or (node.controllers.kubelet_error if node.controllers is not None else "")
     return (f"the kubelet: {error}",) if error else ()
@@ -124,7 +125,7 @@ def _last_error(node: Node) -> tuple[str, ...]:
 
 @once
 def _nameless(cluster: Cluster) -> Verdict:
-    """Only the inventory name of a host outside --limit is known. If no node has it, it may be any unclaimed node."""
+    """Judge a host outside --limit whose inventory name no node has. It may be any unclaimed node."""
     if why := why_unlisted(cluster, "nodes"):
         return CouldNotTell(why)
     beats = heartbeats(cluster) or Heartbeats({}, {})
@@ -139,7 +140,7 @@ def _nameless(cluster: Cluster) -> Verdict:
 
 
 def _not_ready(claimed: NodeObject, pulse: Pulse) -> Verdict:
-    """The node status that its running kubelet reports."""
+    """Return the finding for a node whose running kubelet reports it as not Ready."""
     why = claimed.message or claimed.reason
     since = f" since {claimed.since}" if claimed.since else ""
     condition = f"Ready: {claimed.ready or 'unknown'}{since}" + (f", reason {claimed.reason}" if claimed.reason else "")
@@ -152,7 +153,7 @@ def _not_ready(claimed: NodeObject, pulse: Pulse) -> Verdict:
 
 
 def _no_object(node: Node) -> Verdict:
-    """A kubelet creates its Node object only at startup."""
+    """Return the finding for a deleted Node object. It may settle while the kubelet starts and registers."""
     kubelet = node.kubelet
     starting = kubelet is not None and (
         not kubelet.healthy or (kubelet.active_for is not None and kubelet.active_for <= STALE)
@@ -162,7 +163,8 @@ def _no_object(node: Node) -> Verdict:
         f"the Node object of {node.name} was deleted; its kubelet creates a new one only when it starts",
         (
             f"no Node object named {', '.join(names_of(node))}",
-            "a restart of the kubelet registers the node again, without the labels, taints and annotations that were added",
+            "a restart of the kubelet registers the node again, without the labels,"
+            " taints and annotations that were added",
         ),
         settling=starting,
         code="node.object_missing",
@@ -192,7 +194,8 @@ def _no_lease(node: Node, beats: Heartbeats) -> Verdict:
     explained_by=("etcd.no_space@any", "etcd.data_corrupt@any", "apiserver.not_ready@any"),
 )
 def unlisted_not_ready(node: Node, cluster: Cluster) -> Verdict:
-    """A node of the cluster that is in neither of the inventory's groups `masters` and `workers` is not Ready, or does not renew its lease.
+    """A node of the cluster that is in neither of the inventory's groups `masters` and `workers` is not Ready, or does
+    not renew its lease.
 
     Repair: reported only: add it to the inventory, or delete its Node object if its machine is gone.
     """
@@ -214,8 +217,9 @@ def unlisted_not_ready(node: Node, cluster: Cluster) -> Verdict:
 
 @check("node.gone", layer="controllers", on="masters", needs=("controllers",), reported_by=who_answers)
 def node_gone(node: Node, cluster: Cluster) -> Iterator[Verdict]:
-    """The cluster still has the Node object of a node that will not come back according to the consent `host.gone=HOST`.
-    Until it is deleted, pods with a fixed name (StatefulSets) do not start elsewhere, and volumes stay attached to it.
+    """The cluster still has the Node object of a node that will not come back according to the consent
+    `host.gone=HOST`. Until it is deleted, pods with a fixed name (StatefulSets) do not start elsewhere, and volumes
+    stay attached to it.
 
     Repair: `node_delete`, with consent.
     """
@@ -248,8 +252,8 @@ def node_gone(node: Node, cluster: Cluster) -> Iterator[Verdict]:
     reported_by=who_answers,
 )
 def pods_terminating(node: Node, cluster: Cluster) -> Iterator[Verdict]:
-    """Pods stay Terminating on a node whose kubelet is silent, because only that kubelet can confirm their end. Pods of StatefulSets do
-    not start elsewhere meanwhile, and volumes stay attached.
+    """Pods stay Terminating on a node whose kubelet is silent, because only that kubelet can confirm their end. Pods of
+    StatefulSets do not start elsewhere meanwhile, and volumes stay attached.
 
     Repair: reported only, with the command for a machine that is known to be off. Finalizers are never removed.
     """
@@ -263,7 +267,7 @@ def pods_terminating(node: Node, cluster: Cluster) -> Iterator[Verdict]:
         host = next(iter(called(there.name, cluster)), None)
         names = {*there.addresses, host.name if host else ""}
         if (host is not None and host.kubelet is not None) or names & expected_down(cluster.settings):
-            continue  # they end when it is repaired, or is back
+            continue  # the pods end once the node is repaired or back
         way = (
             f"allow host.gone={host.name} and node.gone={host.name}"
             if host and not host.reachable
@@ -271,13 +275,14 @@ def pods_terminating(node: Node, cluster: Cluster) -> Iterator[Verdict]:
         )
         yield Found(
             "warning",
-            f"pods stay Terminating on {there.name}, whose kubelet has been silent since {there.since}: {briefly(there.terminating)}",
+            f"pods stay Terminating on {there.name}, whose kubelet has been silent since {there.since}:"
+            f" {briefly(there.terminating)}",
             (*_hanging("attached volumes", there.volumes), f"start the machine; only if it is off for ever: {way}"),
         )
 
 
 def _pods_unread(facts: ControllersFacts) -> str:
-    """The probe asks for the pods of twenty nodes that are not Ready."""
+    """Return why the pods of some unready nodes were not read, or "". The probe asks for at most twenty nodes."""
     if why := facts.unread.get("hanging"):
         return f"the pods of nodes that are not Ready could not be listed: {why}"
     down = [n for n in facts.nodes if n.ready != "True"]
@@ -290,7 +295,7 @@ def _pods_unread(facts: ControllersFacts) -> str:
 
 
 def _hanging(what: str, names: tuple[str, ...] | None) -> tuple[str, ...]:
-    """What is bound to a node, the operator's workloads first."""
+    """Return an evidence line that lists a node's pods or volumes, those of kube-system last."""
     if names is None:
         return (f"its {what} could not be listed",)
     known = sorted(names, key=lambda name: (name.startswith("kube-system/"), name))
@@ -300,7 +305,7 @@ def _hanging(what: str, names: tuple[str, ...] | None) -> tuple[str, ...]:
 
 @once
 def _rewound(cluster: Cluster) -> float:
-    """When the data of etcd became older than what its clients had seen, by the controller's clock; 0: never."""
+    """Return when etcd was last restored from older data, by the controller's clock, or 0."""
     return max(
         (m.etcd.rewound - (m.clock_skew or 0) for m in cluster.etcd_hosts if m.etcd and m.etcd.rewound), default=0
     )
@@ -308,8 +313,8 @@ def _rewound(cluster: Cluster) -> float:
 
 @check("node.cache_outdated", layer="controllers", needs=("kubelet",))
 def cache_outdated(node: Node, cluster: Cluster) -> Verdict:
-    """etcd was restored from older data, and the kubelet has been running since before: it waits for changes after a revision that is
-    lost, and does not see new pods.
+    """etcd was restored from older data, and the kubelet has been running since before: it waits for changes after a
+    revision that is lost, and does not see new pods.
 
     Repair: `kubelet_relist`: restarts the kubelet; containers keep running.
     """

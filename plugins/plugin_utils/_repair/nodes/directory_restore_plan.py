@@ -76,7 +76,7 @@ def _mirrored(node: Node, cluster: Cluster) -> dict[str, str]:
 
 
 def _effect(node: Node, args: Mapping[str, Any]) -> Node:
-    """What the manifests name is not predicted: the next phases look again."""
+    """Predict the node with all layers unknown: the next phases inspect it again."""
     unknown: dict[str, Any] = dict.fromkeys(LAYERS)
     return replace(node, **unknown, sections=dict.fromkeys(LAYERS, "its manifests would be restored"))
 

@@ -15,7 +15,7 @@ __all__ = ["apply", "without"]
 
 
 def apply(work: Work, step: Step) -> Iterator[Part]:
-    """kubeadm join would query the etcd of each node in ClusterStatus."""
+    """Delete the Node objects and their entries in ClusterStatus, whose etcd members kubeadm join would query."""
     args = dict(step.args)
     names: dict[str, str] = args.pop("nodes")  # and when their kubelets last renewed their leases
     for name, renewed in names.items():
@@ -26,7 +26,7 @@ def apply(work: Work, step: Step) -> Iterator[Part]:
 
 
 def without(names: Collection[str], status: str) -> str:
-    """A ClusterStatus without these nodes; empty: it does not have them, or cannot be understood."""
+    """Return the ClusterStatus without these nodes, or "" if it is unreadable, unchanged or would be empty."""
     try:
         data = yaml.safe_load(status)
         known = dict(data["apiEndpoints"])

@@ -43,7 +43,7 @@ _ONCE = ("bootstrap-kubelet.conf", "super-admin.conf")  # files that kubeadm giv
 
 
 def apply(work: Work, step: Step) -> Iterator[Part]:
-    """A mark on the node says that it is incomplete, so an interrupted run is repeated from the beginning."""
+    """Check the machine, then write its files and load images. A mark on it makes an interrupted rebuild start over."""
     is_saved = step.args["source"] == BACKUP
     machine, files = _saved(work, step.host) if is_saved else _of_peer(work, step)
     if step.args["keeps_etcd"]:
@@ -66,6 +66,7 @@ def apply(work: Work, step: Step) -> Iterator[Part]:
 
 
 def _saved(work: Work, host: str) -> tuple[Machine, _Files]:
+    """Return the host's record and files from the backup."""
     with unpacked(work) as unpacker:
         machine, contents = unpacker.index.machine(host), unpacker.files([host])
     if machine is None:
@@ -78,7 +79,7 @@ def _saved(work: Work, host: str) -> tuple[Machine, _Files]:
 
 
 def _of_peer(work: Work, step: Step) -> tuple[Machine, _Files]:
-    """Without what only that node has."""
+    """Read the peer's record and files, without those that belong to that node only."""
     peer = _inspected(work, step.args["source"])
     try:
         machine, contents = read_machine(work, peer, Cluster((peer,), datetime.now(timezone.utc)))
@@ -119,7 +120,7 @@ def _inspected(work: Work, host: str) -> Node:
 
 
 def _adapted(work: Work, step: Step, model: Machine, files: _Files, answer: Answer) -> _Files:
-    """answer: of the machine itself, with its name and addresses."""
+    """Adapt the model's files and certificates to this machine, whose name and addresses are in `answer`."""
     hostname = answer.values["hostname"]
     addresses = [each.split() for each in answer.values["addresses"].split(",") if len(each.split()) == 2]
     if not addresses:
@@ -147,7 +148,10 @@ def _adapted(work: Work, step: Step, model: Machine, files: _Files, answer: Answ
 
 
 def _signed(work: Work, step: Step, request: Request) -> bytes:
-    """On a host with the key of its CA, for as long as the model is valid in all, and at least a year."""
+    """Sign the request on a host with its CA's key, and return the certificate; b"" if no known CA signed the model.
+
+    The lifetime is that of the model certificate and at least a year, but ends with the CA's.
+    """
     cas = {str(number): load_pems(each["pem"])[0] for number, each in enumerate(step.args["signers"])}
     if not (number := signer(request.like, cas.items())):
         return b""
@@ -169,10 +173,13 @@ def _signed(work: Work, step: Step, request: Request) -> bytes:
 
 
 def _put_args(machine: Machine, files: _Files, source: str) -> dict[str, Any]:
-    """Directories and links come before what is in them, and manifests last: a kubelet could start at any time."""
+    """Return the arguments with which machine_put.sh writes the files.
+
+    Directories and links come before their content, and manifests last: a kubelet could start at any time.
+    """
 
     def row(entry: Entry, data: bytes) -> str:
-        # What the machine still has of these is its own, or its package's.
+        # If the machine still has such a file, it is its own or its package's, and stays.
         is_packaged = entry.path.startswith(("/usr/", "/lib/", "/root/")) and not entry.path.startswith(_OF_SERVICES)
         is_kept = (
             entry.is_named
@@ -205,7 +212,7 @@ def _put_args(machine: Machine, files: _Files, source: str) -> dict[str, Any]:
 
 
 def _images(work: Work, step: Step, machine: Machine, files: _Files) -> Iterator[Part]:
-    """Those of the backup. No kubelet pulls the image of a held etcd, whose tools the restore needs."""
+    """Load missing images from the backup, and pull the image of the held etcd, whose tools the restore needs."""
     store = {"runtime": machine.runtime, "socket": machine.socket}
     backup = work.store.backup()
     saved = backup.index.images if backup is not None else ()

@@ -39,7 +39,10 @@ _LATER = (
 
 
 def _plan(node: Node, cluster: Cluster, findings: tuple[Finding, ...]) -> Planned:
-    """A node that works is newer than any backup. One that does not may have a fault that the backup lacks."""
+    """Plan to rebuild the node from a working peer of its role, else from the backup, else from any usable peer.
+
+    A working peer is newer than any backup. A broken one may have a fault that the backup lacks.
+    """
     peer, machine = _peer(node, cluster), saved(node, cluster)
     # Its etcd may have survived, as a unit with its settings elsewhere.
     common = {"keeps_etcd": node.etcd is not None and node.etcd.parses and node.etcd.data_there, "do": "check"}
@@ -52,14 +55,18 @@ def _plan(node: Node, cluster: Cluster, findings: tuple[Finding, ...]) -> Planne
     if peer is None:
         lacks = ", and the backup does not have it" if cluster.backup is not None else ""
         raise Refuse(
-            f"no node of the same role is left to rebuild {node.name} from, or none has the keys of the CAs{lacks}{backup_hint(cluster)}"
+            f"no node of the same role is left to rebuild {node.name} from,"
+            f" or none has the keys of the CAs{lacks}{backup_hint(cluster)}"
         )
     args = {**common, **_of_peer(node, peer, cluster), "source": peer.name}
     return Planned(f"rebuild {node.name} like {peer.name}, with certificates of its own", args, _consent(node, cluster))
 
 
 def _consent(node: Node, cluster: Cluster, is_saved: bool = False) -> str:
-    """If the whole control plane is lost, one consent covers its machines and etcd."""
+    """Return the given consent that covers the rebuild, or refuse and ask for one.
+
+    If the whole control plane is lost, one consent covers its machines and etcd.
+    """
     own, whole = _CONSENT.replace("HOST", node.name), restore_consent(cluster)
     is_covered = is_saved and node in cluster.control_plane
     if given := next((name for name in (own, *[whole] * is_covered) if name in cluster.allow), ""):
@@ -68,7 +75,8 @@ def _consent(node: Node, cluster: Cluster, is_saved: bool = False) -> str:
         lacks = lacks_of(cluster.backup.index.machines) if cluster.backup is not None else []
         notes = "".join(f". Note: {each}" for each in lacks[:5])
         raise Refuse(
-            f"no machine of the control plane has its data. The cluster can return to {of_when(cluster)}: all later changes are lost, and"
+            f"no machine of the control plane has its data. The cluster can return to {of_when(cluster)}:"
+            " all later changes are lost, and"
             f" pods that were created since are stopped{notes}{other_backups(cluster.backup)}",
             whole,
         )
@@ -114,14 +122,14 @@ def _of_peer(node: Node, peer: Node, cluster: Cluster) -> dict[str, Any]:
 
 
 def _node_name(node: Node, cluster: Cluster) -> str:
-    """Of the Node object at its address, which has its labels and taints. Empty: there is none."""
+    """Return the name of the Node object at the host's address, which has its labels and taints, or ""."""
     beats = heartbeats(cluster)
     objects = (each for master in cluster.masters if beats and master.controllers for each in master.controllers.nodes)
     return next((each.name for each in objects if node.login in each.addresses or holds(node, *each.addresses)), "")
 
 
 def _shared_manifests(peer: Node, cluster: Cluster) -> list[str]:
-    """A static pod that only some nodes of a role have was put there for them."""
+    """Return the peer's manifests of the control plane, and those that all healthy nodes of its role have."""
     others = [
         each.kubelet
         for each in cluster.hosts
@@ -132,7 +140,7 @@ def _shared_manifests(peer: Node, cluster: Cluster) -> list[str]:
 
 
 def _signers(cluster: Cluster) -> list[dict[str, str]]:
-    """For each CA a host that has its key. None while the nodes disagree about it."""
+    """Return for each CA a host that has its key. Skip a CA that the nodes disagree about."""
     found: dict[str, dict[str, str]] = {}
     for host in (each for each in cluster.control_plane if each.reachable and not is_blank(each)):
         for ca in (
@@ -154,7 +162,7 @@ def _signers(cluster: Cluster) -> list[dict[str, str]]:
 
 
 def _peer(node: Node, cluster: Cluster) -> Node | None:
-    """A worker can also be made like a node of another role, from the files of its kubelet."""
+    """Return the best peer to rebuild the node from, or None. A worker can use the kubelet files of any role."""
     signed = {each["key"] for each in _signers(cluster)}
     is_worker = node not in cluster.control_plane
 
@@ -185,11 +193,12 @@ def _works(peer: Node, cluster: Cluster) -> bool:
 
 
 def _can_be_one(finding: Finding, node: Node, cluster: Cluster) -> bool:
+    """Return whether the host is a bare machine that the backup or a peer can make a node."""
     return node.is_bare and (saved(node, cluster) is not None or _peer(node, cluster) is not None)
 
 
 def _effect(node: Node, args: Mapping[str, Any]) -> Node:
-    """What it needs then is not predicted: the next phases look again."""
+    """Predict the node with all layers unknown: the next phases inspect it again."""
     unknown: dict[str, Any] = dict.fromkeys(LAYERS)
     return replace(node, **unknown, sections=dict.fromkeys(LAYERS, "the node would be rebuilt"))
 
@@ -212,14 +221,16 @@ register(
         undo=Undoing("never", "the node is a part of the cluster again: drain and reset it to take it out"),
         doc="""Give a machine that was reset or installed again the files of a node.
 
-The files come from a working node of the same role, with the names and addresses of this one: units, manifests, and the files that they
-name, such as the encryption configuration and the audit policy. Each certificate that names that node is issued again, with a new key.
-A worker gets no key of a CA or of an administrator. Without such a node, the machine gets its own files from the backup, and must have
-the same host name as then, and the same address unless the run has the consent to move it.
+The files come from a working node of the same role, with the names and addresses of this one: units, manifests, and the
+files that they name, such as the encryption configuration and the audit policy. Each certificate that names that node
+is issued again, with a new key. A worker gets no key of a CA or of an administrator. Without such a node, the machine
+gets its own files from the backup, and must have the same host name as then, and the same address unless the run has
+the consent to move it.
 
-Refused before anything is written if a program is missing or of another minor version, or if etcd or kube-apiserver still runs there.
-Its etcd member and the API server beside it are kept from starting. Later phases renew expired certificates, start the kubelet, and
-replace the member or restore etcd. The Node object stays, with its labels and taints.
+Refused before anything is written if a program is missing or of another minor version, or if etcd or kube-apiserver
+still runs there. Its etcd member and the API server beside it are kept from starting. Later phases renew expired
+certificates, start the kubelet, and replace the member or restore etcd. The Node object stays, with its labels and
+taints.
 
 Needs the consent C(node.rebuild=HOST), or C(backup.restore=TIME) for the machines of the control plane.
 """,

@@ -1,6 +1,6 @@
 # shellcheck shell=sh
 # Restarts the kubelet, which then creates its Node object again. KR_ARG_MARK: the name of a control plane node, which
-# gets the label and the taint of its role back. KR_ARG_LABELS: pods have no other place, so only these (a merge patch).
+# gets the label and the taint of its role back. KR_ARG_LABELS: a merge patch to apply instead, if there is no worker.
 # Optional: conf_dir healthz labels mark
 
 # kubeadm fails until the kubelet has registered.

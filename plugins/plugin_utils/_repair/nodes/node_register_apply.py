@@ -12,7 +12,7 @@ __all__ = ["apply"]
 
 
 def apply(work: Work, step: Step) -> Iterator[Part]:
-    """A worker has no credential of an administrator, so a control plane node asks."""
+    """Confirm that the Node object is gone, then restart the kubelet. A master asks: workers lack admin rights."""
     args = dict(step.args)
     asked = work.pipe("api.sh x509.sh admin.sh node_absent.sh", args.pop("absent"), at=args.pop("asker"))
     confirmed = work.outcome(asked, step.title)

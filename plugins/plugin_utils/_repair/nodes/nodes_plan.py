@@ -26,7 +26,7 @@ _LABELS = json.dumps({"metadata": {"labels": dict.fromkeys(_ROLES, "")}})
 
 
 def _plan(node: Node, cluster: Cluster, findings: tuple[Finding, ...]) -> Planned:
-    """Refused where the kubelet may not start."""
+    """Plan to restart the kubelet, so that it registers the node. Refuse if it must not or could not start."""
     kubelet = facts_of(node, KubeletFacts)
     if started_empty(cluster):
         raise Refuse(
@@ -46,7 +46,7 @@ def _plan(node: Node, cluster: Cluster, findings: tuple[Finding, ...]) -> Planne
 
 
 def _has_workers(cluster: Cluster) -> bool:
-    """Whether pods have a place beside the control plane: without one, nobody wants kubeadm's taint."""
+    """Return whether the cluster has a worker. Without one, kubeadm's taint would leave pods no place."""
     beats = heartbeats(cluster)
     others = beats.nodes.values() if beats is not None else ()
     return bool(cluster.workers) or any(not re.search("control-plane|master", each.roles) for each in others)
@@ -63,8 +63,8 @@ register(
         undo=Undoing("never", "without the Node object, the pods of the node would be deleted"),
         doc="""Register a node again whose Node object was deleted.
 
-Restarts the kubelet, which creates the Node object only when it starts. C(kubeadm) gives a control plane node its label and
-taint back (without workers, the label only). Other labels, taints and annotations that were added later are lost.
+Restarts the kubelet, which creates the Node object only when it starts. C(kubeadm) gives a control plane node its label
+and taint back (without workers, the label only). Other labels, taints and annotations that were added later are lost.
 
 Refused unless an API server says, directly before, that no Node has that name.
 """,
@@ -73,7 +73,7 @@ Refused unless an API server says, directly before, that no Node has that name.
 
 
 def _plan_delete(node: Node, cluster: Cluster, findings: tuple[Finding, ...]) -> Planned:
-    """Those of which the operator says that they may be deleted, and whose kubelets are silent."""
+    """Plan to delete the Node objects of gone hosts for which there is consent, and whose kubelets are silent."""
     beats, left = heartbeats(cluster), left_objects(cluster)
     pulses = {
         host: beats.pulses.get(("kube-node-lease", there.name)) if beats else None for host, there in left.items()
@@ -85,7 +85,8 @@ def _plan_delete(node: Node, cluster: Cluster, findings: tuple[Finding, ...]) ->
     chosen = [host for host in silent if consents[host] in cluster.allow]
     if not chosen:
         raise Refuse(
-            f"the Node object of {', '.join(silent)} is only deleted, so that its pods start elsewhere, if the machine is off for ever",
+            f"the Node object of {', '.join(silent)} is only deleted, so that its pods start elsewhere,"
+            " if the machine is off for ever",
             " ".join(consents.values()),
         )
     nodes = {left[host].name: _renewed(pulses[host]) for host in chosen}
@@ -94,7 +95,7 @@ def _plan_delete(node: Node, cluster: Cluster, findings: tuple[Finding, ...]) ->
 
 
 def _renewed(pulse: Pulse | None) -> str:
-    """To the second, as the API has it."""
+    """Return when the lease was renewed, to the second in the API's format, or "-"."""
     return f"{pulse.lease.renewed:%Y-%m-%dT%H:%M:%S}" if pulse is not None and pulse.lease.renewed is not None else "-"
 
 
@@ -109,10 +110,12 @@ register(
         undo=Undoing("never", "the object is in the backup directory; a kubelet creates its own when it starts"),
         doc="""Delete the Node object of a node that will not come back.
 
-Its pods are then started on other nodes, and its volumes are detached after a few minutes. The object is kept as a file in the backup
-directory. The C(ClusterStatus) of kubeadm (up to 1.21) also loses the node, because C(kubeadm join) would query its etcd.
+Its pods are then started on other nodes, and its volumes are detached after a few minutes. The object is kept as a file
+in the backup directory. The C(ClusterStatus) of kubeadm (up to 1.21) also loses the node, because C(kubeadm join) would
+query its etcd.
 
-Needs the consents C(host.gone=HOST) and C(node.gone=HOST). Refused if the node is reachable, or if its kubelet renews its lease.
+Needs the consents C(host.gone=HOST) and C(node.gone=HOST). Refused if the node is reachable, or if its kubelet renews
+its lease.
 """,
     )
 )
