@@ -33,13 +33,14 @@ _NO_NETWORK = (
     also={"node.pod_network_broken": _NO_NETWORK},
 )
 def _canary(node: Node, cluster: Cluster) -> Verdict:
-    """A canary pod did not start on a node that is Ready. It is tried on each repaired node at the end of a run, and on all nodes by
-    `diagnose.yml --tags canary`. If a policy rejects it or the node is full, the result is unknown.
+    """A canary pod did not start on a node that is Ready. It is tried on each repaired node at the end of a run, and on
+    all nodes by `diagnose.yml --tags canary`. If a policy rejects it or the node is full, the result is unknown.
 
     Repair: repair its cause; the latest warning of the pod is reported.
 
-    `node.pod_network_broken`: The canary pod runs, but cannot connect to the Service kubernetes, or resolve its name. Only a warning
-    in the first five minutes of the control plane or the kubelet; unknown if a network policy may forbid it on all nodes.
+    `node.pod_network_broken`: The canary pod runs, but cannot connect to the Service kubernetes, or resolve its name.
+    Only a warning in the first five minutes of the control plane or the kubelet; unknown if a network policy may forbid
+    it on all nodes.
 
     Repair: repair its cause; a FORWARD policy DROP is reported.
     """
@@ -71,5 +72,5 @@ def _canary(node: Node, cluster: Cluster) -> Verdict:
 
 @once
 def _works_elsewhere(cluster: Cluster) -> bool:
-    """All canary pods have the same namespace and labels, so a policy would forbid the same to all."""
+    """Return whether any canary resolved a name. That rules out a network policy, which would hit all canaries."""
     return any(canary.resolved for canary in cluster.pod_canaries.values())

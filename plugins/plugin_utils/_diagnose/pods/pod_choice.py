@@ -114,6 +114,7 @@ def _is_in(pod: ListedPod, scope: Scope) -> bool:
 
 
 def _why_never(pod: ListedPod, scope: Scope) -> str:
+    """Return why no run may replace the pod, or ""."""
     # Calico and Cilium share the mount of the BPF file system.
     mounts_volumes = any(map(_OF_STORAGE.search, pod.host_paths)) or (pod.shares_mounts and not is_network_plugin(pod))
     if mounts_volumes or any(map(_CSI_IMAGE.search, pod.images)):

@@ -31,8 +31,8 @@ __all__ = [
 
 RESOLVER_UNIT = "systemd-resolved"
 _ASKED = 5  # nodes that are asked for a file
-_EMPTY = ("--token-auth-file", "--authorization-policy-file", "--cloud-config")  # may be so
-# Of github.com/containernetworking/plugins: the same program serves every node of one processor.
+_EMPTY = ("--token-auth-file", "--authorization-policy-file", "--cloud-config")  # flags whose files may be empty
+# The programs of github.com/containernetworking/plugins, which are the same on all nodes of one architecture.
 REFERENCE_PLUGINS = frozenset(
     (
         *("bandwidth", "bridge", "dhcp", "dummy", "firewall", "host-device", "host-local", "ipvlan", "loopback"),
@@ -44,31 +44,31 @@ _WRITTEN_BY_PODS = re.compile("calico|canal|cilium|flannel|antrea|kuberouter|kin
 
 
 def donors(node: Node, nodes: Iterable[Node]) -> list[str]:
-    """Nodes to copy a file of the kubelet from."""
+    """Return the names of the nodes to copy a file of the kubelet from."""
     return _nearest(node, (n for n in nodes if n.kubelet is not None))
 
 
 def _nearest(node: Node, nodes: Iterable[Node]) -> list[str]:
-    """Those of the node's own group first; none that --limit excludes."""
+    """Return the names of a few reachable peers within --limit, those with the node's role first."""
     found = [n for n in nodes if n.reachable and n.name != node.name and not n.outside]
     return [n.name for n in sorted(found, key=lambda n: n.is_master != node.is_master)][:_ASKED]
 
 
 def image_donors(node: Node, cluster: Cluster) -> list[str]:
-    """Nodes to copy an image from: those with the same container runtime, if it can export them."""
+    """Return the peers to copy an image from: those with the same container runtime, if it can export images."""
     kind = node.runtime.kind if node.runtime is not None else ""
     same = (n for n in cluster.nodes if n.runtime is not None and n.runtime.kind == kind and n.runtime.answers)
     return _nearest(node, same) if abilities(kind).handles_images else []
 
 
 def kubelet_says(node: Node, component: str) -> tuple[str, ...]:
-    """As evidence: the kubelet's last line about the static pod of that component, if it does not run."""
+    """Return as evidence the kubelet's last error about the component's static pod, if any."""
     said = node.kubelet.needs.error_of(component) if node.kubelet is not None else ""
     return (f"the kubelet: {excerpt(said)}",) if said else ()
 
 
 def missing_images(node: Node, cluster: Cluster) -> tuple[str, ...]:
-    """Those that cannot be pulled. The log may be older than a manifest, which names another version by now."""
+    """Return the images that cannot be pulled. Ignore log lines about a version that the manifest no longer names."""
     kubelet = facts_of(node, KubeletFacts)
     named = [pod.image.rpartition("/")[2] for pod in kubelet.pods]
 
@@ -82,7 +82,7 @@ def missing_images(node: Node, cluster: Cluster) -> tuple[str, ...]:
 
 
 def resolver_stopped(node: Node) -> bool:
-    """Whether the missing file is one that systemd-resolved makes, which is installed and does not run.
+    """Return whether the kubelet's resolvConf is missing because systemd-resolved is stopped and should run.
 
     Whoever disabled it and wrote name servers into /etc/resolv.conf wants it to stay off.
     """
@@ -98,7 +98,7 @@ def resolver_stopped(node: Node) -> bool:
 
 
 def missing_files(node: Node, cluster: Cluster) -> tuple[NamedFile, ...]:
-    """Files that the components of this node are configured to read, and cannot. The CAs of a control plane belong to layer pki."""
+    """Return the missing or damaged files that the node's components must read. Layer pki checks a master's CAs."""
     of_pki = {c.path for c in node.pki.certs if c.kind == "ca"} if node.is_master and node.pki is not None else set()
     named = (each for each in (node.kubelet.needs.files if node.kubelet else ()) if each.file.path not in of_pki)
     files = (replace(each, file=_judged(each.file, node, cluster)) for each in named)
@@ -108,7 +108,7 @@ def missing_files(node: Node, cluster: Cluster) -> tuple[NamedFile, ...]:
 
 
 def damaged_units(node: Node, cluster: Cluster) -> tuple[FileFact, ...]:
-    """Files of the kubelet's and the runtime's units. An empty one in /etc is how a unit or drop-in is turned off."""
+    """Return the damaged unit files of the kubelet and the runtime. An empty one in /etc may turn a unit off."""
     files = (_judged(file, node, cluster) for file in (node.kubelet.needs.unit_files if node.kubelet else ()))
     return tuple(
         file
@@ -122,14 +122,15 @@ def _is_turned_off(path: str, cluster: Cluster) -> bool:
 
 
 def is_local_unit(path: str) -> bool:
-    """Whether an administrator has written it, perhaps for this node only, and not a package."""
+    """Return whether the unit file is an administrator's, perhaps for this node only, rather than a package's."""
     return path.startswith(("/etc/", "/run/")) and not path.endswith("/10-kubeadm.conf")
 
 
 def _judged(file: FileFact, node: Node, cluster: Cluster) -> FileFact:
-    """With the state that its content shows. It is cut off if it ends in the middle of a line after which those of all others go on.
+    """Return the file with the state "unparsable" or "torn" if its content shows such damage.
 
-    A last line that is only shorter may have the node's own name or address.
+    A file is torn if it ends in the middle of a line after which the files of all peers go on. A last line that is only
+    shorter may have the node's own name or address.
     """
     kubelet = facts_of(node, KubeletFacts)
     if kubelet.ca is not None and (kubelet.ca.path, kubelet.ca.state) == (file.path, "unparsable"):
@@ -144,7 +145,7 @@ def _judged(file: FileFact, node: Node, cluster: Cluster) -> FileFact:
 
 @once
 def _whole_files(cluster: Cluster) -> dict[str, set[tuple[int, ...]]]:
-    """Path -> the lengths of its lines on the nodes where it ends with a whole one."""
+    """Map each path to its line lengths on the nodes where the file ends with a newline."""
     found: dict[str, set[tuple[int, ...]]] = {}
     for kubelet in (n.kubelet for n in cluster.nodes if n.kubelet is not None):
         for path, lengths in kubelet.needs.lines.items():
@@ -155,6 +156,6 @@ def _whole_files(cluster: Cluster) -> dict[str, set[tuple[int, ...]]]:
 
 @once
 def has_network_pods(cluster: Cluster) -> bool:
-    """Whether pods install the network plugin, according to its configuration on any node."""
+    """Return whether pods install the network plugin, according to the CNI configuration of any node."""
     needs = (n.kubelet.needs for n in cluster.nodes if n.kubelet is not None)
     return any(_WRITTEN_BY_PODS.search(each.network_config) or set(each.plugins) - REFERENCE_PLUGINS for each in needs)

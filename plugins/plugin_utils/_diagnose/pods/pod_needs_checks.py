@@ -32,8 +32,9 @@ _FEW = 3  # free addresses; a pod that is replaced needs a second one for a mome
     explained_by=("kubelet.node_reset", "runtime.down", "kubelet.upgrade_unfinished"),
 )
 def _images(node: Node, cluster: Cluster) -> Verdict:
-    """A static pod of the control plane, kube-proxy or the network plugin does not start, because its image or the pause image was
-    removed from the node, and no registry answers. Also for CoreDNS if none of its pods is ready, and if containerd has lost all images.
+    """A static pod of the control plane, kube-proxy or the network plugin does not start, because its image or the
+    pause image was removed from the node, and no registry answers. Also for CoreDNS if none of its pods is ready, and
+    if containerd has lost all images.
 
     Repair: `image_copy`: copies those of the static pods and of kube-system from another node.
     """
@@ -65,10 +66,11 @@ def _copy_unfinished(node: Node, cluster: Cluster) -> Verdict:
 
 @check("kubelet.network_differs", needs=("kubelet",))
 def _network_differs(node: Node, cluster: Cluster) -> Verdict:
-    """The first network configuration (CNI) of a node is not that of the other nodes, for example podman's own, because the one of the
-    cluster was lost: new pods cannot reach other nodes.
+    """The first network configuration (CNI) of a node is not that of the other nodes, for example podman's own, because
+    the one of the cluster was lost: new pods cannot reach other nodes.
 
-    Repair: `network_pod`, with consent, if a DaemonSet writes the configuration; a foreign file that would still come first is reported.
+    Repair: `network_pod`, with consent, if a DaemonSet writes the configuration; a foreign file that would still come
+    first is reported.
     """
     needs = facts_of(node, KubeletFacts).needs
     others = [
@@ -86,8 +88,8 @@ def _network_differs(node: Node, cluster: Cluster) -> Verdict:
 
 @check("kubelet.resolver_missing", needs=("kubelet",), explained_by=("kubelet.node_reset",))
 def _resolver(node: Node, cluster: Cluster) -> Verdict:
-    """The file with name servers that the kubelet gives to pods (resolvConf) does not exist, usually because systemd-resolved was
-    turned off. The kubelet is healthy, but no pod starts any more, static pods included.
+    """The file with name servers that the kubelet gives to pods (resolvConf) does not exist, usually because
+    systemd-resolved was turned off. The kubelet is healthy, but no pod starts any more, static pods included.
 
     Repair: `kubelet_resolver`: starts systemd-resolved, or lets the kubelet use `/etc/resolv.conf`.
     """
@@ -104,7 +106,7 @@ def _resolver(node: Node, cluster: Cluster) -> Verdict:
 
 
 def _usual_places(node: Node) -> bool:
-    """Whether the runtime reads the CNI configuration and binaries from the default paths."""
+    """Return whether the runtime reads the CNI configuration and binaries from the default paths."""
     runtime = node.runtime
     if runtime is None or not abilities(runtime.kind).tells_cni_paths or runtime.shim or runtime.config_secret:
         return False
@@ -116,7 +118,7 @@ def _usual_places(node: Node) -> bool:
 
 @once
 def _with_network(cluster: Cluster) -> Node | None:
-    """The first node that has a configuration."""
+    """Return the first node that has a CNI configuration, or None."""
     return next((n for n in cluster.nodes if n.kubelet is not None and n.kubelet.needs.network), None)
 
 
@@ -124,8 +126,8 @@ def _with_network(cluster: Cluster) -> Node | None:
 def _network_config(node: Node, cluster: Cluster) -> Verdict:
     """The configuration of the network plugin (CNI) is missing, empty or damaged, so the node does not become Ready.
 
-    Repair: `network_config`: reconstructs it from the other nodes if it only uses reference plugins; otherwise `network_pod`,
-    with consent: replaces the pod of the network plugin, which writes it.
+    Repair: `network_config`: reconstructs it from the other nodes if it only uses reference plugins; otherwise
+    `network_pod`, with consent: replaces the pod of the network plugin, which writes it.
     """
     kubelet, beats = facts_of(node, KubeletFacts), heartbeats(cluster)
     needs = kubelet.needs
@@ -152,8 +154,8 @@ def _network_config(node: Node, cluster: Cluster) -> Verdict:
 
 @check("kubelet.network_plugin_missing", needs=("kubelet",))
 def _network(node: Node, cluster: Cluster) -> Verdict:
-    """Binaries of the network plugin (CNI) that its configuration names are not installed any more, for example after an upgrade
-    of the package kubernetes-cni: new pods stay in ContainerCreating.
+    """Binaries of the network plugin (CNI) that its configuration names are not installed any more, for example after
+    an upgrade of the package kubernetes-cni: new pods stay in ContainerCreating.
 
     Repair: `network_plugin`: copies the reference plugins from another node; for others `network_pod`, with consent.
     """
@@ -183,17 +185,21 @@ def _leases(node: Node, cluster: Cluster) -> Verdict:
     needs = facts_of(node, KubeletFacts).needs
     for each in needs.reserved:
         if each.directory.rpartition("/")[2] == needs.network and each.free is not None and each.free < _FEW:
-            summary = f"new pods get no IP address: {each.count} addresses of {each.subnet} are reserved, and {each.free} are free"
+            summary = (
+                f"new pods get no IP address: {each.count} addresses of {each.subnet} are reserved,"
+                f" and {each.free} are free"
+            )
             return Found("critical", summary, (f"{each.directory}: {each.count} files",))
     return Ok()
 
 
 @check("kubelet.named_file_missing", needs=("kubelet",), explained_by=("kubelet.node_reset", "host.mount_missing"))
 def _files(node: Node, cluster: Cluster) -> Iterator[Verdict]:
-    """A file that the kubelet or a component of the control plane is configured with is missing, empty or cut off, for example the
-    audit policy or the ca.crt of a worker: the component does not start any more.
+    """A file that the kubelet or a component of the control plane is configured with is missing, empty or cut off, for
+    example the audit policy or the ca.crt of a worker: the component does not start any more.
 
-    Repair: `named_file`: copies it from the other control plane nodes if theirs are equal; with consent if it may contain a secret.
+    Repair: `named_file`: copies it from the other control plane nodes if theirs are equal; with consent if it may
+    contain a secret.
     """
     lost: dict[str, list[NamedFile]] = {}
     for each in missing_files(node, cluster):
@@ -211,13 +217,16 @@ def _files(node: Node, cluster: Cluster) -> Iterator[Verdict]:
 
 @check("host.unit_damaged", layer="kubelet", needs=("kubelet",))
 def _units(node: Node, cluster: Cluster) -> Verdict:
-    """A file of the systemd unit of the kubelet or the container runtime is empty or cut off, usually by a power loss. systemd takes an
-    empty unit for a masked one.
+    """A file of the systemd unit of the kubelet or the container runtime is empty or cut off, usually by a power loss.
+    systemd takes an empty unit for a masked one.
 
     Repair: `unit_restore`: copies it from the other nodes if theirs are equal.
     """
     files = damaged_units(node, cluster)
     if not files:
         return Ok()
-    summary = f"systemd cannot start a service as before, because its unit is damaged: {briefly([file.path for file in files])}"
+    summary = (
+        "systemd cannot start a service as before, because its unit is damaged:"
+        f" {briefly([file.path for file in files])}"
+    )
     return Found("critical", summary, tuple(f"{file.path} {FILE_PROBLEMS[file.state]}" for file in files))

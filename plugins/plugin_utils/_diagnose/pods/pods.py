@@ -12,28 +12,40 @@ from ..addons.addons import STARTING, unserved
 
 __all__ = ["Obstacle", "essential_down", "essential_errors", "obstacles", "pods_of", "unexplained"]
 
-# What is the pod's own mistake, however many applications have made it.
+# Errors that are the pod's own fault, however many applications have them.
 _OWN = re.compile(
-    r"no runtime for |[Rr]untime(Class| handler)|[Nn]etwork-?[Aa]ttachment|(write|invalid) sysctl|init: (open|write) /proc/sys/"
+    r"no runtime for |[Rr]untime(Class| handler)|[Nn]etwork-?[Aa]ttachment|(write|invalid) sysctl"
+    r"|init: (open|write) /proc/sys/"
     r"|OOM-killed|memory limit|pod Hostname|sethostname|DNS label|FQDN|cannot open hostport|no command specified"
-    r"|mounting .* to rootfs|failed to mkdir|mount source path|(seccomp|apparmor) profile|no users found|unable to find user"
-    r"|chdir to cwd|(configmap|secret|serviceaccount)s? \S+ not (found|registered)|object \S+ not registered|non-existent"
+    r"|mounting .* to rootfs|failed to mkdir|mount source path|(seccomp|apparmor) profile|no users found"
+    r"|unable to find user"
+    r"|chdir to cwd|(configmap|secret|serviceaccount)s? \S+ not (found|registered)|object \S+ not registered"
+    r"|non-existent"
 )
-# What is the node's fault, even if only one pod shows it, and what to do. Other errors are judged by whom they hit.
+# Errors that are the node's fault even if only one pod has them, each with advice. Other errors are judged by the pods
+# that they hit.
 _OF_NODE = {
     r'"cni0" already has': "delete the bridge, which has the addresses of an earlier network: ip link delete cni0",
     r"flannel/subnet\.env": "check the Flannel pod of this node, which has not written its configuration",
     r"getting ClusterInformation": "delete the calico-node pod of this node: the network plugin has an old token",
     r"failed to find plugin": "delete the pod of the network plugin on this node: it installs its programs again",
     r"connect to Cilium": "check the Cilium pod of this node, which does not answer",
-    r"cni plugin not initialized": "check the pod of the network plugin on this node, which has not written its configuration",
-    r"netplugin failed|fork/exec \S*/cni/": "install the program of the network plugin again, or copy it from another node",
+    r"cni plugin not initialized": (
+        "check the pod of the network plugin on this node, which has not written its configuration"
+    ),
+    r"netplugin failed|fork/exec \S*/cni/": (
+        "install the program of the network plugin again, or copy it from another node"
+    ),
     r"too many open files": "raise fs.inotify.max_user_instances",
     r"no space left on device": "check the free space and inodes of this node: df -h; df -i",
     r"read-only file system|input/output error": "check the disks of this node: dmesg",
     r"reserve sandbox name": "restart containerd, which has reserved the name of a sandbox that it no longer has",
-    r"already in use by container": "remove the exited containers whose names are in the log of the kubelet with docker rm",
-    r"executable file not found|binary not installed|fork/exec ": "install that program on this node, or correct its name",
+    r"already in use by container": (
+        "remove the exited containers whose names are in the log of the kubelet with docker rm"
+    ),
+    r"executable file not found|binary not installed|fork/exec ": (
+        "install that program on this node, or correct its name"
+    ),
     r"need a /sbin/mount": "install the mount helper of that file system on this node, such as nfs-common or nfs-utils",
     r"failed to stat parent|layer does not exist|blob not found": "the container runtime has lost layers of its images",
 }
@@ -41,7 +53,8 @@ _OF_NODE = {
 _ESSENTIAL = {
     r"kube-proxy": "its pods cannot reach services",
     r"node-?local-?dns": "its pods cannot resolve names",
-    r"calico-node|canal|cilium|(kube-)?flannel(-ds.*)?|antrea-agent|kube-router|weave-net|kindnet|kube-ovn-cni|ovnkube-node"
+    r"calico-node|canal|cilium|(kube-)?flannel(-ds.*)?|antrea-agent|kube-router|weave-net|kindnet|kube-ovn-cni"
+    r"|ovnkube-node"
     r"|kube-multus-ds.*": "its pods may have no network",
 }
 _ON_ITS_WAY = re.compile(r"Pending|ContainerCreating|PodInitializing|Init:\d+/\d+|(ContainerStatus)?Unknown|Running")
@@ -52,26 +65,29 @@ _RETRIED = 60  # seconds in which a container may fail once or twice, for exampl
 class Obstacle:
     """One reason why pods do not start on a node."""
 
-    errors: tuple[StartError, ...]  # one for each pod
+    # One for each pod.
+    errors: tuple[StartError, ...]
     advice: str
-    stops_all: bool  # false: a newer pod has started
+    # False if a newer pod has started.
+    stops_all: bool
 
     @property
     def said(self) -> str:
-        """In the words of the kubelet."""
+        """Return the kubelet's error message."""
         return self.errors[0].said
 
 
 def pods_of(node: Node) -> Pods:
-    """Of a node whose kubelet was inspected."""
+    """Return the pod facts of a node whose kubelet was inspected."""
     return facts_of(node, KubeletFacts).needs.pods
 
 
 def obstacles(node: Node, cluster: Cluster) -> list[Obstacle]:
-    """The reasons that are the node's, the gravest first.
+    """Return the faults of the node that keep pods from starting, the gravest first.
 
-    Every pod needs the same for its sandbox, so such an error is the node's unless a pod has started since. Containers and volumes
-    differ, so that an unknown error must hit unrelated workloads alike. An image that cannot be pulled proves nothing.
+    Every pod needs the same for its sandbox, so such an error is the node's unless a pod has started since. Containers
+    and volumes differ, so that an unknown error must hit unrelated workloads alike. An image that cannot be pulled
+    proves nothing.
     """
     canary = cluster.pod_canaries.get(node.name)
     if canary is not None and not canary.untried and not canary.not_started:
@@ -87,6 +103,7 @@ def obstacles(node: Node, cluster: Cluster) -> list[Obstacle]:
 
 
 def _obstacle(errors: tuple[StartError, ...], pods: Pods) -> Obstacle | None:
+    """Return the fault of the node behind these similar errors, or None if the pods may be to blame."""
     step, said = errors[0].step, errors[0].said
     advice = next((text for words, text in _OF_NODE.items() if re.search(words, said)), "")
     waiting = [pod for pod in pods.waiting if any(pod.name == each.pod for each in errors)]
@@ -108,23 +125,23 @@ def _has_started(pods: Pods, within: int) -> bool:
 
 
 def _general(error: StartError) -> str:
-    """The message without what differs from pod to pod: names in quotes, and words with digits."""
+    """Return the error message without what differs from pod to pod: quoted names, and words with digits."""
     return re.sub(r'"[^"]*"|\S*\d\S*', "", error.said)
 
 
 def _workload(pod: WaitingPod) -> str:
-    """Without its namespace and its numbers: copies of an application make the same mistakes."""
+    """Return the name of the pod's workload without namespace and numbers: copies of it make the same mistakes."""
     kind, __, name = (pod.owner or pod.name).partition("/")
     return re.sub(r"-[^-]+$", "", name) if kind in ("ReplicaSet", "Job") else re.sub(r"-?\d+$", "", name)
 
 
 def _waited(pod: WaitingPod, node: Node) -> int:
-    """Seconds for which this kubelet has had the pod."""
+    """Return the seconds for which the running kubelet has had the pod."""
     return min(pod.age, facts_of(node, KubeletFacts).active_for or 0)
 
 
 def unexplained(node: Node) -> list[WaitingPod]:
-    """Pods of several workloads that the kubelet has not taken up for minutes, while none has started."""
+    """Return the pods that the kubelet has ignored for minutes while it started none, if several workloads are hit."""
     pods = pods_of(node)
     known = {each.pod for each in pods.errors}
     silent = [
@@ -137,7 +154,7 @@ def unexplained(node: Node) -> list[WaitingPod]:
 
 
 def essential_down(node: Node) -> list[tuple[WaitingPod, str]]:
-    """The pods of essential DaemonSets that have had their time to become ready, each with what that means for the node."""
+    """Return the pods of essential DaemonSets that should be ready by now, each with the consequence for the node."""
     failing = {each.pod for each in pods_of(node).failing}
     found = []
     for pod in pods_of(node).waiting:
@@ -148,10 +165,10 @@ def essential_down(node: Node) -> list[tuple[WaitingPod, str]]:
 
 
 def essential_errors(node: Node, cluster: Cluster) -> tuple[str, ...]:
-    """Why they do not start, in the words of the kubelet. Also for the pods of CoreDNS, unless another one is ready."""
+    """Return the kubelet's errors for essential pods that are down, and for CoreDNS if none of its pods is ready."""
     pods = pods_of(node)
     failing = {each.pod for each in pods.failing}
-    # One that crashes may have got past an error that was not repeated.
+    # A pod that crashes may have got past an error that was not repeated.
     down = {pod.name for pod, __ in essential_down(node) if pod.name in failing or "CrashLoopBackOff" not in pod.status}
     system = (pod for pod in pods.waiting if pod.name in failing and pod.name.startswith("kube-system/"))
     down |= {pod.name for pod in system if _workload(pod) in unserved(cluster)}
@@ -159,5 +176,5 @@ def essential_errors(node: Node, cluster: Cluster) -> tuple[str, ...]:
 
 
 def _effect(pod: WaitingPod) -> str:
-    """What it means for its node that it does not run; empty: it is not essential."""
+    """Return what the node loses without this pod, or "" if the pod is not essential."""
     return next((text for name, text in _ESSENTIAL.items() if re.fullmatch(f"DaemonSet/({name})", pod.owner)), "")

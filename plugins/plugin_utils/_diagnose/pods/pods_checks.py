@@ -48,11 +48,12 @@ _CONDITIONS = {
 
 @check("kubelet.pods_stuck", needs=("kubelet",), explained_by=(*_NO_SANDBOX, "node.essential_pod_down"))
 def _stuck(node: Node, cluster: Cluster) -> Verdict:
-    """Pods do not start on a node whose kubelet is healthy, for a reason that is the node's: they get no sandbox, or unrelated workloads
-    get no container or volume with the same error. A warning if other pods still start. An application's own crash, image, command or
-    volume is [never reported](report.md#healthy).
+    """Pods do not start on a node whose kubelet is healthy, for a reason that is the node's: they get no sandbox, or
+    unrelated workloads get no container or volume with the same error. A warning if other pods still start. An
+    application's own crash, image, command or volume is [never reported](report.md#healthy).
 
-    Repair: `network_pod`, with consent, if the pod of Calico, Cilium or Flannel is the cause; otherwise reported with the kubelet's reason.
+    Repair: `network_pod`, with consent, if the pod of Calico, Cilium or Flannel is the cause; otherwise reported with
+    the kubelet's reason.
     """
     if found := obstacles(node, cluster):
         what = "pods cannot start" if found[0].stops_all else "some pods do not start"
@@ -79,7 +80,7 @@ def _described(obstacle: Obstacle, is_first: bool) -> str:
 
 
 def _nothing(node: Node, cluster: Cluster) -> Verdict:
-    """The result if nothing was found. A kubelet that does not report is a finding of its own."""
+    """Return the verdict if no fault was found. A kubelet that does not report is a finding of its own."""
     pods, beats = pods_of(node), heartbeats(cluster)
     if pods.is_listed:
         return Ok()
@@ -91,7 +92,8 @@ def _nothing(node: Node, cluster: Cluster) -> Verdict:
 
 @check("node.essential_pod_down", layer="kubelet", needs=("kubelet",), explained_by=_NO_SANDBOX)
 def _essential(node: Node, cluster: Cluster) -> Iterator[Verdict]:
-    """The pod of kube-proxy, the network plugin or the DNS cache does not run on a node. A warning if it runs and is not ready.
+    """The pod of kube-proxy, the network plugin or the DNS cache does not run on a node. A warning if it runs and is
+    not ready.
 
     Repair: reported only, with its status and the kubelet's reason.
     """
@@ -119,8 +121,8 @@ def _essential(node: Node, cluster: Cluster) -> Iterator[Verdict]:
     explained_by=("host.disk_full", "host.inodes_exhausted", "node.essential_pod_down"),
 )
 def _takes_no_pods(node: Node, cluster: Cluster) -> Iterator[Verdict]:
-    """A node has the condition DiskPressure, MemoryPressure, PIDPressure or NetworkUnavailable, or its kubelet leaves no room for pods
-    (`maxPods`, reserved processors). MemoryPressure is a warning while applications still run there.
+    """A node has the condition DiskPressure, MemoryPressure, PIDPressure or NetworkUnavailable, or its kubelet leaves
+    no room for pods (`maxPods`, reserved processors). MemoryPressure is a warning while applications still run there.
 
     Repair: repair its cause; otherwise reported with what to check.
     """
@@ -141,7 +143,8 @@ def _takes_no_pods(node: Node, cluster: Cluster) -> Iterator[Verdict]:
     if lacking:
         yield Found(
             "critical",
-            f"{node.name} takes no new pods, because its kubelet leaves no room for them (allocatable {', '.join(lacking)})",
+            f"{node.name} takes no new pods,"
+            f" because its kubelet leaves no room for them (allocatable {', '.join(lacking)})",
             ("correct maxPods, podsPerCore, systemReserved or kubeReserved of the kubelet",),
         )
     elif not conditions:
@@ -149,7 +152,7 @@ def _takes_no_pods(node: Node, cluster: Cluster) -> Iterator[Verdict]:
 
 
 def _is_ending(condition: NodeCondition, node: Node) -> bool:
-    """The kubelet keeps DiskPressure for five minutes after all disks are above its default thresholds again."""
+    """Return whether DiskPressure only lingers: the kubelet keeps it for five minutes after the disks have room."""
     disks = node.host.disks if node.host is not None else ()
     has_room = all(disk.free > 0.15 * disk.size and disk.inodes_free >= 0.05 * disk.inodes for disk in disks)
     has_thresholds = {"evictionHard", "evictionSoft"} & set(facts_of(node, KubeletFacts).setting_names)

@@ -1,1 +1,4 @@
-"""Inspect: pods."""
+"""Reads what pods need of a node: name servers, the network plugin, addresses, and the files that flags name.
+
+Also reads which pods are waiting and why the kubelet failed to start them, and holds the results of canary pods.
+"""

@@ -9,11 +9,17 @@ __all__ = ["PodCanary"]
 
 @dataclass(frozen=True)
 class PodCanary:
-    """At most one of untried, not_started and unreached is set; none: the pod ran, and reached what pods need."""
+    """The result of a canary pod. At most one of untried, not_started and unreached is set; none on success."""
 
-    untried: str = ""  # why there is no result
-    not_started: str = ""  # what it lacked, with its latest warning
-    unreached: str = ""  # what the running pod could not reach
-    forward_policy: str = ""  # of the chain FORWARD of iptables; only with unreached
-    has_policies: bool = False  # a network policy may forbid what it could not reach
-    resolved: bool = False  # it reached a Service and resolved a name
+    # Why there is no result.
+    untried: str = ""
+    # What the pod lacked, with its latest warning.
+    not_started: str = ""
+    # What the running pod could not reach.
+    unreached: str = ""
+    # The policy of iptables' FORWARD chain; only set with unreached.
+    forward_policy: str = ""
+    # Whether a network policy may forbid the connection.
+    has_policies: bool = False
+    # Whether the pod reached a Service and resolved a name.
+    resolved: bool = False

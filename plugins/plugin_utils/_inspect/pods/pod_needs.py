@@ -1,4 +1,4 @@
-"""What pods need of a node before a container of theirs starts, and what the kubelet says of static pods that do not run."""
+"""Facts about what pods need of a node, and the kubelet's errors about static pods that do not run."""
 
 from __future__ import annotations
 
@@ -29,8 +29,10 @@ class NamedFile:
     """A file of the configuration that a component of the control plane is configured to read."""
 
     component: str
-    flag: str  # with its dashes
-    file: FileFact  # without its content; its path is that on the node
+    # The name of the flag, with its dashes.
+    flag: str
+    # The file at its path on the node, without content.
+    file: FileFact
 
 
 @dataclass(frozen=True)
@@ -38,8 +40,10 @@ class ListensAt:
     """An address of the node that a component is configured to use."""
 
     component: str
-    flag: str  # with its dashes
-    address: str  # IP address
+    # The name of the flag, with its dashes.
+    flag: str
+    # IP address
+    address: str
 
 
 @dataclass(frozen=True)
@@ -47,10 +51,11 @@ class Network:
     """An IPv4 address of the node with its network."""
 
     interface: str
-    address: str  # with the prefix length: 10.0.0.3/24
-    tool: str = (
-        ""  # netplan | NetworkManager | systemd-networkd | ifcfg | ifupdown: configures it at boot; empty: not known
-    )
+    # With the prefix length: 10.0.0.3/24.
+    address: str
+    # What configures the interface at boot: netplan, NetworkManager, systemd-networkd, ifcfg, ifupdown, or ""
+    # (unknown).
+    tool: str = ""
 
 
 @dataclass(frozen=True)
@@ -59,11 +64,12 @@ class Reserved:
 
     directory: str
     count: int
-    subnet: str  # from which it gives them: 10.244.1.0/24; "?": not reported
+    # The range of the addresses, such as 10.244.1.0/24; "?" if unknown.
+    subnet: str
 
     @property
     def free(self) -> int | None:
-        """How many are left; None: that is unknown. Network, gateway and broadcast are reserved."""
+        """Return the number of free addresses, or None if unknown. Network, gateway and broadcast are reserved."""
         try:
             return max(0, ipaddress.ip_network(self.subnet, strict=False).num_addresses - 3 - self.count)
         except ValueError:
@@ -72,66 +78,80 @@ class Reserved:
 
 @dataclass(frozen=True)
 class PodNeeds:
-    """See the module."""
+    """The state of all that a node must provide before a container starts."""
 
-    resolver: str = ""  # the file with name servers that every pod gets; empty: the kubelet is configured without one
-    resolver_state: str = "ok"  # missing | dangling | not_a_file | unreadable | empty | ok
-    resolver_link: str = ""  # where it leads, if it is a link to nothing
-    resolver_loop: str = ""  # the only name server in it is the node itself, at this address
-    resolver_instead: str = (
-        ""  # if the first does not exist: another file with a name server that is not the node itself
-    )
-    network_config: str = ""  # the configuration of the network plugin that counts; empty: there is none
-    network: str = ""  # its name
-    network_state: str = ""  # of that file: missing | empty | nul | ok | …; not set: it was not reported
-    network_lost_for: int = -1  # seconds since that file, if unusable, or its directory changed; negative: unknown
-    plugins: tuple[str, ...] = ()  # the programs that it names
-    programs: tuple[tuple[str, tuple[str, ...]], ...] = ()  # directory of such programs -> what is there
+    # The file with name servers that every pod gets; empty: the kubelet is configured without one.
+    resolver: str = ""
+    # missing | dangling | not_a_file | unreadable | empty | ok
+    resolver_state: str = "ok"
+    # The target of that file, if it is a dangling link.
+    resolver_link: str = ""
+    # The loopback address, if that file has no other name server.
+    resolver_loop: str = ""
+    # A replacement for a missing resolver file, with a name server other than the node itself.
+    resolver_instead: str = ""
+    # The path of the effective CNI configuration; empty if there is none.
+    network_config: str = ""
+    # The name of the network in that file.
+    network: str = ""
+    # The state of that file, such as missing, empty, nul or ok; "" if not reported.
+    network_state: str = ""
+    # Seconds since that file, if unusable, or its directory changed; negative: unknown.
+    network_lost_for: int = -1
+    # The programs that the CNI configuration names.
+    plugins: tuple[str, ...] = ()
+    # Each directory of CNI programs, with the programs in it.
+    programs: tuple[tuple[str, tuple[str, ...]], ...] = ()
     reserved: tuple[Reserved, ...] = ()
     files: tuple[NamedFile, ...] = ()
-    unit_files: tuple[FileFact, ...] = ()  # of the kubelet and the container runtime, without their content
-    # Of both, by path: the lengths of their lines. The last is that of a line without an end, so usually 0.
+    # The unit files of the kubelet and the container runtime, without their content.
+    unit_files: tuple[FileFact, ...] = ()
+    # The line lengths of files and unit_files, by path. The last number is what follows the last newline, so usually 0.
     lines: dict[str, tuple[int, ...]] = field(default_factory=dict)
-    listens_at: tuple[ListensAt, ...] = ()  # without those that stand for all addresses, and loopback
-    networks: tuple[Network, ...] = ()  # only reported if the node does not have one of those addresses
-    default_route: str = ""  # the interface that has it; reported along with networks
-    empty_pause: str = ""  # the path of that program in an unpacked image, if it is empty and no sandbox runs
-    api_error: str = ""  # why the healthy kubelet of a worker last failed to report
+    # Without wildcard and loopback addresses.
+    listens_at: tuple[ListensAt, ...] = ()
+    # Only reported if the node does not have one of those addresses.
+    networks: tuple[Network, ...] = ()
+    # The interface of the default route; reported along with networks.
+    default_route: str = ""
+    # The path of an empty pause program in an unpacked image, if no sandbox runs.
+    empty_pause: str = ""
+    # Why the healthy kubelet of a worker last failed to report.
+    api_error: str = ""
     pods: Pods = field(default_factory=Pods)
-    errors: tuple[
-        str, ...
-    ] = ()  # the kubelet's last lines about pods; only if a static pod of the control plane does not run
+    # The kubelet's last lines about pods; only if a static pod of the control plane does not run.
+    errors: tuple[str, ...] = ()
 
     @property
     def stuck(self) -> tuple[str, ...]:
-        """Why pods keep getting no sandbox, in the words of the kubelet."""
+        """Return the kubelet's errors for pods that keep getting no sandbox."""
         return tuple(dict.fromkeys(each.said for each in self.pods.failing if each.step == "sandbox"))
 
     @property
     def missing_plugins(self) -> tuple[str, ...]:
-        """Programs of the network plugin that are in none of the directories."""
+        """Return the configured CNI programs that are in none of the directories."""
         there = {name for __, names in self.programs for name in names}
         return tuple(name for name in self.plugins if name not in there) if self.programs else ()
 
     @property
     def address_directories(self) -> list[str]:
-        """Where host-local keeps the addresses of the cluster's network, and not those of podman or another."""
+        """Return the directories where host-local reserves addresses of the cluster's network (not of podman's)."""
         return [each.directory for each in self.reserved if each.directory.rpartition("/")[2] == self.network]
 
     @property
     def missing_images(self) -> tuple[str, ...]:
-        """Images that could not be pulled, in the order in which the kubelet named them."""
+        """Return the images that could not be pulled, in the order in which the kubelet named them."""
         lines = [line for line in (*self.errors, *self.stuck) if _PULLED.search(line)]
         return tuple(dict.fromkeys(image for line in lines for image in _IMAGE.findall(line)))
 
     def error_of(self, component: str) -> str:
-        """The kubelet's last line about the static pod of that component, or empty. Its mirror pod keeps nothing from starting."""
+        """Return the kubelet's last error about the component's static pod, or "". Mirror pod errors stop nothing."""
         lines = (line for line in reversed(self.errors) if "mirror pod" not in line)
         return next((line for line in lines if re.search(rf"\b{component}-", line)), "")
 
 
 def parse(section: Section) -> PodNeeds:
-    """Typed facts from the records of section kubelet."""
+    """Parse what pods need from the records of section kubelet."""
     state, __, resolver = section.value("resolver").partition(" ")
     config = section.value("network_config")
     network = _network(section.file(config).content) if config else {}
@@ -176,7 +196,7 @@ def _lines(output: Output | None) -> tuple[str, ...]:
 
 
 def _addresses(text: str) -> list[str]:
-    """Of URLs or addresses with commas between; not those that every node has."""
+    """Return the IP addresses in a comma-separated list of URLs or addresses, except wildcard and loopback."""
     found = []
     for part in text.split(","):
         bare = part.strip().rpartition("://")[2].rstrip("/")
@@ -192,16 +212,16 @@ def _addresses(text: str) -> list[str]:
 
 
 def _network(text: str) -> dict[str, Any]:
-    """A CNI configuration; empty if it is none."""
+    """Parse a CNI configuration. Return {} if the text is none."""
     try:
-        data = load_yaml(text)  # it is JSON, but for the values that stay on the node
+        data = load_yaml(text)  # JSON, except for the blanked values
     except (yaml.YAMLError, ValueError):
         return {}
     return data if isinstance(data, dict) else {}
 
 
 def _plugins(data: dict[str, Any]) -> tuple[str, ...]:
-    """The programs that it names: of each plugin its type, and that of what gives addresses for it."""
+    """Return the programs that a CNI configuration needs: the type of each plugin and of its IPAM."""
     chain = data.get("plugins") if isinstance(data.get("plugins"), list) else [data]
     found: list[Any] = []
     for each in chain or ():

@@ -2,7 +2,7 @@
 # Part of section kubelet: what pods need of this node before a container of theirs starts, and what the kubelet says of
 # static pods that do not run. Starts no program on a healthy node.
 
-# kr_needs_resolver: the file from which every pod gets its name servers; nothing if the kubelet has none on purpose.
+# kr_needs_resolver: report the file from which pods get their name servers, unless the kubelet is set to use none.
 kr_needs_resolver() {
   case $KUBELET_TEXT$NL in *"$NL--resolv-conf=$NL"*) return 0 ;; esac
   kr_setting resolvConf resolv-conf
@@ -26,7 +26,7 @@ kr_needs_resolver() {
   done 2>/dev/null </etc/resolv.conf
 }
 
-# kr_needs_loop FILE: says so if all its name servers are the node itself: in CoreDNS' pod that is CoreDNS.
+# kr_needs_loop FILE: report if all name servers in FILE are loopback addresses, at which CoreDNS would ask itself.
 kr_needs_loop() {
   kr_own=
   while read -r kr_k kr_v _; do
@@ -38,14 +38,13 @@ kr_needs_loop() {
   [ -z "$kr_own" ] || kr_val resolver_loop "$kr_own"
 }
 
-# kr_network_lost PATH: seconds since it last changed. By its ctime: a file that was put back has its old mtime.
+# kr_network_lost PATH: report the seconds since PATH changed. Use the ctime: a restored file has its old mtime.
 kr_network_lost() {
   [ -e "$1" ] && kr_w=$(stat -L -c %Z "$1") || return 0
   kr_val network_lost_for "$(($(date +%s) - kr_w))"
 }
 
-# kr_needs_network: the first configuration of a network plugin, which is the one that counts, and the programs that are
-# there: the runtime starts those that it names.
+# kr_needs_network: report the first CNI configuration, which the runtime uses, and the installed CNI programs.
 kr_needs_network() {
   kr_pick "$KUBELET_TEXT" cni-conf-dir /etc/cni/net.d
   kr_cni=
@@ -69,8 +68,7 @@ kr_needs_network() {
   done
 }
 
-# kr_needs_leases: how many IPv4 addresses host-local has reserved for pods of this node, and of which range ("?":
-# several).
+# kr_needs_leases: report how many IPv4 addresses host-local has reserved for pods, and their range ("?" if unclear).
 kr_needs_leases() {
   [ -n "$kr_cni" ] && [ -d /var/lib/cni/networks ] || return 0
   kr_range=
@@ -80,7 +78,7 @@ kr_needs_leases() {
       case ${kr_l%%'"'*} in *:*) ;; *) kr_range=${kr_range:+"?"} kr_range=${kr_range:-${kr_l%%'"'*}} ;; esac
     done
   done <"$kr_cni"
-  # Flannel says it elsewhere.
+  # Flannel keeps the range in a file of its own.
   [ -n "$kr_range" ] || [ ! -r /run/flannel/subnet.env ] || while IFS='=' read -r kr_k kr_v; do
     [ "$kr_k" != FLANNEL_SUBNET ] || kr_range=$kr_v
   done </run/flannel/subnet.env
@@ -90,8 +88,8 @@ kr_needs_leases() {
   done
 }
 
-# kr_needs_files COMPONENT TEXT MANIFEST: files of its configuration and CAs that flags name; other certificates,
-# kubeconfigs and the configuration of encryption are inspected elsewhere.
+# kr_needs_files COMPONENT TEXT MANIFEST: report the configuration files and CAs that the flags in TEXT name. Other
+# certificates, kubeconfigs and the encryption configuration are inspected elsewhere.
 kr_needs_files() {
   for kr_flag in audit-policy-file admission-control-config-file authentication-config authorization-config \
     authorization-policy-file egress-selector-config-file tracing-config-file oidc-ca-file config \
@@ -104,7 +102,7 @@ kr_needs_files() {
   done
 }
 
-# kr_needs_file COMPONENT FLAG PATH MANIFEST: into kr_f its path on the node; fails if it has none there.
+# kr_needs_file COMPONENT FLAG PATH MANIFEST: report the file and set kr_f to its path on the node; fail if it has none.
 kr_needs_file() {
   case $3 in /*) kr_f=$3 ;; *) return 1 ;; esac
   # A static pod may see a file under another path than the node, or have it in its image.
@@ -118,7 +116,7 @@ kr_needs_file() {
   case $2 in *ca-file | *cafile | *-authority | --token-auth-file) ;; *) kr_needs_lines "$kr_f" ;; esac
 }
 
-# kr_needs_admission FILE MANIFEST: the files that the admission configuration names by their full paths.
+# kr_needs_admission FILE MANIFEST: report the files that the admission configuration names by absolute paths.
 kr_needs_admission() {
   [ -f "$1" ] || return 0
   kr_named=''
@@ -133,8 +131,8 @@ kr_needs_admission() {
   done
 }
 
-# kr_needs_lines FILE: the lengths of its lines, up to 400; after the last comma that of a line without an end. Compared
-# with those of other nodes, they show whether it was cut off.
+# kr_needs_lines FILE: report the lengths of up to 400 lines, and last the length of what follows the final newline.
+# Compared with those of other nodes, they show whether the file was cut off.
 kr_needs_lines() {
   [ -f "$1" ] || return 0
   kr_lengths='' kr_l='' kr_n=0
@@ -144,7 +142,7 @@ kr_needs_lines() {
   kr_val lines "$kr_lengths${#kr_l} $1"
 }
 
-# kr_needs_units: the files of the kubelet's unit, and the unit of the container runtime.
+# kr_needs_units: report the unit files of the kubelet and the container runtime.
 kr_needs_units() {
   kr_units=$KR_KUBELET_UNITS
   # Unless it has all the flags, an environment file may be empty. That of kubeadm has a check of its own.
@@ -165,8 +163,7 @@ kr_needs_units() {
   done
 }
 
-# kr_needs_address COMPONENT FLAG: at which addresses of the node it is set to listen (KR_PICK). Into KR_GONE one of
-# them that the node does not have.
+# kr_needs_address COMPONENT FLAG: report the listen addresses in KR_PICK. Set KR_GONE to one that the node lacks.
 kr_needs_address() {
   [ -n "$KR_PICK" ] || return 0
   kr_val listens_at "$1|--$2|$KR_PICK"
@@ -193,8 +190,8 @@ kr_needs_addresses() {
   [ -z "$KR_GONE" ] || [ -z "$KR_ADDRESSES" ] || kr_needs_networks
 }
 
-# kr_needs_networks: where a lost address may belong: each interface with its IPv4 address and prefix length, and what
-# configures it at boot; and which of them has the default route.
+# kr_needs_networks: report the default route, and each interface with its IPv4 network and the tool that configures it
+# at boot. This shows where a lost address may belong.
 kr_needs_networks() {
   while read -r kr_if kr_w _; do
     [ "$kr_w" != 00000000 ] || { kr_val default_route "$kr_if"; break; }
@@ -205,7 +202,7 @@ kr_needs_networks() {
   done
 }
 
-# kr_configured_by INTERFACE: the tool in whose files its addresses stand; nothing if that is not known.
+# kr_configured_by INTERFACE: print the tool that configures the interface, if that is known.
 kr_configured_by() {
   read -r kr_n <"/sys/class/net/$1/ifindex" || return 0
   case $(cat "/run/systemd/netif/links/$kr_n" "/run/NetworkManager/devices/$kr_n" 2>/dev/null) in
@@ -222,21 +219,21 @@ kr_configured_by() {
   esac
 }
 
-# kr_needs_words: what the kubelet has said of the control plane's static pods recently.
+# kr_needs_words: print the kubelet's recent errors about the control plane's static pods.
 kr_needs_words() {
   read -r kr_host_name </proc/sys/kernel/hostname
   kr_pick "$KUBELET_TEXT" hostname-override "$kr_host_name"
   kr_kubelet_said 15 | kr_pod_errors "$KR_PICK"
 }
 
-# kr_kubelet_said MINUTES: not what an earlier kubelet said: it is restarted when the cause has been repaired.
+# kr_kubelet_said MINUTES: print the recent log of the running kubelet only: a repair of the cause restarts it.
 kr_kubelet_said() {
   if ! kr_since kubelet || ! kr_is_new $(($1 * 60)); then KR_SINCE=$(($(date +%s) - $1 * 60)); fi
   kr_log_end 4 kubelet.service 6000 "$KR_SINCE" bare
 }
 
-# kr_pod_errors NODE <LOG: the lines that name an error of them. A user's pod may have the same name in another
-# namespace, and in its image. Lines of hooks repeat the command, with its words.
+# kr_pod_errors NODE <LOG: print the errors about the control plane's static pods. A user's pod may have the same name
+# in another namespace or in its image. Drop lines about hooks, which quote their command.
 # guard:            kr_pod_errors m1 <FILE
 # leaves the node:  E1218 09:00:00.000000 1 pod.go:1] "Failed" err="no such file" pod="kube-system/etcd-m1"
 # leaves the node:  E1218 09:00:00.000000 1 file.go:1] "Could not process manifest file" path="/manifests/etcd.yaml"
@@ -256,18 +253,18 @@ kr_pod_errors() {
   grep -E -e "^E[0-9]{4} [^]]*\] (.* pod=\"kube-system/$kr_static\"|$kr_older|$kr_volume|$kr_refused)" \
     -e "^[IW][0-9]{4} [^]]*\] \"(Pod admission denied|Failed to admit pod).* pod=\"kube-system/$kr_static\"" |
     grep -vE "[Hh]ook|command '|invalid pod: &" | cut -c1-1200 | awk "$KR_RULES"'
-      # Of what it repeats, only the last: the first error must not be pushed out.
+      # Keep only the last of each repeated line, so that the first error is not pushed out.
       { text = $0; sub(/^[^]]*\] /, "", text); gsub(/[0-9]/, "", text); line[NR] = $0; last[key[NR] = text] = NR }
       END { for (i = 1; i <= NR; i++) if (last[key[i]] == i) print safe_line(line[i]) }' | tail -n 24
 }
 
-# kr_needs_reasons: of a healthy kubelet, why a component of which it has the manifest does not run; else its pods.
+# kr_needs_reasons: if the kubelet is healthy, report why a static control plane pod is down, or else the node's pods.
 kr_needs_reasons() {
   [ "$kr_health" = ok ] || return 0
   if kr_static_pod_is_down "$KR_MANIFESTS/"; then kr_out pod_errors kr_needs_words; else kr_pods; fi
 }
 
-# kr_needs_pause: its empty program in an unpacked image, if no sandbox runs. The kubelet does not say why they exit.
+# kr_needs_pause: report an empty pause program in an image if no sandbox runs. The kubelet does not log why they exit.
 kr_needs_pause() {
   for kr_d in '/var/lib/containerd/io.containerd.snapshotter.*/snapshots/*/fs' '/var/lib/docker/overlay2/*/diff'; do
     for kr_f in $kr_d/pause $kr_d/usr/local/bin/pause; do
@@ -280,7 +277,7 @@ kr_needs_pause() {
 
 kr_kubelet_api_errors() { kr_log_end 2 kubelet.service 1000 $(($(date +%s) - 60)) bare | kr_api_words; }
 
-# kr_api_words <LOG: why it last failed to report. Only these words leave the node: a URL may have a password.
+# kr_api_words <LOG: print why the kubelet last failed to report. Print known phrases only: a URL may have a password.
 # guard:            kr_api_words <FILE
 # leaves the node:  E1218 09:00:00 1 x.go:1] "Failed to ensure lease" err="x509: certificate signed by unknown CA"
 # leaves the node:  E1218 09:00:00 1 x.go:1] "Error updating node status" err="proxyconnect tcp: i/o timeout"

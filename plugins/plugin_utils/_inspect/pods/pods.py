@@ -20,26 +20,34 @@ _AGAIN = {"sandbox": 40, "volume": 150, "image": 330, "container": 330}
 class WaitingPod:
     """A pod that is bound to the node, and is neither ready nor completed."""
 
-    name: str  # NAMESPACE/NAME
-    status: str  # as kubectl shows it
-    age: int  # seconds since it was created
-    owner: str = ""  # KIND/NAME
+    # NAMESPACE/NAME
+    name: str
+    # As kubectl shows it.
+    status: str
+    # Seconds since it was created.
+    age: int
+    # KIND/NAME
+    owner: str = ""
 
 
 @dataclass(frozen=True)
 class StartError:
-    """The step at which a pod last failed to start. The crash or the wrong command of a container is none."""
+    """The step at which a pod last failed to start. A container's crash or wrong command does not count."""
 
-    pod: str  # NAMESPACE/NAME
-    step: str  # sandbox | volume | image | container
+    # NAMESPACE/NAME
+    pod: str
+    # sandbox | volume | image | container
+    step: str
     said: str
-    count: int  # of attempts in the last ten minutes
-    first: int  # seconds ago
+    # The number of attempts in the last ten minutes.
+    count: int
+    # Seconds since the first and the last attempt.
+    first: int
     last: int
 
     @property
     def goes_on(self) -> bool:
-        """Whether it was repeated, and the next attempt is not overdue. One that runs into a time limit takes minutes."""
+        """Return whether the error repeats, and the next attempt is not overdue. One that times out takes minutes."""
         if self.count < 2 or self.first - self.last < 8:
             return False
         return self.last <= max(_AGAIN[self.step], 1.5 * (self.first - self.last) / (self.count - 1))
@@ -56,21 +64,30 @@ class NodeCondition:
 
 @dataclass(frozen=True)
 class Pods:
-    """See the module. Only read on a node whose kubelet is healthy, and whose control plane runs if it has one."""
+    """The pods and conditions of a node. Only read if its kubelet is healthy and its control plane, if any, runs."""
 
-    is_listed: bool = False  # by the API server; otherwise only errors are known
-    unread: str = ""  # why it did not list them, if it was asked
+    # Whether the API server listed the pods; otherwise only errors are known.
+    is_listed: bool = False
+    # Why the listing failed, if it was tried.
+    unread: str = ""
     waiting: tuple[WaitingPod, ...] = ()
-    system: int = 0  # ready pods of DaemonSets, and static ones
-    others: int = 0  # all other ready pods
-    newest: int | None = None  # the age of the newest pod that got an address of its own and has started
+    # Ready pods of DaemonSets, and static ones.
+    system: int = 0
+    # All other ready pods.
+    others: int = 0
+    # The age of the newest pod that got an address of its own and has started.
+    newest: int | None = None
     conditions: tuple[NodeCondition, ...] = ()
-    allocatable: dict[str, str] = field(default_factory=dict)  # pods, cpu, memory
+    # pods, cpu, memory
+    allocatable: dict[str, str] = field(default_factory=dict)
     errors: tuple[StartError, ...] = ()
 
     @property
     def failing(self) -> tuple[StartError, ...]:
-        """The errors that still keep a pod from starting. Without the list only those of sandboxes: a pod that runs has the others, too."""
+        """Return the errors that still keep a pod from starting.
+
+        Without the list of pods, only sandbox errors count: a running pod can have the others, too.
+        """
         going_on = (each for each in self.errors if each.goes_on)
         if not self.is_listed:
             return tuple(each for each in going_on if each.step == "sandbox")
@@ -79,7 +96,7 @@ class Pods:
 
 
 def parse(section: Section) -> Pods:
-    """Typed facts from the records of section kubelet."""
+    """Parse the node's pods and conditions from the records of section kubelet."""
     now = section.number("pods_at")
     bound, log = (section.outputs[n].text.strip() if n in section.outputs else "" for n in ("bound", "start_errors"))
     lists = read_lists(bound, 2)
@@ -102,7 +119,7 @@ def parse(section: Section) -> Pods:
 
 
 def _errors(text: str, names: dict[str, str], now: int) -> tuple[StartError, ...]:
-    """names: of pods by their UID."""
+    """Parse the output of kr_start_errors. `names` maps the UIDs of pods to their names."""
     rows = (line.split(" ", 5) for line in sorted(text.splitlines()))
     return tuple(
         StartError(names.get(r[0], r[0]), r[1], _ID.sub("", r[5]).strip(), int(r[2]), _ago(r[3], now), _ago(r[4], now))
@@ -112,6 +129,6 @@ def _errors(text: str, names: dict[str, str], now: int) -> tuple[StartError, ...
 
 
 def _ago(text: str, now: int) -> int:
-    """Both the API server and the journal, as it is read here, write UTC."""
+    """Return the seconds since a timestamp, or 0. The API server and the journal, as read here, both write UTC."""
     at = moment(f"{text[:19]}Z")
     return max(0, now - int(at.timestamp())) if at else 0

@@ -17,8 +17,8 @@ kr_pods() {
   kr_out start_errors kr_pods_log
 }
 
-# kr_pods_bound: its Node object and its pods, from the cache of the API server, with the kubelet's credential. Nothing
-# if the kubelet has no connection: the question would wait for its time limit.
+# kr_pods_bound: print this node's Node object and pods from the API server's cache, with the kubelet's credential.
+# Print nothing if the kubelet has no connection: the request would run into its time limit.
 kr_pods_bound() {
   KR_URL=${KR_KUBELET_LOGIN#*'"server": "'} KR_URL=${KR_URL%%'"'*} KR_URL=${KR_URL%/}
   case $KR_URL:${KR_CONNECTED:-} in https://*:yes | 'https://['*) ;; *) return 0 ;; esac
@@ -33,13 +33,13 @@ kr_pods_bound() {
     kr_rows state waiting
 }
 
-# kr_pods_log: not what an earlier kubelet said: it is restarted when the cause has been repaired.
+# kr_pods_log: print the recent start errors of the running kubelet only: a repair of the cause restarts it.
 kr_pods_log() {
   kr_is_new 600 || KR_SINCE=$((kr_now - 600))
   kr_log_end 4 kubelet.service 6000 "$KR_SINCE" | kr_start_errors | kr_still_unreadable
 }
 
-# kr_still_unreadable <ERRORS: without those about Docker's containers that lack their layer, if none does any more.
+# kr_still_unreadable <ERRORS: drop the errors about lost Docker layers if no container lacks its layer any more.
 kr_still_unreadable() {
   kr_errors=$(cat) kr_of_layer='[0-9] Error response from daemon: [a-z]* [^ ]*/overlay2/'
   if printf '%s\n' "$kr_errors" | grep -q "$kr_of_layer" &&
@@ -51,8 +51,8 @@ kr_still_unreadable() {
   [ -z "$kr_errors" ] || printf '%s\n' "$kr_errors"
 }
 
-# kr_start_errors <LOG: of each pod the step at which it last failed: POD STEP COUNT FIRST LAST MESSAGE. POD is
-# NAMESPACE/NAME, or the UID for a volume. Messages that may quote a command, a variable or mount options stay here.
+# kr_start_errors <LOG: print the step at which each pod last failed: POD STEP COUNT FIRST LAST MESSAGE. POD is
+# NAMESPACE/NAME, or the UID for a volume. Drop messages that may quote a command, a variable or mount options.
 # guard:            sed 's/^/T w1 kubelet[1]: E1218 1 x.go:1] /' FILE | kr_start_errors
 # leaves the node:  "Error syncing pod, skipping" pod="a/b" err="x with CreatePodSandboxError: \"no runc here
 # leaves the node:  Error syncing pod 1 ("b_a(1)"), skipping: x with CreateContainerError: "failed to stat parent

@@ -21,7 +21,10 @@ _OF_ONE_NODE = re.compile(r'"(gateway|gw|rangeStart|rangeEnd|addresses|master|de
 
 
 def apply(work: Work, step: Step) -> Iterator[Part]:
-    """host-local remembers the last address that it gave to a pod, also after a reboot."""
+    """Write a peer's CNI configuration with this node's range.
+
+    The range follows from the last address that host-local gave to a pod, which it remembers across reboots.
+    """
     path = step.args["path"]
     files = {peer: read(work, path, peer) for peer in step.args["peers"]}
     record = f"/var/lib/cni/networks/{step.args['network']}/last_reserved_ip.0"
@@ -41,7 +44,10 @@ def apply(work: Work, step: Step) -> Iterator[Part]:
 
 
 def _own_range(files: Mapping[str, str], last: str, others: list[str]) -> IPv4Network:
-    """Raises ValueError unless the range is certain, and all that differs from node to node. others: as last, of nodes without a file."""
+    """Return the node's pod range. Raises ValueError if it is uncertain, or the peers' files differ in more.
+
+    `last` is the last pod address of this node, and `others` are those of the other nodes without a file.
+    """
     if not last:
         raise ValueError("the address range of this node is unknown")
     theirs = []

@@ -13,7 +13,7 @@ __all__ = ["apply"]
 
 
 def apply(work: Work, step: Step) -> Iterator[Part]:
-    """One after the other. All sources are known before the first is copied."""
+    """Find a source with the same architecture for every program, then copy them."""
     machine = work.pipe("file_copy.sh", {"do": "seen", "path": "/bin/sh"}, 60).values.get("meta", "").rpartition(" ")[2]
     sources = [agreed(work, path, step.args["peers"], machine) for path in step.args["paths"]]
     for source in sources:

@@ -13,6 +13,6 @@ __all__ = ["apply"]
 
 
 def apply(work: Work, step: Step) -> Iterator[Part]:
-    """On the node itself, only a backup is made."""
+    """Back up the node's CNI configuration, then replace the network plugin's pod through a master."""
     yield work.outcome(work.pipe("network_keep.sh", {}, 60), step.title)
     yield from Replacer(work, step.args, step.args["master"]).replace_all()

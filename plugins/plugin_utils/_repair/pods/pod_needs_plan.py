@@ -1,4 +1,4 @@
-"""Repairs of what pods need of a node before their containers start: when they are possible and what they would change."""
+"""Plans and effects of the repairs that give a node what its pods need before their containers start."""
 
 from __future__ import annotations
 
@@ -24,7 +24,7 @@ from ..registry import Case, Planned, Refuse, StepKind, Undoing, register
 __all__ = ["COPY_SECRET", "with_needs"]
 
 COPY_SECRET = "kubelet.copy_secret_file"  # a consent
-# They may hold a password, a token or a key.
+# Flags whose files may hold a password, a token or a key.
 _SECRET = frozenset(
     (
         "--audit-webhook-config-file",
@@ -38,12 +38,12 @@ _SECRET = frozenset(
 
 
 def with_needs(node: Node, **needs: Any) -> Node:
-    """The node with these of its needs met."""
+    """Return the node with these fields of its PodNeeds replaced, and with its pods and their errors cleared."""
     kubelet = facts_of(node, KubeletFacts)
     return replace(node, kubelet=replace(kubelet, needs=replace(kubelet.needs, errors=(), pods=Pods(), **needs)))
 
 
-# Those that restart the kubelet come after all that it needs to start (see kubelet_start.py).
+# Repairs that restart the kubelet come after all those that it needs to start (see kubelet_start.py).
 
 # image_copy
 
@@ -66,12 +66,12 @@ def _plan_images(node: Node, cluster: Cluster, findings: tuple[Finding, ...]) ->
 
 
 def _is_wanted(finding: Finding, node: Node, cluster: Cluster) -> bool:
-    """With the image of an unfinished upgrade, the node would go on with it, which is the operator's decision."""
+    """Return False if copying the image would continue an unfinished upgrade, which is the operator's decision."""
     return not not_started(node, cluster)
 
 
 def _effect_images(node: Node, args: Mapping[str, Any]) -> Node:
-    """The last words of a component that did not start are those of its damaged image."""
+    """Predict the node with its images, and without the log lines that a damaged image caused."""
     if args["damaged"]:
         if node.controllers is not None:
             each = tuple(replace(c, log_tail=()) for c in node.controllers.controllers)
@@ -102,18 +102,18 @@ register(
         undo=Undoing("never", "images are left in place"),
         doc="""Copy missing or damaged images of the control plane from another node.
 
-Exports an image that the kubelet cannot pull from the container runtime of another node, and imports and pins it under the same name.
-The other images of the static pods and of kube-system follow if missing: the kubelet only names them once it has the pause image.
-Then a pause container must run.
+Exports an image that the kubelet cannot pull from the container runtime of another node, and imports and pins it under
+the same name. The other images of the static pods and of kube-system follow if missing: the kubelet only names them
+once it has the pause image. Then a pause container must run.
 
-Images are never renamed. A damaged one is removed, with the files of its exited containers, when a copy with the same ID is on the
-node; not while a container of it is running. A damaged layer that other images share is not replaced.
+Images are never renamed. A damaged one is removed, with the files of its exited containers, when a copy with the same
+ID is on the node; not while a container of it is running. A damaged layer that other images share is not replaced.
 
-If containerd cannot import it because of snapshot directories that its database has forgotten, these are moved to C(kuberevive-RUN)
-in its directory.
+If containerd cannot import it because of snapshot directories that its database has forgotten, these are moved to
+C(kuberevive-RUN) in its directory.
 
-After an interrupted pull, a kubelet with C(KubeletEnsureSecretPulledImages) gives the image to no pod. Its record of that pull is moved
-to the run directory, unless it names credentials.
+After an interrupted pull, a kubelet with C(KubeletEnsureSecretPulledImages) gives the image to no pod. Its record of
+that pull is moved to the run directory, unless it names credentials.
 
 Restarts the kubelet, because it would wait up to five minutes before it tried again.
 """,
@@ -151,8 +151,8 @@ register(
         undo=Undoing("if_named", "new pods would get no network"),
         doc="""Copy missing programs of the network plugin from another node.
 
-Only reference plugins of the CNI project, from a node with the same processor, and only if all nodes that are asked have the same
-version. What Calico, Cilium or Flannel install themselves is left to M(kuberevive.cluster.network_pod).
+Only reference plugins of the CNI project, from a node with the same processor, and only if all nodes that are asked
+have the same version. What Calico, Cilium or Flannel install themselves is left to M(kuberevive.cluster.network_pod).
 """,
     )
 )
@@ -187,8 +187,9 @@ register(
         undo=Undoing("never", "other pods may have these addresses now"),
         doc="""Free IP addresses of pods that no longer exist.
 
-The plugin host-local keeps a file for each address that it gave to a pod. After a power loss, those of the ended pods stay. Files
-whose container is unknown to the container runtime are moved to the backup directory, if they are older than ten minutes.
+The plugin host-local keeps a file for each address that it gave to a pod. After a power loss, those of the ended pods
+stay. Files whose container is unknown to the container runtime are moved to the backup directory, if they are older
+than ten minutes.
 """,
     )
 )
@@ -232,7 +233,8 @@ register(
         doc="""Copy a missing or damaged configuration file from the other control plane nodes.
 
 For example the audit policy, or the ca.crt of a worker. Refused unless all other control plane nodes have the same
-file. A file that may contain a password, a token or a key needs the consent C(kubelet.copy_secret_file), and is encrypted on the way.
+file. A file that may contain a password, a token or a key needs the consent C(kubelet.copy_secret_file), and is
+encrypted on the way.
 
 Restarts the kubelet if the component does not run, because the kubelet would wait for minutes before it tried again.
 """,
@@ -248,7 +250,8 @@ def _plan_resolver(node: Node, cluster: Cluster, findings: tuple[Finding, ...]) 
     needs, config = kubelet.needs, kubelet.config
     if not needs.resolver_instead or needs.resolver == needs.resolver_instead:
         raise Refuse(
-            f"/etc/resolv.conf has no name server that can replace {needs.resolver}: create that file, or start the service that does"
+            f"/etc/resolv.conf has no name server that can replace {needs.resolver}: create that file,"
+            " or start the service that does"
         )
     if config is None or not kubelet.config_kind_ok or settings_in(config.content).get("resolvConf") != needs.resolver:
         raise Refuse(f"{needs.resolver} is not set in the kubelet's configuration file, but by a flag: change it there")
@@ -275,7 +278,8 @@ register(
         undo=Undoing("if_named", "no pod would start"),
         doc="""Let the kubelet give the name servers of /etc/resolv.conf to pods.
 
-Changes C(resolvConf) in the kubelet's configuration file if the file that it names does not exist, and restarts the kubelet.
+Changes C(resolvConf) in the kubelet's configuration file if the file that it names does not exist, and restarts the
+kubelet.
 
 If systemd-resolved is only stopped, it is started instead (M(kuberevive.cluster.service_start)).
 """,

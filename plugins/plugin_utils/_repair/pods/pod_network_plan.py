@@ -1,4 +1,4 @@
-"""Repairs network_config and network_pod: when they are possible and what they would change. Both need a working API server."""
+"""Plans of the repairs network_config and network_pod. Both need a working API server."""
 
 from __future__ import annotations
 
@@ -19,11 +19,12 @@ from ..registry import Case, Planned, Refuse, StepKind, Undoing, register
 __all__: list[str] = []
 
 _CONSENT = "network.delete_pod"
-# Of the kubelet's reasons why pods are stuck: those that the pod of the network plugin corrects when it starts.
+# The kubelet's errors about stuck pods that a new pod of the network plugin corrects.
 _OF_ITS_POD = re.compile("flannel/subnet.env|ClusterInformation|Cilium")
 
 
 def _needs_pod(finding: Finding, node: Node, cluster: Cluster) -> bool:
+    """Return whether a new pod of the network plugin would resolve the finding."""
     needs = facts_of(node, KubeletFacts).needs
     if finding.code == "kubelet.pods_stuck":
         has_other_cause = finding.cause not in ("", f"node.essential_pod_down@{node.name}")
@@ -37,7 +38,7 @@ def _needs_pod(finding: Finding, node: Node, cluster: Cluster) -> bool:
 
 
 def _plan_pod(node: Node, cluster: Cluster, findings: tuple[Finding, ...]) -> Planned:
-    """A pod is only deleted if a new one can be created."""
+    """Plan to replace the pod of the network plugin. Refuse unless a new pod can be created."""
     beats = heartbeats(cluster)
     own = beats.node(node) if beats is not None else None
     if beats is None or own is None or not own.fresh or not serving(cluster):
@@ -71,11 +72,12 @@ register(
         precheck_at="master",
         alone=True,
         undo=Undoing("never", "a deleted pod cannot come back; its DaemonSet has replaced it"),
-        doc="""Replace the pod of the network plugin on a node, so that it installs its configuration and programs again.
+        doc="""Replace the pod of the network plugin on a node, \
+so that it installs its configuration and programs again.
 
-Evicts the pods of DaemonSets that run in the network of the node and mount its C(/etc/cni/net.d), one at a time, and waits for each new
-pod to be ready. If that fails on one node, the others are not changed. The earlier configuration is backed up.
-Disruption budgets are kept. A pod with an C(emptyDir), as that of Cilium, is only named.
+Evicts the pods of DaemonSets that run in the network of the node and mount its C(/etc/cni/net.d), one at a time, and
+waits for each new pod to be ready. If that fails on one node, the others are not changed. The earlier configuration is
+backed up. Disruption budgets are kept. A pod with an C(emptyDir), as that of Cilium, is only named.
 
 Needs C(kubectl) on a control plane node, and the consent C(network.delete_pod).
 """,
@@ -88,7 +90,8 @@ def _plan_config(node: Node, cluster: Cluster, findings: tuple[Finding, ...]) ->
     files = {(each.network_config, each.network) for each in theirs.values()}
     if len(files) != 1:
         raise Refuse(
-            "the other nodes have no configuration, or different ones: install the network plugin, or copy its file manually"
+            "the other nodes have no configuration, or different ones: install the network plugin,"
+            " or copy its file manually"
         )
     (path, network), own = files.pop(), facts_of(node, KubeletFacts).needs.network_config
     if own not in ("", path):
@@ -97,7 +100,8 @@ def _plan_config(node: Node, cluster: Cluster, findings: tuple[Finding, ...]) ->
     beats = heartbeats(cluster)
     if beats is None or len(beats.nodes) > sum(n.kubelet is not None for n in cluster.nodes):
         raise Refuse(
-            f"not all nodes were inspected, and one of them may have the address range of this one now: write {path} manually"
+            "not all nodes were inspected, and one of them may have the address range of this one now:"
+            f" write {path} manually"
         )
     args = {"path": path, "network": network, "peers": list(theirs), "may_replace": CONSENT in cluster.allow}
     args["others"] = [n.name for n in cluster.nodes if n is not node and n.kubelet is not None and n.name not in theirs]
@@ -116,8 +120,8 @@ register(
         undo=Undoing("if_named", "new pods would get no network"),
         doc="""Reconstruct the configuration of the network plugin from other nodes.
 
-Only if it uses reference plugins of the CNI project, and the files of all other nodes differ in nothing but one IPv4 range. The node
-keeps its own range: the one with the address that host-local last gave to a pod there.
+Only if it uses reference plugins of the CNI project, and the files of all other nodes differ in nothing but one IPv4
+range. The node keeps its own range: the one with the address that host-local last gave to a pod there.
 
 A file that was edited by hand is only replaced with the consent C(config.revert).
 """,

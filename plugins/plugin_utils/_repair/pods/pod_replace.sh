@@ -19,7 +19,7 @@ KR_POD_ROW='pod {{with .metadata}}namespace={{.namespace}}&name={{.name}}&uid={{
   {{- range .containers}}&image={{urlquery .image}}
   {{- range .volumeMounts}}{{with .mountPropagation}}&propagation={{.}}{{end}}{{end}}{{end}}{{end}}'
 
-# kr_pods_rows RESOURCE ROW SELECTOR WORD…
+# kr_pods_rows RESOURCE ROW SELECTOR ARG…: print the template ROW for each selected object.
 kr_pods_rows() {
   kr_resource=$1 kr_row=$2 kr_selector=$3
   shift 3
@@ -34,7 +34,7 @@ kr_pods_list() {
     "status.phase!=Succeeded,status.phase!=Failed${KR_ARG_NODE:+,spec.nodeName=$KR_ARG_NODE}" "$@"
 }
 
-# kr_pods_evict: Kubernetes before 1.22 only knows v1beta1.
+# kr_pods_evict: request the eviction and report the answer. Kubernetes before 1.22 only knows v1beta1.
 kr_pods_evict() {
   kr_which="\"metadata\":{\"name\":\"$KR_ARG_NAME\"},\"deleteOptions\":{\"preconditions\":{\"uid\":\"$KR_ARG_UID\"}}"
   for kr_version in v1 v1beta1; do

@@ -80,6 +80,7 @@ class Replacer:
             raise failure
 
     def _roll(self, choice: Choice, replaced: list[ListedPod]) -> Iterator[Part]:
+        """Evict the due pods one by one, wait for each successor, and add the evicted pods to `replaced`."""
         stuck: dict[str, str] = {}
         no_network = ""
         for number, pod in enumerate(choice.due, 1):
