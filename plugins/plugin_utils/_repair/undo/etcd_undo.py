@@ -23,13 +23,15 @@ _OWN = 2  # changes: the value that proves the new member, and its removal
 
 
 def restored_by(run: str, cluster: Cluster) -> Node | None:
-    """The control plane node whose etcd data was made by that run, and is still that."""
+    """Return the host whose current etcd data was restored by that run, or None."""
     made = (n for n in cluster.etcd_hosts if n.etcd is not None and n.etcd.restored.partition(" ")[0] == run)
     return next(made, None)
 
 
 def would_lose(node: Node, revision: int) -> str:
-    """What was written since the restore, which ended at that revision (0: not known); empty: nothing.
+    """Describe the writes that undoing the restore would lose, or return "".
+
+    The restore ended at `revision`, which is 0 if unknown.
 
     Nobody can tell a user's change from those that a cluster makes all the time: a deleted object leaves no key.
     """
@@ -42,7 +44,7 @@ def would_lose(node: Node, revision: int) -> str:
 
 
 def find(work: Work, run: str, cluster: Cluster) -> dict[str, str]:
-    """As what each member was judged before that run: all control plane nodes with etcd, the one with the restored data last.
+    """Map each etcd host to its member's state before that run. The host with the restored data comes last.
 
     Raises StepRefused unless the earlier data of all of them is there. Changes nothing.
     """
@@ -66,8 +68,10 @@ def find(work: Work, run: str, cluster: Cluster) -> dict[str, str]:
 
 
 def apply(work: Work, run: str, cluster: Cluster) -> Iterator[Part]:
-    """The restored data goes last: until then, the other members count as left behind by it (see etcd_membership), and this can be
-    repeated. Before any data has moved, a hold that fails ends those that were made for it.
+    """Hold all members, put their earlier data back, and release those whose data was not lost before the run.
+
+    The restored data goes last: until then, the other members count as left behind by it (see etcd_membership), and the
+    undo can be repeated. If a hold fails, the holds made so far are released.
     """
     judged = find(work, run, cluster)
     first = list(judged)[-1]

@@ -5,14 +5,14 @@
 # Requires: do
 # Optional: data_dir id manifest
 
-# kr_journals: of all runs on this node, also of those that were removed (run_prune.sh), the oldest line first.
+# kr_journals: print the journals of all runs on this node, also of pruned ones (run_prune.sh), the oldest line first.
 kr_journals() {
   for kr_home in $KR_BACKUP_ROOTS; do
     ! kr_private "$kr_home" || cat "$kr_home"/*/journal "$kr_home/removed" 2>/dev/null
   done | sort -s -k 1,1
 }
 
-# kr_find: the member's state at that time, into KR_JUDGED; where its data is now, into KR_AT (empty: it had none).
+# kr_find: set KR_JUDGED to the member's state before the run, and KR_AT to where that data is now (empty if none).
 kr_find() {
   kr_said=$(kr_journals | awk -F'\t' -v of="left $KR_ARG_ID " '
     index($3, of) == 1 { print $1 " " substr($3, length(of) + 1); exit }')
@@ -40,7 +40,7 @@ kr_undo_data() {
       kr_journal "returned $KR_AT"
       kr_rename "$KR_AT" "$KR_ARG_DATA_DIR/member" ||
         kr_fail "could not move $KR_AT back to $KR_ARG_DATA_DIR/member"
-      # Clients have seen later revisions than it has. What it was restored from itself stays the first line.
+      # Record the time, because clients have seen later revisions. The first line, the origin of the data, stays.
       kr_made='' kr_f=$KR_ARG_DATA_DIR/member/restored-from
       [ ! -f "$kr_f" ] || read -r kr_made <"$kr_f"
       printf '%s\n%s\n' "$kr_made" "$(date +%s)" >"$kr_f" || kr_fail "could not write $kr_f"

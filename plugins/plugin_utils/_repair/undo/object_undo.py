@@ -1,4 +1,4 @@
-"""An object of the API before a run, after it and now, and the request that makes it what it was. Pure."""
+"""Compares an API object before a run, after it and now, and builds the request that restores it. Pure."""
 
 from __future__ import annotations
 
@@ -20,23 +20,24 @@ _OF_CONTROLLERS = ("status", "secrets")  # until 1.23, each ServiceAccount got a
 
 @dataclass(frozen=True)
 class ObjectChange:
-    """Each as the API server gave it; empty: there was none."""
+    """An API object before a run, as the run wrote it, and now. A version is empty if the object did not exist."""
 
     before: Mapping[str, Any]
     written: Mapping[str, Any]
     now: Mapping[str, Any]
-    is_shared: bool = False  # somebody else changed it between two requests of the run
+    # Whether somebody else changed the object between two requests of the run.
+    is_shared: bool = False
 
     @property
     def fingerprints(self) -> tuple[str, str, str]:
-        """Now, before and as written, like those of a file. An object that somebody has created again is not the run's."""
+        """Return the fingerprints (now, before, written). The last matches nothing if others recreated or shared it."""
         now, before, written = (_fingerprint(each) for each in (self.now, self.before, self.written))
         is_other = self.now and self.now["metadata"]["uid"] != self.written["metadata"]["uid"]
         return now, before, "another" if is_other or self.is_shared else written
 
     @property
     def request(self) -> tuple[str, str]:
-        """Method and body. The API server rejects it if the object is no longer as it was read."""
+        """Return the method and body that undo the change. The API server rejects them if the object has changed."""
         same = {key: self.now["metadata"][key] for key in ("uid", "resourceVersion")}
         if not self.before:
             return "DELETE", json.dumps({"preconditions": same})
@@ -45,7 +46,7 @@ class ObjectChange:
 
 
 def object_changes(records: str, now: Mapping[str, str]) -> dict[str, ObjectChange]:
-    """By path; those of which something is unknown or damaged are left out.
+    """Map the path of each changed object to its versions. Skip objects whose records are incomplete or damaged.
 
     records: the file of object_lib.sh. now: by path, as object_undo.sh has read them.
     """
@@ -80,6 +81,7 @@ def _content(whole: Mapping[str, Any]) -> dict[str, Any]:
 
 
 def _fingerprint(whole: Mapping[str, Any]) -> str:
+    """Serialize the object for comparison, without what the API server and controllers change by themselves."""
     if not whole:
         return "missing"
     data = {key: value for key, value in (whole.get("data") or {}).items() if not key.startswith(_SIGNATURE)}

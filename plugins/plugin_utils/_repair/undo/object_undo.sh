@@ -1,5 +1,5 @@
 # shellcheck shell=sh
-# Objects of the API that an earlier run has changed. Needs admin.sh and object_lib.sh. KR_ARG_DO:
+# Reads or restores API objects that an earlier run has changed. Needs admin.sh and object_lib.sh. KR_ARG_DO:
 # read    each of KR_ARG_PATHS as it is now; one that cannot be read is left out
 # write   one request for the object KR_ARG_PATH: KR_ARG_METHOD, and KR_ARG_BODY in base64
 # Optional: body do method path paths

@@ -1,4 +1,4 @@
-"""Undoes on a node what an earlier run changed there. Certificates are put back like new ones are installed: with the same proof."""
+"""Undoes on a node what an earlier run changed there. Restored certificates are verified like new ones."""
 
 from __future__ import annotations
 
@@ -36,9 +36,11 @@ _SWITCHES = {
     "rmmod": "unload the kernel module",
     "modprobe": "load the kernel module",
 }
-_STAYS = {  # when that object is as before
-    "/configmaps/kube-proxy": "not undone: the pods of kube-proxy keep their server; if the earlier one answers, restart them:"
-    " kubectl -n kube-system rollout restart daemonset kube-proxy",
+_STAYS = {  # what remains although that object is restored
+    "/configmaps/kube-proxy": (
+        "not undone: the pods of kube-proxy keep their server; if the earlier one answers, restart them:"
+        " kubectl -n kube-system rollout restart daemonset kube-proxy"
+    ),
     "/daemonsets/kube-proxy": "not undone: the rules that kube-proxy has made stay on each node until it reboots",
 }
 _NOTHING = {
@@ -54,7 +56,7 @@ _NOTHING = {
 
 
 def read(work: Work, run: str, named: Collection[str], cluster: Cluster) -> Undo:
-    """What of that run can be undone on the node. Raises StepRefused if nobody knows, or if the node must not be changed."""
+    """Return what can be undone of that run on the node. Raises StepRefused if that is unknown or forbidden."""
     node = _node(work)
     answer = work.pipe(SCRIPTS, {**_NOTHING, "do": "tell", "id": run}, 120)
     if not answer.done:
@@ -71,20 +73,20 @@ def read(work: Work, run: str, named: Collection[str], cluster: Cluster) -> Undo
     if restored is None:
         return undo
     if restored.name != node.name:
-        return with_etcd(undo, ())  # it is undone, or not, from there
-    # "all" names what a node would lack, but no data.
+        return with_etcd(undo, ())  # the host with the restored data decides about etcd
+    # "all" does not cover an undo that loses data.
     if _ETCD not in named and (lost := etcd_undo.would_lose(restored, _revision(answer.values))):
         return with_etcd(undo, (), f"{lost}; to undo it anyway, name {_ETCD} in kuberevive_undo")
     return with_etcd(undo, sorted(etcd_undo.find(work, run, cluster)))
 
 
 def _has_member(node: Node) -> bool:
-    """Of etcd; also if that is unknown."""
+    """Return whether the node has or may have an etcd member."""
     return (node.is_master or "etcd" in node.groups) and (node.etcd is None or node.etcd.here)
 
 
 def _quorum(node: Node, cluster: Cluster) -> dict[str, Any]:
-    """As in quorum_args; empty: etcd is not known to have a quorum without the member of this node."""
+    """Return the "quorum" of quorum_args, or {} unless etcd is known to have a quorum without this node's member."""
     if node.etcd is not None and node.etcd.here:
         with suppress(registry.Refuse):
             quorum: dict[str, Any] = quorum_args(node, cluster)["quorum"]
@@ -93,7 +95,10 @@ def _quorum(node: Node, cluster: Cluster) -> dict[str, Any]:
 
 
 def _prove_quorum(work: Work, quorum: dict[str, Any]) -> Part:
-    """A member that this run may have stopped does not count: it may still answer for some seconds."""
+    """Prove that the other members have a quorum, or refuse.
+
+    A member that this run may have stopped does not count: it may still answer for some seconds.
+    """
     stopped = {step.host for step in work.store.steps() if _MAY_STOP in step.lines}
     with suppress(StepRefused):
         if keeps_quorum(work, {**quorum, "others": [each for each in quorum["others"] if each["peer"] not in stopped]}):
@@ -102,7 +107,7 @@ def _prove_quorum(work: Work, quorum: dict[str, Any]) -> Part:
 
 
 def _objects_now(work: Work, node: Node, values: dict[str, str]) -> dict[str, str]:
-    """Those that the run has changed, as far as this node's API server shows them."""
+    """Read the current versions of the objects that the run changed, as far as this node's API server answers."""
     paths = objects_of(changes_of(_text(values, "journal")))
     if not paths:
         return {}
@@ -116,7 +121,7 @@ def _objects_now(work: Work, node: Node, values: dict[str, str]) -> dict[str, st
 
 
 def _revision(values: dict[str, str]) -> int:
-    """Of etcd when it was restored, from the journal of the node with the data."""
+    """Return the revision at which the journal says that etcd was restored, or 0."""
     found = re.findall(r"\trestored etcd at revision (\d+)$", _text(values, "journal"), re.MULTILINE)
     return int(found[-1]) if found else 0
 
@@ -128,7 +133,7 @@ def _text(values: dict[str, str], name: str) -> str:
 def undo_in(
     values: dict[str, str], named: Collection[str], now: Mapping[str, str] | None = None, needed: str = ""
 ) -> Undo:
-    """The same, from what the node has answered. now: see object_changes. needed: see undo_of."""
+    """Build the Undo from the answer of run_undo.sh. See object_changes for `now`, and undo_of for `needed`."""
     rows = [line.split("\t", 4) for line in _text(values, "files").splitlines()]
     files = {path: FileChange(now, before, written, bool(over)) for now, before, written, over, path in rows}
     times = (line.split(" ", 1) for line in _text(values, "modified").splitlines())
@@ -138,7 +143,11 @@ def undo_in(
 
 
 def apply(work: Work, step: Step, cluster: Cluster) -> Iterator[Part]:
-    """Certificates first, for only they can be refused by the state of the cluster. The data of etcd last, for it may have no quorum."""
+    """Undo the run on this node.
+
+    Certificates come first, because the state of the cluster may refuse them. The data of etcd comes last, because etcd
+    may have no quorum afterwards.
+    """
     run = str(step.args["run"])
     undo = read(work, run, step.args["named"], cluster)
     if undo.certificates:
@@ -163,6 +172,7 @@ def apply(work: Work, step: Step, cluster: Cluster) -> Iterator[Part]:
 
 
 def _certificates(work: Work, step: Step, cluster: Cluster) -> Iterator[Part]:
+    """Restore the earlier certificates through certs_renew, which verifies them."""
     everything = replace(cluster, renew_all=frozenset({step.host}))
     try:
         planned = registry.KINDS[CERTIFICATES].plan(cluster.node(step.host), everything, ())
@@ -177,7 +187,7 @@ def _certificates(work: Work, step: Step, cluster: Cluster) -> Iterator[Part]:
 
 
 def words(undo: Undo) -> list[str]:
-    """What is changed, one sentence each."""
+    """Describe each change that the undo makes."""
     found = ["restore the earlier certificates of the control plane"] if undo.certificates else []
     found += [
         f"restore the object {path}" if change.before else f"delete the object {path}, which did not exist"
@@ -193,7 +203,7 @@ def words(undo: Undo) -> list[str]:
 
 
 def kept(undo: Undo) -> tuple[str, ...]:
-    """What stays as the run has made it, and why."""
+    """Describe each change of the run that is not undone, with the reason."""
     repairs = (f"not undone: {title_of(kind)}: {reason}" for kind, reason in undo.kept)
     return (
         *repairs,

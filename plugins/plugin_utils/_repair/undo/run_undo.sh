@@ -1,5 +1,5 @@
 # shellcheck shell=sh
-# What earlier runs changed on this node, by their journals and backups. KR_ARG_DO:
+# Lists, describes or undoes what earlier runs changed on this node, by their journals and backups. KR_ARG_DO:
 # list    every run: its size in KiB, and the steps that it took, or "!" and why they cannot be read
 # tell    of run KR_ARG_ID its journal, its records of objects, and of each file that it changed: what it is now,
 #         before, and as it was written, and when it was modified
@@ -24,10 +24,10 @@ kr_runs() {
   done
 }
 
-# kr_before PATH: the run's copy of it, into KR_BEFORE.
+# kr_before PATH: set KR_BEFORE to the run's backup of the file; fail if there is none.
 kr_before() { KR_BEFORE=$(kr_kept "$1" "$KR_ARG_ID"); }
 
-# kr_ended FILE: a certificate in it, or in the kubeconfig that it is, expires within a day.
+# kr_ended FILE: succeed if the certificate in the PEM file or kubeconfig expires within a day.
 kr_ended() {
   [ -f "$1" ] || return 1
   if grep -q -e '-BEGIN CERTIFICATE-' "$1"; then set -- "$(cat "$1")"
@@ -46,7 +46,7 @@ kr_describe_file() {
     "$(printf '%s\n' "$KR_WRITTEN" | awk -F'\t' -v path="$1" '$2 == path { at = $1 } END { print at }')" "$kr_over" "$1"
 }
 
-# kr_changed_files COMMAND: for each file that the journal names.
+# kr_changed_files COMMAND: run the command for each file that the journal names.
 kr_changed_files() {
   printf %s "$KR_JOURNAL_TEXT" | awk -F'\t' '
     $3 ~ /^(put|backup) \// { sub(/^[a-z]* /, "", $3); if (!seen[$3]++) print $3 }' |
@@ -73,16 +73,16 @@ kr_describe_run() {
   kr_value modified "$(kr_changed_files kr_modified | kr_one_line)"
 }
 
-# kr_each LIST COMMAND: for every line of it.
+# kr_each LIST COMMAND: run the command for each line of the list.
 kr_each() {
   printf '%s\n' "$1" | while IFS= read -r kr_path; do [ -z "$kr_path" ] || "$2" "$kr_path"; done || exit $?
 }
 
-# kr_waiting_place PATH: of its earlier content, into KR_STAGED. With a dot, or the kubelet would read a manifest.
+# kr_waiting_place PATH: set KR_STAGED to the file's staging path. Its dot keeps the kubelet from reading a manifest.
 kr_waiting_place() { KR_STAGED=${1%/*}/.${1##*/}.kuberevive; }
 kr_unready() { kr_waiting_place "$1"; rm -rf "$KR_STAGED"; }
 
-# kr_undo_ready PATH: its earlier content is beside it and on the disk, with mode, owner and time.
+# kr_undo_ready PATH: stage and flush the earlier file beside PATH, with its mode, owner and time.
 kr_undo_ready() {
   kr_before "$1" || kr_fail "there is no backup of $1"
   if mkdir -p "${1%/*}" && kr_unready "$1" && cp -a "$KR_BEFORE" "$KR_STAGED"; then
@@ -93,7 +93,7 @@ kr_undo_ready() {
   kr_fail "there is no space for the earlier $1, so nothing was changed"
 }
 
-# kr_return PATH: a file that is a mount of its own, as /etc/hostname may be, can only be written in its place.
+# kr_return PATH: move the staged file to PATH. Overwrite a mount point, as /etc/hostname may be, in place.
 kr_return() {
   kr_waiting_place "$1"
   if cut -d' ' -f2 /proc/mounts | grep -qxF -- "$1"; then
@@ -109,7 +109,7 @@ kr_remove() {
   kr_did "removed $1, which did not exist before"
 }
 
-# kr_switch "WORD NAME": swapon, rmmod, modprobe, or a word for systemctl. A swap area is named as in /proc/swaps.
+# kr_switch "WORD NAME": run swapon, rmmod, modprobe or systemctl WORD on NAME. Swap is named as in /proc/swaps.
 kr_switch() {
   kr_word=${1%% *} kr_name=${1#* }
   case $kr_word in
@@ -136,7 +136,7 @@ kr_switch() {
   kr_did "$*"
 }
 
-# kr_came_to ADDRESS: whether the connection by which this runs did: sudo itself still knows.
+# kr_came_to ADDRESS: succeed if this SSH session came to ADDRESS. Ask the parent processes: sudo drops SSH_CONNECTION.
 kr_came_to() {
   kr_p=$$
   while [ "${kr_p:-0}" -gt 1 ]; do
@@ -146,7 +146,7 @@ kr_came_to() {
   return 1
 }
 
-# kr_spare "ADDRESS/PREFIX INTERFACE": refuses if the node needs it, or if others would go with it.
+# kr_spare "ADDRESS/PREFIX INTERFACE": refuse if the node needs the address, or if removing it would remove others.
 kr_spare() {
   kr_at=${1% *} kr_on=${1#* }
   kr_there=$(kr_limit 5 ip -o -4 addr show dev "$kr_on" scope global 2>/dev/null)

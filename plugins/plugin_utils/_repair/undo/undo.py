@@ -1,4 +1,4 @@
-"""What of a run can be undone on a node: by its journal there, and by what its files and the objects of the API are now. Pure.
+"""Decides what can be undone of a run on a node, by its journal and the current files and API objects. Pure.
 
 A repair is undone whole or not at all, for its files belong together.
 """
@@ -62,38 +62,57 @@ class FileChange:
 
     now: str
     before: str
-    written: str = ""  # by the run; empty: it only took the file away
-    has_expired: bool = False  # a certificate in the earlier file
+    # What the run wrote; empty if it only took the file away.
+    written: str = ""
+    # Whether a certificate in the earlier file has expired, or expires within a day.
+    has_expired: bool = False
 
 
 @dataclass(frozen=True)
 class Undo:
-    """What becomes as it was before the run."""
+    """The changes that undo a run on one node, and the repairs that stay."""
 
-    back: tuple[str, ...] = ()  # files that get their earlier content, the one that was changed last first
-    away: tuple[str, ...] = ()  # files that did not exist
-    switches: tuple[str, ...] = ()  # of units, kernel modules and swap, the last change first: disable NAME, rmmod NAME
-    settings: tuple[str, ...] = ()  # of the kernel, as KEY VALUE
-    certificates: bool = False  # those of the control plane are put back as well, and proven like new ones
+    # Files that get their earlier content, in reverse order of their changes.
+    back: tuple[str, ...] = ()
+    # Files to remove, because they did not exist before.
+    away: tuple[str, ...] = ()
+    # Commands for units, kernel modules and swap, the last change first: "disable NAME", "rmmod NAME".
+    switches: tuple[str, ...] = ()
+    # Kernel settings, as KEY VALUE.
+    settings: tuple[str, ...] = ()
+    # Whether the control plane's certificates are restored, and verified like new ones.
+    certificates: bool = False
     host_name: str = ""
-    etcd: tuple[str, ...] = ()  # control plane nodes whose etcd data from before a restore comes back
-    addresses: tuple[str, ...] = ()  # that the node did not have, as ADDRESS/PREFIX INTERFACE
-    modes: tuple[str, ...] = ()  # of private keys, as NOW|BEFORE|PATH
-    objects: tuple[tuple[str, ObjectChange], ...] = ()  # of the API, by path; the one that was changed last comes first
-    kinds: tuple[str, ...] = ()  # repairs that are undone
-    kept: tuple[tuple[str, str], ...] = ()  # repairs that are not, and why
-    running: tuple[str, ...] = ()  # services that the run started: to stop them would be an outage
-    of_etcd: bool = False  # among the files are those that etcd runs from
+    # Control plane nodes whose etcd data from before a restore comes back.
+    etcd: tuple[str, ...] = ()
+    # Addresses to remove, as ADDRESS/PREFIX INTERFACE.
+    addresses: tuple[str, ...] = ()
+    # File modes of private keys, as NOW|BEFORE|PATH.
+    modes: tuple[str, ...] = ()
+    # API objects with their paths, the last changed first.
+    objects: tuple[tuple[str, ObjectChange], ...] = ()
+    # Repairs that are undone.
+    kinds: tuple[str, ...] = ()
+    # Repairs that are not undone, each with the reason.
+    kept: tuple[tuple[str, str], ...] = ()
+    # Services that the run started: to stop them would be an outage.
+    running: tuple[str, ...] = ()
+    # Whether etcd runs from some of the files.
+    of_etcd: bool = False
 
     @property
     def may_stop_etcd(self) -> bool:
-        """On a control plane node."""
+        """Return whether this undo may stop the node's etcd member, if it has one."""
         stops = self.of_etcd or any(_undoing(kind).stops for kind in self.kinds)
         return bool(self.back or self.away or self.addresses) and stops
 
     @property
     def kubelet(self) -> Literal["", "restart", "prove"]:
-        """It reads its files only when it starts. Without a repair it need not be healthy: the operator was told, and has named it."""
+        """Return whether to restart the kubelet ("restart"), to verify its health as well ("prove"), or neither.
+
+        The kubelet reads its files only at its start. It need not be healthy once its repair is undone: the operator
+        was warned, and has named that repair.
+        """
         of_files = (kind for kind in self.kinds if kind in registry.KINDS and kind != "kubelet_start")
         if any(registry.KINDS[kind].phase == "kubelet" for kind in of_files):
             return "restart"
@@ -101,20 +120,20 @@ class Undo:
 
 
 def changes_of(journal: str) -> tuple[Change, ...]:
-    """The journal of a run on a node: time, kind@host and text, with tabs between them."""
+    """Parse a run's journal, whose lines have the time, kind@host and a text, separated by tabs."""
     rows = (line.split("\t", 2) for line in journal.splitlines())
     return tuple(Change(row[1].partition("@")[0], row[2]) for row in rows if len(row) == 3)
 
 
 def title_of(kind: str) -> str:
-    """What such a repair does, in a few words."""
+    """Return the first line of the kind's documentation, as a phrase for messages."""
     registry.load()
     text = registry.KINDS[kind].doc if kind in registry.KINDS else kind.replace("_", " ")
     return text[:1].lower() + text[1:].partition("\n")[0].rstrip(".")
 
 
 def repairs_of(changes: Iterable[Change]) -> tuple[str, ...]:
-    """The kinds of repair that changed something."""
+    """Return the kinds of repair that changed something."""
     changes = tuple(changes)
     given_up = {change.kind for change in changes if change.text.startswith(("refused:", "failed:"))}
     return tuple(
@@ -128,7 +147,7 @@ def repairs_of(changes: Iterable[Change]) -> tuple[str, ...]:
 
 
 def outlook(kind: str, changes: Iterable[Change], is_kept: bool = False) -> str:
-    """Whether this repair of a run can be undone, as long as its files are as it left them, in a few words.
+    """Say in a few words whether this repair can be undone, provided that its files are as it left them.
 
     is_kept: undo_of is known to leave it as it is.
     """
@@ -139,7 +158,7 @@ def outlook(kind: str, changes: Iterable[Change], is_kept: bool = False) -> str:
 
 
 def objects_of(changes: Iterable[Change]) -> tuple[str, ...]:
-    """The paths of the objects of the API that were changed."""
+    """Return the paths of the API objects that were changed."""
     return tuple(dict.fromkeys(_path(change.text) for change in changes if change.text.startswith("object ")))
 
 
@@ -150,9 +169,10 @@ def undo_of(
     objects: Mapping[str, ObjectChange] | None = None,
     needed: str = "",
 ) -> Undo:
-    """files, objects: by path, all that the journal names. named: repairs that are undone although the node would lack something.
+    """Decide which repairs of a run are undone, and return the changes that this takes.
 
-    needed: why the etcd member of this node must not stop; empty: it may.
+    `files` and `objects` have all that the journal names, by path. `named` are the repairs to undo although the node
+    would lack something. `needed` says why the node's etcd member must not stop, or is empty.
     """
     registry.load()
     objects = objects or {}
@@ -203,7 +223,7 @@ def undo_of(
 
 
 def with_etcd(undo: Undo, hosts: Iterable[str], why: str = "") -> Undo:
-    """The same for a run that restored etcd: the members that it replaced are undone along with it, or it is not, and why."""
+    """Add the etcd restore and its member replacements to the undo: undone on `hosts`, or kept because of `why`."""
     kept = tuple(each for each in undo.kept if each[0] not in _RESTORE)
     if why:
         return replace(undo, kept=(*kept, (_RESTORE[0], why)))
@@ -219,7 +239,7 @@ def _undoing(kind: str) -> registry.Undoing:
 
 
 def _reason(kind: str, named: Collection[str], needed: str, texts: Collection[str]) -> str:
-    """Why this kind of repair is not undone."""
+    """Return why this kind of repair is not undone, or ""."""
     undo = _undoing(kind)
     if needed and (undo.stops or _OF_ETCD in texts):
         return needed
@@ -229,7 +249,7 @@ def _reason(kind: str, named: Collection[str], needed: str, texts: Collection[st
 
 
 def _path(text: str) -> str:
-    """The file or the object that this line of a journal is about."""
+    """Return the path of the file or object that a journal line is about, or ""."""
     word, __, path = text.partition(" ")
     return path if word in ("put", "backup", "object") else ""
 
@@ -240,7 +260,7 @@ def _opposite(text: str) -> str:
 
 
 def _obstacle(texts: Collection[str], paths: Iterable[str], files: Mapping[str, FileChange]) -> str:
-    """Why these files cannot be as before; empty: they can."""
+    """Return why a repair with these journal lines and files cannot be undone, or ""."""
     if any(text.startswith("swapon ") for text in texts):
         return "it has enabled swap: run the repair again, which checks that the swapped pages fit into memory"
     if any(text.startswith(("held ", "returned ")) for text in texts):

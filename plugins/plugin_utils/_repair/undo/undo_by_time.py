@@ -1,7 +1,7 @@
 """Fills in what a run did not record for its undo: which files it created, and what it wrote. Pure.
 
-0.1.0 kept no checksums of what it wrote, and a later run may have been killed before it could. A file without one counts as the run's
-if it was last modified while the run was changing it.
+0.1.0 kept no checksums of what it wrote, and a later run may have been killed before it could. A file without one
+counts as the run's if it was last modified while the run was changing it.
 """
 
 from __future__ import annotations
@@ -20,17 +20,20 @@ _RENEWING = 600  # seconds from the backup of the certificates until kubeadm has
 
 @dataclass(frozen=True)
 class _Line:
-    time: int  # seconds since the epoch, by the clock of the node
+    # Seconds since the epoch, by the clock of the node.
+    time: int
     kind: str
-    word: str  # backup or put
+    # backup or put
+    word: str
 
 
 def completed(
     journal: str, files: Mapping[str, FileChange], modified: Mapping[str, int], ended: int
 ) -> tuple[str, dict[str, FileChange]]:
-    """The journal and the files with what was not recorded.
+    """Return the journal and the files, completed with what the run did not record.
 
-    modified: by path, the time of each file that exists. ended: that of the run's directory, which is not before its last step.
+    `modified` has the mtime of each existing file. `ended` is the mtime of the run's directory, which is not before its
+    last step.
     """
     lines: dict[str, list[_Line]] = {}
     rows = journal.splitlines()
@@ -50,7 +53,9 @@ def completed(
 
 
 def _is_during(modified: int, lines: list[_Line], ended: int) -> bool:
-    # kubeadm overwrites certificates itself, so only their backup is in the journal. Any other file without a put was removed.
+    """Return whether a file's mtime falls into the time in which the run was changing the file."""
+    # kubeadm overwrites certificates itself, so only their backup is in the journal. Any other file without a put was
+    # removed.
     ends = [line.time for line in lines if line.word == "put"]
     ends += [min(line.time + _RENEWING, max(line.time, ended)) for line in lines if line.kind == CERTIFICATES]
     if not ends:
