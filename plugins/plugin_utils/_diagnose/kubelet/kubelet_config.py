@@ -34,7 +34,7 @@ def lost_settings(node: Node, cluster: Cluster) -> tuple[str, ...]:
     known = _outlines(cluster)
     keys = [(role, minor) for minor in (_minor(node, cluster), None) for role in (node.is_master, not node.is_master)]
     peers = next((known[key] for key in keys if key in known), Counter())
-    lost = {theirs: found for theirs in peers if (found := _behind(own, theirs))}
+    lost = {theirs: found for theirs in peers if (found := _cut_off_settings(own, theirs))}
     if 2 * sum(peers[theirs] for theirs in lost) < sum(peers.values()):
         return ()
     cut = own[-1].partition(":")[0]
@@ -71,7 +71,7 @@ def _minor(node: Node, cluster: Cluster) -> int | None:
     return minor_of(kubelet_version(node, cluster))
 
 
-def _behind(own: _Outline, theirs: _Outline) -> frozenset[str]:
+def _cut_off_settings(own: _Outline, theirs: _Outline) -> frozenset[str]:
     """Return the peer's vital settings that follow our last setting, and that setting if its value is cut off."""
     names = [line.partition(":")[0] for line in theirs]
     last = own[-1].partition(":")[0]

@@ -23,7 +23,7 @@ _ONE_BY_ONE = 3  # more requests of unknown users are one finding: a large clust
 _UNASKED = "certificate signing requests could not be read from any API server"
 
 
-def _own(kubelet: KubeletFacts) -> Cert | NotApplicable:
+def _self_signed(kubelet: KubeletFacts) -> Cert | NotApplicable:
     """Return the kubelet's self-signed serving certificate, or the verdict if there is none to judge."""
     if kubelet.load == "not-found":
         return NotApplicable("there is no kubelet unit on this node")
@@ -40,7 +40,7 @@ def serving_cert_near_expiry(node: Node, cluster: Cluster) -> Verdict:
     Repair: `kubelet_serving`: moves it away, restarts the kubelet and verifies the new one with a TLS handshake; if
     that fails, the old one is restored.
     """
-    cert = _own(facts_of(node, KubeletFacts))
+    cert = _self_signed(facts_of(node, KubeletFacts))
     if not isinstance(cert, Cert):
         return cert
     if cert.not_after is None or cert.not_after - cluster.now > soon(cert, renew_within(cluster)):
@@ -63,7 +63,7 @@ def serving_cert_unusable(node: Node, cluster: Cluster) -> Verdict:
     Repair: `kubelet_serving`.
     """
     kubelet = facts_of(node, KubeletFacts)
-    cert = _own(kubelet)
+    cert = _self_signed(kubelet)
     if not isinstance(cert, Cert):
         return cert
     why = broken(cert)
@@ -88,10 +88,10 @@ def serving_csr_pending(node: Node, cluster: Cluster) -> Verdict:
     if kubelet.load == "not-found" or kubelet.serving_by != "rotation" or kubelet.serving is None:
         return NotApplicable("the kubelet does not request its serving certificate from the cluster")
     cert, requests = kubelet.serving, waiting(cluster)
-    why, severe = _unfit(cert, cluster)
+    why, severe = _cert_problem(cert, cluster)
     own = waiting_of(kubelet.node_name, cluster)
     expects = expected(node, cluster)
-    right = [r for r in own if not isinstance(expects, str) and not objection(r, expects) and _after(r, cert)]
+    right = [r for r in own if not isinstance(expects, str) and not objection(r, expects) and _is_newer_than(r, cert)]
     fresh = bool(right) and right[0].created is not None and cluster.now - right[0].created < _FRESH
     if not why:
         if cert.not_after is None:
@@ -109,12 +109,12 @@ def serving_csr_pending(node: Node, cluster: Cluster) -> Verdict:
     )
 
 
-def _after(request: ServingRequest, cert: Cert) -> bool:
+def _is_newer_than(request: ServingRequest, cert: Cert) -> bool:
     """Return whether the request is newer than the certificate file. The kubelet has lost the keys of older ones."""
     return request.created is None or request.created.timestamp() > cert.mtime
 
 
-def _unfit(cert: Cert, cluster: Cluster) -> tuple[str, bool]:
+def _cert_problem(cert: Cert, cluster: Cluster) -> tuple[str, bool]:
     """Return the problem of the serving certificate (or ""), and whether it makes the certificate unusable."""
     if broken(cert):
         return "the kubelet has no usable serving certificate", True
@@ -165,11 +165,11 @@ def _unlisted(cluster: Cluster) -> Verdict:
     return CouldNotTell(why) if why else NotApplicable(_UNASKED)
 
 
-def _first(cluster: Cluster) -> Node | None:
+def _first_master(cluster: Cluster) -> Node | None:
     return next((m for m in cluster.masters if m.reachable and m.kubelet is not None), None)
 
 
-@check("kubelet.serving_csr_unknown_node", on="masters", needs=("kubelet",), reported_by=_first)
+@check("kubelet.serving_csr_unknown_node", on="masters", needs=("kubelet",), reported_by=_first_master)
 def serving_csr_unknown_node(node: Node, cluster: Cluster) -> Iterator[Verdict]:
     """A request (CSR) for a kubelet's serving certificate was made by a user that is no node of the inventory.
 

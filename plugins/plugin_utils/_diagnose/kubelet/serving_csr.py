@@ -28,9 +28,9 @@ with suppress(ImportError):  # ansible-core depends on it; only ansible-test imp
 __all__ = ["Expected", "approval", "expected", "newest_right", "objection", "requests_of", "waiting", "waiting_of"]
 
 _WAITS = timedelta(minutes=13)  # kubelet waits a quarter of an hour, and then asks again
-_APART = timedelta(seconds=5)  # tolerated difference between clocks
-_MUST = frozenset(("digital signature", "server auth"))
-_MAY = _MUST | {"key encipherment"}
+_CLOCK_SKEW = timedelta(seconds=5)  # tolerated difference between clocks
+_REQUIRED_USAGES = frozenset(("digital signature", "server auth"))
+_ALLOWED_USAGES = _REQUIRED_USAGES | {"key encipherment"}
 _EXTENSION_REQUEST = "1.2.840.113549.1.9.14"
 _CURVES = ("secp256r1", "secp384r1", "secp521r1")
 # Interfaces of containers, tunnels and Services (kube-ipvs0 has every Service's address). Their addresses do not
@@ -65,11 +65,11 @@ def expected(node: Node, cluster: Cluster) -> Expected | str:
     if why := may_be_taken(node, names[0], cluster):
         return f"it uses the node name {names[0]}, and {why}"
     own = _addresses(kubelet)
-    foreign = {*_of_others(own, node, names[0], cluster), *map(plain, kubelet.floating)}
+    foreign = {*_owned_by_others(own, node, names[0], cluster), *map(plain, kubelet.floating)}
     seen = [a for a in own if a not in foreign]
     if not seen:
         return "its addresses could not be read on the node (with ip addr)"
-    known = _witnessed(node, names[0], cluster)
+    known = _confirmed_names(node, names[0], cluster)
     networks = [each for m in cluster.masters if m.apiserver is not None for each in m.apiserver.service_networks]
     addresses = [a for a in seen if a in known and not any(ipaddress.ip_address(a) in network for network in networks)]
     if not addresses:
@@ -84,7 +84,7 @@ def _names(node: Node, kubelet: KubeletFacts, name: str, known: Collection[str],
     """Return the DNS names that the node may request: its node name, and its host name if similar or confirmed."""
     alike = same_host(kubelet.hostname, name) or kubelet.hostname in known
     names = (name, kubelet.hostname) if alike else (name,)
-    foreign = _of_others(names, node, name, cluster)
+    foreign = _owned_by_others(names, node, name, cluster)
     return tuple(n for n in dict.fromkeys(names) if n and n not in foreign and not _SERVICE.search(n))
 
 
@@ -102,7 +102,7 @@ def _addresses(kubelet: KubeletFacts) -> list[str]:
     return found
 
 
-def _witnessed(node: Node, name: str, cluster: Cluster) -> frozenset[str]:
+def _confirmed_names(node: Node, name: str, cluster: Cluster) -> frozenset[str]:
     """Return the node's names and addresses according to its Node object, old serving certificate and the inventory."""
     kubelet, beats = node.kubelet, heartbeats(cluster)
     there = beats.nodes.get(name) if beats is not None else None
@@ -113,14 +113,14 @@ def _witnessed(node: Node, name: str, cluster: Cluster) -> frozenset[str]:
     return frozenset(filter(None, (plain(each) for each in known)))
 
 
-def _of_others(candidates: Iterable[str], node: Node, name: str, cluster: Cluster) -> set[str]:
+def _owned_by_others(candidates: Iterable[str], node: Node, name: str, cluster: Cluster) -> set[str]:
     """Return the candidates that are names or addresses of other nodes or of the cluster's API endpoint."""
     holders, endpoints, api = _holders(cluster), _endpoints(cluster), _api_names(cluster)
     own: set[str] = set()
     if node.is_master:  # its API server's certificate has its own name and address as well
         beats = heartbeats(cluster)
         there = beats.nodes.get(name) if beats is not None else None
-        own = _of_object(node, there, endpoints) if there is not None else set()
+        own = _own_object_addresses(node, there, endpoints) if there is not None else set()
         own = own or {plain(node.login)} - endpoints
         own |= {name, node.kubelet.hostname if node.kubelet is not None else ""}
     mine = {("object", name), ("host", node.name)}
@@ -143,7 +143,7 @@ def _holders(cluster: Cluster) -> dict[str, set[tuple[str, str]]]:
     return found
 
 
-def _of_object(master: Node, there: NodeObject, endpoints: Collection[str]) -> set[str]:
+def _own_object_addresses(master: Node, there: NodeObject, endpoints: Collection[str]) -> set[str]:
     """Return the addresses in a master's Node object that are its own.
 
     The API endpoint may be a virtual IP that was there when the kubelet started. It only counts if the master's API
@@ -162,7 +162,7 @@ def _endpoints(cluster: Cluster) -> frozenset[str]:
 @once
 def _api_names(cluster: Cluster) -> frozenset[str]:
     """Return the API endpoints and the SANs of all API server certificates."""
-    return _endpoints(cluster) | {san for node in cluster.nodes for san in _certified(node)}
+    return _endpoints(cluster) | {san for node in cluster.nodes for san in _apiserver_sans(node)}
 
 
 def _servers(node: Node) -> set[str]:
@@ -171,7 +171,7 @@ def _servers(node: Node) -> set[str]:
     return {plain(re.sub(r"^https?://\[?|\]?(:\d+)?(/.*)?$", "", server)) for server in servers}
 
 
-def _certified(master: Node) -> set[str]:
+def _apiserver_sans(master: Node) -> set[str]:
     """Return the SANs of the master's API server certificate."""
     cert = master.pki.cert("apiserver") if master.pki is not None else None
     return {plain(san.partition(":")[2]) for san in (cert.sans if cert is not None else ())}
@@ -212,7 +212,7 @@ def newest_right(
     found = next((r for r in requests_of(expects.node, requests) if not objection(r, expects)), None)
     if found is None or found.name in seen or found.created is None or now - found.created > _WAITS:
         return None
-    return found if began is None or found.created >= began - _APART else None
+    return found if began is None or found.created >= began - _CLOCK_SKEW else None
 
 
 def approval(line: str, api: str, run: str) -> dict[str, Any]:
@@ -236,10 +236,10 @@ def approval(line: str, api: str, run: str) -> dict[str, Any]:
 
 def objection(request: ServingRequest, expects: Expected) -> str:
     """Return why the CSR must not be approved, or "" if it only asks for what belongs to the node."""
-    return _asker(request, expects) or _content(request.pem, expects)
+    return _spec_objection(request, expects) or _pem_objection(request.pem, expects)
 
 
-def _asker(request: ServingRequest, expects: Expected) -> str:
+def _spec_objection(request: ServingRequest, expects: Expected) -> str:
     if request.signer != SIGNER:
         return f"it requests the signer {request.signer or '(none)'}"
     if request.username != f"system:node:{expects.node}":
@@ -247,19 +247,19 @@ def _asker(request: ServingRequest, expects: Expected) -> str:
     if "system:nodes" not in request.groups:
         return "its user is not in the group system:nodes"
     usages = frozenset(request.usages)
-    if not usages >= _MUST or usages - _MAY:
+    if not usages >= _REQUIRED_USAGES or usages - _ALLOWED_USAGES:
         return f"it requests the usages {', '.join(request.usages) or 'none'}"
     return ""
 
 
-def _content(pem: str, expects: Expected) -> str:
+def _pem_objection(pem: str, expects: Expected) -> str:
     if pem.count("-----BEGIN ") != 1:
         return "it does not contain exactly one request"
     try:
         csr = x509.load_pem_x509_csr(pem.encode())
         if not csr.is_signature_valid:
             return "it is not signed with its own key"
-        return _key(csr) or _subject(csr, expects) or _extensions(csr, expects)
+        return _key(csr) or _subject_objection(csr, expects) or _extension_objection(csr, expects)
     except (ValueError, TypeError, UnsupportedAlgorithm, x509.DuplicateExtension) as error:
         return f"it cannot be read: {type(error).__name__}"
 
@@ -273,7 +273,7 @@ def _key(csr: x509.CertificateSigningRequest) -> str:
     return "" if isinstance(key, ed25519.Ed25519PublicKey) else "its key has a type that kubelets do not use"
 
 
-def _subject(csr: x509.CertificateSigningRequest, expects: Expected) -> str:
+def _subject_objection(csr: x509.CertificateSigningRequest, expects: Expected) -> str:
     have = [(attribute.oid, attribute.value) for attribute in csr.subject]
     want = {(NameOID.ORGANIZATION_NAME, "system:nodes"), (NameOID.COMMON_NAME, f"system:node:{expects.node}")}
     if len(have) != len(want) or set(have) != want:
@@ -281,7 +281,7 @@ def _subject(csr: x509.CertificateSigningRequest, expects: Expected) -> str:
     return ""
 
 
-def _extensions(csr: x509.CertificateSigningRequest, expects: Expected) -> str:
+def _extension_objection(csr: x509.CertificateSigningRequest, expects: Expected) -> str:
     if any(attribute.oid.dotted_string != _EXTENSION_REQUEST for attribute in csr.attributes):
         return "it has an attribute that kubelets do not send"
     for extension in csr.extensions:

@@ -116,7 +116,7 @@ def node_missing(node: Node, cluster: Cluster) -> Iterator[Verdict]:
     lost = {
         there.name: was
         for there in objects_near(node, cluster)
-        if there.name in _unclaimed(cluster) and (was := _was(node, there)) is not False
+        if there.name in _unclaimed(cluster) and (was := _matches_host(node, there)) is not False
     }
     if not lost:
         yield Ok()
@@ -139,7 +139,7 @@ def node_missing(node: Node, cluster: Cluster) -> Iterator[Verdict]:
         )
 
 
-def _was(node: Node, there: NodeObject) -> bool | None:
+def _matches_host(node: Node, there: NodeObject) -> bool | None:
     """Return whether the Node object has the host's name or address; None if the addresses could not be compared."""
     return same_host(node.name, there.name) or (bool(there.addresses) and holds(node, *there.addresses))
 

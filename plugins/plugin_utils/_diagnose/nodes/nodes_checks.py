@@ -86,7 +86,7 @@ def node_not_ready(node: Node, cluster: Cluster) -> Verdict:
         return CouldNotTell(unread(cluster))
     if (name := names_unseen(cluster).get(node.name)) is not None:
         if not name:
-            return _nameless(cluster)
+            return _judge_unmatched_host(cluster)
         node = replace(node, name=name)
     pulse = beats.node(node)
     if pulse is None and node.kubelet is None and node.host is None:
@@ -124,7 +124,7 @@ def _last_error(node: Node) -> tuple[str, ...]:
 
 
 @once
-def _nameless(cluster: Cluster) -> Verdict:
+def _judge_unmatched_host(cluster: Cluster) -> Verdict:
     """Judge a host outside --limit whose inventory name no node has. It may be any unclaimed node."""
     if why := why_unlisted(cluster, "nodes"):
         return CouldNotTell(why)
@@ -240,7 +240,7 @@ def node_gone(node: Node, cluster: Cluster) -> Iterator[Verdict]:
         yield Found(
             "warning",
             f"{name} will not come back, but the cluster still has its Node object {there.name}",
-            (*_hanging("pods", there.pods), *_hanging("attached volumes", there.volumes)),
+            (*_evidence_list("pods", there.pods), *_evidence_list("attached volumes", there.volumes)),
         )
 
 
@@ -277,7 +277,10 @@ def pods_terminating(node: Node, cluster: Cluster) -> Iterator[Verdict]:
             "warning",
             f"pods stay Terminating on {there.name}, whose kubelet has been silent since {there.since}:"
             f" {briefly(there.terminating)}",
-            (*_hanging("attached volumes", there.volumes), f"start the machine; only if it is off for ever: {way}"),
+            (
+                *_evidence_list("attached volumes", there.volumes),
+                f"start the machine; only if it is off for ever: {way}",
+            ),
         )
 
 
@@ -294,7 +297,7 @@ def _pods_unread(facts: ControllersFacts) -> str:
     )
 
 
-def _hanging(what: str, names: tuple[str, ...] | None) -> tuple[str, ...]:
+def _evidence_list(what: str, names: tuple[str, ...] | None) -> tuple[str, ...]:
     """Return an evidence line that lists a node's pods or volumes, those of kube-system last."""
     if names is None:
         return (f"its {what} could not be listed",)
@@ -304,7 +307,7 @@ def _hanging(what: str, names: tuple[str, ...] | None) -> tuple[str, ...]:
 
 
 @once
-def _rewound(cluster: Cluster) -> float:
+def _restored_at(cluster: Cluster) -> float:
     """Return when etcd was last restored from older data, by the controller's clock, or 0."""
     return max(
         (m.etcd.rewound - (m.clock_skew or 0) for m in cluster.etcd_hosts if m.etcd and m.etcd.rewound), default=0
@@ -318,7 +321,7 @@ def cache_outdated(node: Node, cluster: Cluster) -> Verdict:
 
     Repair: `kubelet_relist`: restarts the kubelet; containers keep running.
     """
-    since, kubelet = _rewound(cluster), facts_of(node, KubeletFacts)
+    since, kubelet = _restored_at(cluster), facts_of(node, KubeletFacts)
     if not since or not kubelet.running:
         return NotApplicable("etcd was not restored from older data" if not since else "the kubelet is not running")
     seen = node.seen("kubelet")

@@ -71,7 +71,7 @@ def _stuck(node: Node, cluster: Cluster) -> Verdict:
             (briefly([f"{pod.name} ({pod.status})" for pod in silent]), "look at its log: journalctl -u kubelet"),
             settling=True,
         )
-    return _nothing(node, cluster)
+    return _verdict_without_fault(node, cluster)
 
 
 def _described(obstacle: Obstacle, is_first: bool) -> str:
@@ -79,7 +79,7 @@ def _described(obstacle: Obstacle, is_first: bool) -> str:
     return f"{pods}: {_STEPS[obstacle.errors[0].step]} in {attempts} attempts{'' if is_first else f': {obstacle.said}'}"
 
 
-def _nothing(node: Node, cluster: Cluster) -> Verdict:
+def _verdict_without_fault(node: Node, cluster: Cluster) -> Verdict:
     """Return the verdict if no fault was found. A kubelet that does not report is a finding of its own."""
     pods, beats = pods_of(node), heartbeats(cluster)
     if pods.is_listed:
@@ -100,7 +100,7 @@ def _essential(node: Node, cluster: Cluster) -> Iterator[Verdict]:
     blocked = {each.pod for obstacle in obstacles(node, cluster) for each in obstacle.errors}
     down = [(pod, effect) for pod, effect in essential_down(node) if pod.name not in blocked]
     if not down:
-        yield _nothing(node, cluster)
+        yield _verdict_without_fault(node, cluster)
     for pod, effect in down:
         space, __, name = pod.name.partition("/")
         said = [each.said for each in pods_of(node).errors if each.pod == pod.name]
@@ -148,7 +148,7 @@ def _takes_no_pods(node: Node, cluster: Cluster) -> Iterator[Verdict]:
             ("correct maxPods, podsPerCore, systemReserved or kubeReserved of the kubelet",),
         )
     elif not conditions:
-        yield _nothing(node, cluster)
+        yield _verdict_without_fault(node, cluster)
 
 
 def _is_ending(condition: NodeCondition, node: Node) -> bool:

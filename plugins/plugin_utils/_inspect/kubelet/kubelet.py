@@ -206,7 +206,7 @@ def parse(section: Section) -> KubeletFacts:
         client=client,
         spare_clients=spares,
         ca=authority,
-        admin_credentials=_admins(section, client, cert_dir),
+        admin_credentials=_admin_credentials(section, client, cert_dir),
         manifests=section.value("manifests", Layout().manifests_dir),
         fail_swap_on=bool(settings.get("failSwapOn", True)),
         fail_swap_known="failSwapOn" in settings,
@@ -391,7 +391,7 @@ def _names(section: Section, client: Cert | None, spares: tuple[Cert, ...]) -> t
     return tuple(found)
 
 
-def _admins(section: Section, client: Cert | None, cert_dir: str) -> tuple[AdminCredential, ...]:
+def _admin_credentials(section: Section, client: Cert | None, cert_dir: str) -> tuple[AdminCredential, ...]:
     certs = [client] if client and client.kind == "kubeconfig" else []
     for path, fact in section.files.items():
         # The link and the dated file behind it are one credential.

@@ -148,7 +148,7 @@ def plan_config(node: Node, cluster: Cluster, findings: tuple[Finding, ...]) -> 
     path = kubelet.config.path if kubelet.config else "/var/lib/kubelet/config.yaml"
     reasons: dict[str, list[str]] = {}
     for peer in _peers(node, _with_config(cluster)):
-        why = _not_for(node, peer, cluster)
+        why = _why_not_copyable(node, peer, cluster)
         if why:
             reasons.setdefault(why, []).append(peer.name)
             continue
@@ -182,7 +182,7 @@ def _addresses(peer: Node, node: Node) -> dict[str, str]:
     return {theirs: ours for theirs, ours in swaps_of(peer, node).items() if theirs in own}
 
 
-def _not_for(node: Node, peer: Node, cluster: Cluster) -> str:
+def _why_not_copyable(node: Node, peer: Node, cluster: Cluster) -> str:
     """Return why the peer's kubelet configuration cannot be copied to the node, or ""."""
     own, theirs = kubelet_version(node, cluster), kubelet_version(peer, cluster)
     if own and not theirs:

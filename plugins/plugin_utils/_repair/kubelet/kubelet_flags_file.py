@@ -80,7 +80,7 @@ def adapted(text: str, name: str, addresses: list[str], override: bool = False) 
     for word in line[1].split():
         flag, __, value = word.removeprefix("--").partition("=")
         if flag == "node-ip":
-            value = ",".join(_beside(each, addresses) for each in value.split(","))
+            value = ",".join(_address_near(each, addresses) for each in value.split(","))
         elif flag == "hostname-override":
             value = name
         elif flag not in _COMMON or not value:
@@ -90,7 +90,7 @@ def adapted(text: str, name: str, addresses: list[str], override: bool = False) 
     return f'KUBELET_KUBEADM_ARGS="{" ".join(sorted(words))}"\n'
 
 
-def _beside(other: str, addresses: list[str]) -> str:
+def _address_near(other: str, addresses: list[str]) -> str:
     """Return this node's address in the network of the address `other`. Refuse unless there is exactly one."""
     try:
         networks = [

@@ -20,7 +20,7 @@ from .kubelet_start import by_credential, moved, plan_own_start, together
 __all__: list[str] = []
 
 
-def _used(finding: Finding, node: Node, cluster: Cluster) -> bool:
+def _is_in_use(finding: Finding, node: Node, cluster: Cluster) -> bool:
     """Return whether the kubelet logs in with the admin credential, and so needs another one first."""
     return logs_in_as_admin(node)
 
@@ -190,7 +190,7 @@ register(
             "kubelet.client_cert_empty",
             "kubelet.client_cert_untrusted",
             "kubelet.client_cert_near_expiry",
-            Case("kubelet.embedded_admin_credential", when=_used),
+            Case("kubelet.embedded_admin_credential", when=_is_in_use),
         ),
         signs=True,
         moves=by_credential,

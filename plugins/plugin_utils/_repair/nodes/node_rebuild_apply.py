@@ -45,7 +45,7 @@ _ONCE = ("bootstrap-kubelet.conf", "super-admin.conf")  # files that kubeadm giv
 def apply(work: Work, step: Step) -> Iterator[Part]:
     """Check the machine, then write its files and load images. A mark on it makes an interrupted rebuild start over."""
     is_saved = step.args["source"] == BACKUP
-    machine, files = _saved(work, step.host) if is_saved else _of_peer(work, step)
+    machine, files = _saved(work, step.host) if is_saved else _read_peer(work, step)
     if step.args["keeps_etcd"]:
         files = [(entry, data) for entry, data in files if entry.part not in ("etcd", EVENTS)]
         units = tuple(name for name in machine.units if name not in (*machine.stateful, EVENTS))
@@ -78,7 +78,7 @@ def _saved(work: Work, host: str) -> tuple[Machine, _Files]:
     return machine, [(entry, _JOINS.sub(rb"\1new", data) if entry.part == EVENTS else data) for entry, data in files]
 
 
-def _of_peer(work: Work, step: Step) -> tuple[Machine, _Files]:
+def _read_peer(work: Work, step: Step) -> tuple[Machine, _Files]:
     """Read the peer's record and files, without those that belong to that node only."""
     peer = _inspected(work, step.args["source"])
     try:

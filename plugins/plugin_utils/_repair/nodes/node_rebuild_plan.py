@@ -48,7 +48,7 @@ def _plan(node: Node, cluster: Cluster, findings: tuple[Finding, ...]) -> Planne
     common = {"keeps_etcd": node.etcd is not None and node.etcd.parses and node.etcd.data_there, "do": "check"}
     common["stopped"] = ["kube-apiserver", *([] if common["keeps_etcd"] else ["etcd"])]
     if machine is not None and (peer is None or not _works(peer, cluster) or not _is_alike(peer, node, cluster)):
-        args = {**common, **_of_backup(machine), "source": BACKUP}
+        args = {**common, **_backup_args(machine), "source": BACKUP}
         if MOVE_ALL in cluster.allow or moves_to(node, cluster):  # address_move follows
             args["addresses"] = []
         return Planned(f"rebuild {node.name} from {of_when(cluster)}", args, _consent(node, cluster, is_saved=True))
@@ -58,7 +58,7 @@ def _plan(node: Node, cluster: Cluster, findings: tuple[Finding, ...]) -> Planne
             f"no node of the same role is left to rebuild {node.name} from,"
             f" or none has the keys of the CAs{lacks}{backup_hint(cluster)}"
         )
-    args = {**common, **_of_peer(node, peer, cluster), "source": peer.name}
+    args = {**common, **_peer_args(node, peer, cluster), "source": peer.name}
     return Planned(f"rebuild {node.name} like {peer.name}, with certificates of its own", args, _consent(node, cluster))
 
 
@@ -84,7 +84,7 @@ def _consent(node: Node, cluster: Cluster, is_saved: bool = False) -> str:
     raise Refuse(f"{node.name} may have been taken out of the cluster on purpose. It can join again{member}", own)
 
 
-def _of_backup(machine: Machine) -> dict[str, Any]:
+def _backup_args(machine: Machine) -> dict[str, Any]:
     is_named_by_host = machine.node_name == machine.hostname.lower()
     return {
         "programs": [f"{version or '-'} {path}" for path, version in machine.programs.items()],
@@ -94,7 +94,7 @@ def _of_backup(machine: Machine) -> dict[str, Any]:
     }
 
 
-def _of_peer(node: Node, peer: Node, cluster: Cluster) -> dict[str, Any]:
+def _peer_args(node: Node, peer: Node, cluster: Cluster) -> dict[str, Any]:
     if node.reachable and (why := clock_problem(node, cluster)):
         raise Refuse(f"{why}: new certificates would not be valid on all nodes; correct the clock first")
     name = _node_name(node, cluster)
@@ -192,7 +192,7 @@ def _works(peer: Node, cluster: Cluster) -> bool:
     return serves and peer.kubelet is not None and peer.kubelet.healthy
 
 
-def _can_be_one(finding: Finding, node: Node, cluster: Cluster) -> bool:
+def _can_be_rebuilt(finding: Finding, node: Node, cluster: Cluster) -> bool:
     """Return whether the host is a bare machine that the backup or a peer can make a node."""
     return node.is_bare and (saved(node, cluster) is not None or _peer(node, cluster) is not None)
 
@@ -214,7 +214,7 @@ register(
             "kubelet.node_reset",
             "etcd.host_reset",
             "host.rebuild_unfinished",
-            Case("host.unreachable", when=_can_be_one),
+            Case("host.unreachable", when=_can_be_rebuilt),
         ),
         precheck="programs.sh unit_hold.sh machine_put.sh",
         leads_to=_LATER,

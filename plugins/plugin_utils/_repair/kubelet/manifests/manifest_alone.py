@@ -36,9 +36,9 @@ def recovered(work: Work, of: Mapping[str, Any]) -> tuple[str, str]:
     if of.get("archived"):
         text, source = archived(work, work.host, of["path"]).decode(), BACKUP
     elif of["component"] == "etcd":
-        return _of_etcd(work, of)
+        return _recover_etcd(work, of)
     else:
-        config = _stored(work, of)
+        config = _stored_configuration(work, of)
         found = _backup(work, of, str(config.get("kubernetesVersion")))
         text, source = found or (_generated(work, of, config), "kubeadm-config")
     is_plain = of["component"] == "kube-apiserver" and "--encryption-provider-config" not in text
@@ -50,7 +50,7 @@ def recovered(work: Work, of: Mapping[str, Any]) -> tuple[str, str]:
     return text, source
 
 
-def _of_etcd(work: Work, of: Mapping[str, Any]) -> tuple[str, str]:
+def _recover_etcd(work: Work, of: Mapping[str, Any]) -> tuple[str, str]:
     """Return etcd's manifest and its source, without kubeadm-config, which is in the etcd that is down.
 
     Refuse unless its image is the newest on the node: another version of etcd could convert the data.
@@ -97,7 +97,7 @@ def _backup(work: Work, of: Mapping[str, Any], tag: str) -> tuple[str, str] | No
     return None
 
 
-def _stored(work: Work, of: Mapping[str, Any]) -> dict[str, Any]:
+def _stored_configuration(work: Work, of: Mapping[str, Any]) -> dict[str, Any]:
     """Read kubeadm's ClusterConfiguration directly from etcd."""
     return _configuration(_values(EtcdClient(work, dict(of["etcd"])), {"key": coded(_CONFIG)}))
 

@@ -24,7 +24,7 @@ def _plan(node: Node, cluster: Cluster, findings: tuple[Finding, ...]) -> Planne
     found = shadows(node)
     pods = [
         {"component": each.component, "manifest": each.manifest.path, "copies": [copy.path for copy in each.copies]}
-        | (_of_etcd(each, node, cluster) if each.component == "etcd" else {})
+        | (_etcd_args(each, node, cluster) if each.component == "etcd" else {})
         for each in found
     ]
     names = {each.component for each in found}
@@ -45,7 +45,7 @@ def _plan(node: Node, cluster: Cluster, findings: tuple[Finding, ...]) -> Planne
     return Planned(title, {"pods": pods, "working": is_working, **asking_args(node), **urging_args(node, cluster)})
 
 
-def _of_etcd(shadow: Shadow, node: Node, cluster: Cluster) -> dict[str, Any]:
+def _etcd_args(shadow: Shadow, node: Node, cluster: Cluster) -> dict[str, Any]:
     """Return the arguments for restarting etcd. Refuse if the manifest would change its data, version or cluster.
 
     After a restore by hand, the manifest often names another data directory than its backup.
@@ -67,7 +67,7 @@ def _of_etcd(shadow: Shadow, node: Node, cluster: Cluster) -> dict[str, Any]:
     return {**voter, **quorum_args(node, cluster)}
 
 
-def _moved(node: Node, args: Mapping[str, Any]) -> Node:
+def _effect(node: Node, args: Mapping[str, Any]) -> Node:
     kubelet, gone = facts_of(node, KubeletFacts), {path for each in args["pods"] for path in each["copies"]}
     return replace(node, kubelet=replace(kubelet, pods=tuple(pod for pod in kubelet.pods if pod.path not in gone)))
 
@@ -78,7 +78,7 @@ register(
         "apiserver",
         4,
         _plan,
-        _moved,
+        _effect,
         answers=("kubelet.manifest_shadowed",),
         limit=900,
         alone=True,
@@ -115,7 +115,7 @@ def _plan_undo(node: Node, cluster: Cluster, findings: tuple[Finding, ...]) -> P
     )
 
 
-def _undone(node: Node, args: Mapping[str, Any]) -> Node:
+def _effect_undo(node: Node, args: Mapping[str, Any]) -> Node:
     kubelet, images = facts_of(node, KubeletFacts), dict(row.split("|")[:2] for row in args["rows"])
     pods = tuple(replace(pod, image=images.get(pod.image, pod.image)) for pod in kubelet.pods)
     return replace(node, kubelet=replace(kubelet, pods=pods, needs=replace(kubelet.needs, errors=())))
@@ -127,7 +127,7 @@ register(
         "kubelet",
         3,
         _plan_undo,
-        _undone,
+        _effect_undo,
         answers=(Case("kubelet.upgrade_unfinished", when=critical),),
         scripts="api.sh upgrade_undo.sh",
         precheck="api.sh upgrade_undo.sh",

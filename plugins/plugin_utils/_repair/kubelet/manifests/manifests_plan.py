@@ -57,14 +57,14 @@ def _plan(node: Node, cluster: Cluster, findings: tuple[Finding, ...]) -> Planne
     for component, (path, __) in lost.items():
         place = {"component": component, "path": path, "size": _size(node, path)}
         if len(cluster.masters) == 1:
-            manifests.append({**place, **_alone(node, cluster, component, address)})
+            manifests.append({**place, **_sole_master_args(node, cluster, component, address)})
             continue
         sources = _sources(node, cluster, component)
         first, *others = (
             {"peer": peer.name, "source": file.path, "peer_address": _own_address(peer)} for peer, file in sources
         )
         of: dict[str, Any] = {**place, **first, "others": others, "address": address, "name": "", "members": []}
-        of |= _etcd(node, address, cluster) if component == "etcd" else {}
+        of |= _member_args(node, address, cluster) if component == "etcd" else {}
         theirs = for_this_node((main_file(sources[0][0], component) or sources[0][1]).content, of)
         consent = need_consent(cluster, main_file(node, component), theirs, f"that of {first['peer']}") or consent
         manifests.append(of)
@@ -139,7 +139,7 @@ def _sources(node: Node, cluster: Cluster, component: str) -> list[tuple[Node, F
     )
 
 
-def _alone(node: Node, cluster: Cluster, component: str, address: str) -> dict[str, Any]:
+def _sole_master_args(node: Node, cluster: Cluster, component: str, address: str) -> dict[str, Any]:
     """Return the arguments for recovering a manifest on the only control plane node, or refuse.
 
     kubeadm-config is read from etcd, because the API server may be the component that is lost.
@@ -232,7 +232,7 @@ def _own_address(node: Node) -> str:
     return next((a for a in names if not ipaddress.ip_address(a).is_loopback and holds(node, a)), "")
 
 
-def _etcd(node: Node, address: str, cluster: Cluster) -> dict[str, Any]:
+def _member_args(node: Node, address: str, cluster: Cluster) -> dict[str, Any]:
     """Return the member name and member list for etcd's manifest. Refuse if the member cannot safely rejoin.
 
     kubeadm gives the member the name in its certificate.
