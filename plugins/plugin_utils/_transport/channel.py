@@ -20,6 +20,7 @@ from itertools import chain
 from typing import Any
 
 from ansible.errors import AnsibleConnectionFailure
+from ansible.utils.display import Display
 
 from . import paramiko_input
 from .paramiko_input import Event, Exchange
@@ -31,12 +32,19 @@ _POLL = 0.2  # seconds
 _PROGRESS = re.compile(rb"\n?@progress([^\n]*)\n")
 # A shell that reads its script from stdin may read ahead, and so may head and dd. Only `read` leaves the rest unread.
 _FROM_FIRST_LINE = """/bin/sh -c 'IFS= read -r kr_text && eval "$(printf %b "$kr_text")"'"""
+# The private method of Ansible's SSH plugin that this module replaces while a script runs.
+_SEND = "_send_initial_data"
+_SLOWER = (
+    f"The SSH connection plugin has no method {_SEND}, so Kuberevive cannot stream. This run is slower and shows no"
+    " progress, and it cannot make or restore a backup, copy a machine's files or salvage etcd data."
+    " Use the plugin ssh of ansible-core 2.19, and report this bug."
+)
 _Take = Callable[[Iterator[bytes]], None]
 
 
 def is_streaming(action: Any) -> bool:
     """Return True if the connection can stream (OpenSSH, paramiko). Others hold input and output in memory."""
-    return hasattr(action._connection, "_send_initial_data") or paramiko_input.is_paramiko(action._connection)
+    return hasattr(action._connection, _SEND) or paramiko_input.is_paramiko(action._connection)
 
 
 def ask(
@@ -57,6 +65,8 @@ def ask(
     if feed is not None:
         command, script = _FROM_FIRST_LINE, script.replace(b"\\", b"\\\\").replace(b"\n", b"\\n") + b"\n"
     if not is_streaming(action):
+        if getattr(action._connection, "transport", "") == "ssh":
+            Display().warning(_SLOWER)
         script += b"".join(feed or ())
     talk = _Talk(script, feed or (), take, hear, seconds)
     try:
@@ -133,8 +143,8 @@ def _tapped(connection: Any, talk: _Talk) -> Iterator[None]:
     method: Callable[..., object]
     if paramiko_input.is_paramiko(connection):
         name, method = "exec_command", partial(paramiko_input.execute, connection, talk)
-    elif hasattr(connection, "_send_initial_data"):
-        name, method = "_send_initial_data", partial(_over_openssh, talk)
+    elif hasattr(connection, _SEND):
+        name, method = _SEND, partial(_over_openssh, talk)
     else:
         yield
         return

@@ -56,6 +56,23 @@ def test_a_file_is_streamed_in_bounded_memory(shell, tmp_path, secret):
     assert (tmp_path / "logins").read_text().split() == ["m2", "m1"]
 
 
+def test_ansible_core_still_calls_the_private_method_that_streaming_replaces(tmp_path):
+    work, taken = work_with(tmp_path, ["sh"]), []
+    assert channel.is_streaming(work), "the SSH plugin has lost _send_initial_data: adapt channel.py"
+    channel.ask(work, "cat", 60, feed=[b"data"], take=taken.extend)
+    assert b"".join(taken) == b"data"
+
+
+@pytest.mark.parametrize("is_missing", [False, True])
+def test_a_run_without_that_method_works_and_says_that_it_is_slower(tmp_path, monkeypatch, is_missing):
+    warnings = []
+    monkeypatch.setattr(channel, "Display", lambda: SimpleNamespace(warning=warnings.append))
+    if is_missing:
+        monkeypatch.setattr(channel, "_SEND", "_no_such_method")
+    assert channel.ask(work_with(tmp_path, ["sh"]), "cat", 60, feed=[b"data"])["stdout"] == "data"
+    assert ["is slower" in each for each in warnings] == [True] * is_missing
+
+
 def test_half_a_file_is_not_kept(shell, tmp_path):
     source = source_of(tmp_path / "db", 2)
     (tmp_path / "db").write_bytes(b"half")
