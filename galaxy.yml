@@ -19,7 +19,7 @@ build_ignore:
   - molecule
   - inventory
   - lab
-  - src
+  - src/kuberevive # src/kuberevive_run stays: the role scheduled_renewal installs it
   - dist
   - tests
   - Makefile

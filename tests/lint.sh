@@ -69,7 +69,7 @@ mapfile -t scripts < <(
 check "python: format" ruff format --check plugins src roles lab tests molecule
 check "python: lint" ruff check plugins src roles lab tests molecule
 check "python: types of the collection" types "$collection"/plugins/{plugin_utils,action,callback,filter,lookup}
-check "python: types of kuberevive-run" types roles/scheduled_renewal/files/kuberevive_run
+check "python: types of kuberevive-run" types src/kuberevive_run
 check "python: types of the command" types src/kuberevive
 check "python: types of the lab" types lab/kr_lab
 check "yaml" yamllint --strict .

@@ -32,7 +32,7 @@ __all__ = ["LIST", "documentation", "grown", "listed", "since", "today"]
 ROOT = Path(__file__).resolve().parents[1]
 LIST = ROOT / "tests" / "fixtures" / "public-names.txt"
 _HEAD = "# Every public name, and the release that brought it. `make generated` adds lines. Never remove one that was released.\n"
-_JOB_CODE = "roles/scheduled_renewal/files/kuberevive_run"
+_JOB_CODE = "src/kuberevive_run"
 _COMMANDS = {"kuberevive": "src/kuberevive", "kuberevive-run": _JOB_CODE, "lab": "lab/kr_lab"}
 
 

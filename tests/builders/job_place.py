@@ -16,7 +16,7 @@ import yaml
 from prometheus_client.parser import text_string_to_metric_families
 
 ROOT = Path(__file__).resolve().parents[2]
-SOURCES = ROOT / "roles" / "scheduled_renewal" / "files"
+SOURCES = ROOT / "src"
 # Runs one command on the cluster's only host; the command changes something if it says so.
 PLAYBOOK = [
     {
@@ -78,7 +78,8 @@ class Place:
     def start(self, *arguments: str, **environment: str) -> subprocess.Popen[str]:
         """kuberevive-run, running."""
         env = {k: v for k, v in os.environ.items() if not k.startswith("ANSIBLE_")}
-        env.update(PYTHONPATH=str(SOURCES), HOME=str(self.path), LC_ALL="C.UTF-8", **environment)
+        env.update(PYTHONPATH=str(SOURCES), HOME=str(self.path), LC_ALL="C.UTF-8")
+        env.update(environment)
         argv = [sys.executable, "-m", "kuberevive_run", *(arguments or ("renew",)), "--jobs-file", "jobs.yml"]
         return subprocess.Popen(argv, cwd=self.path, env=env, stdout=subprocess.PIPE, stderr=subprocess.PIPE, text=True)
 

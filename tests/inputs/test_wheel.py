@@ -50,7 +50,7 @@ def test_what_is_installed(venv: Path, tmp_path: Path) -> None:
     assert "name a control plane node or an inventory" in run(venv / "bin/kuberevive", "runs", cwd=tmp_path).stderr
     assert "--jobs-file" in run(venv / "bin/kuberevive-run", "--help", cwd=tmp_path).stdout
     (collection,) = venv.glob("lib/*/site-packages/ansible_collections/kuberevive/cluster")
-    for folder in ("docs", "meta", "playbooks", "plugins", "roles"):
+    for folder in ("docs", "meta", "playbooks", "plugins", "roles", "src/kuberevive_run"):
         files = [path for path in (ROOT / folder).rglob("*") if path.is_file() and path.suffix != ".pyc"]
         assert [path for path in files if not (collection / path.relative_to(ROOT)).is_file()] == []
     listing = ("-m", "ansible", "playbook", "kuberevive.cluster.recover_power_loss", "--list-tags")

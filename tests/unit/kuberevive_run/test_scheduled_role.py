@@ -18,7 +18,7 @@ from typing import Any
 import pytest
 import yaml
 from builders.ansible_playbook import ansible_playbook
-from builders.job_place import ROOT
+from builders.job_place import ROOT, Place
 
 from kuberevive_run import jobs
 
@@ -89,7 +89,7 @@ def test_the_collection_is_packed_from_a_checkout_and_from_where_it_is_installed
             archive.extractall(tmp_path / "installed")
     finally:
         shutil.rmtree(Path(built["path"]).parent)
-    assert {"roles/scheduled_renewal/files/kuberevive_run/main.py", "playbooks/renew_certificates.yml"} <= names
+    assert {"src/kuberevive_run/main.py", "playbooks/renew_certificates.yml"} <= names
     assert not {name.partition("/")[0] for name in names} & {"tests", "lab", "molecule", "inventory"}
     files = (tmp_path / "installed/FILES.json").read_bytes()
     assert hashlib.sha256(files).hexdigest() == built["sha256"]
@@ -101,6 +101,15 @@ def test_the_collection_is_packed_from_a_checkout_and_from_where_it_is_installed
             assert set(archive.getnames()) == names
     finally:
         shutil.rmtree(Path(again["path"]).parent)
+
+
+def test_the_cron_line_of_1_1_runs_a_job(tmp_path):
+    place = Place(tmp_path)
+    place.cluster("prod", f"touch {tmp_path}/ran")
+    place.jobs()
+    code, out, err = place.run(PYTHONPATH=str(ROLE / "files"))
+    assert code == 0, out + err
+    assert (tmp_path / "ran").exists()
 
 
 def test_a_role_outside_a_collection_is_not_packed(tmp_path: Path) -> None:
@@ -201,8 +210,8 @@ def test_the_jobs_file_is_one(rendered: Path) -> None:
 def test_the_command_starts(rendered: Path) -> None:
     text = (rendered / "bin/kuberevive-run").read_text(encoding="utf-8")
     assert text.startswith(f"#!{rendered}/venv/bin/python -I\n")
-    sources = rendered / "collections/ansible_collections/kuberevive/cluster/roles/scheduled_renewal/files"
-    shutil.copytree(ROLE / "files", sources, dirs_exist_ok=True)
+    sources = rendered / "collections/ansible_collections/kuberevive/cluster/src"
+    shutil.copytree(ROOT / "src", sources, dirs_exist_ok=True)
     argv = [sys.executable, "-I", str(rendered / "bin/kuberevive-run"), "--validate", "renew"]
     done = subprocess.run(argv, capture_output=True, text=True, check=False)
     assert done.returncode == 3
