@@ -142,13 +142,13 @@ def _check_allowed(kind: registry.StepKind, node: Node, cluster: Cluster) -> Non
         raise Refuse(f"no node is changed: {names} are the same machine: remove one of them from the inventory")
     if why := exclusion(node, holds=kind.holds):
         raise Refuse(f"this node is not changed: {why}")
-    if kind.phase in _OF_KUBELETS and not _runs_etcd(kind, node) and (why := wrong_cluster(cluster)):
+    if kind.phase in _OF_KUBELETS and not _may_precede_restore(kind, node) and (why := wrong_cluster(cluster)):
         raise Refuse(f"{why}, so a kubelet that starts would stop its pods: restore etcd first", later=True)
     if kind.signs and (why := clock_problem(node, cluster)):
         raise Refuse(f"{why}: new certificates would not be valid on all nodes; correct the clock first")
 
 
-def _runs_etcd(kind: registry.StepKind, node: Node) -> bool:
+def _may_precede_restore(kind: registry.StepKind, node: Node) -> bool:
     """Tell whether the step may run before etcd is restored.
 
     The restore needs the masters' kubelets, but no restart of one that works.

@@ -80,7 +80,7 @@ def _end(judgement: Judgement, would: int, done: Collection[StepReport], repairs
     left = {(f.code, f.host) for f in judgement.findings}
     undone = [s for s in done if s.undone and any((c, s.host) in left for c in s.codes)]
     if undone:
-        steps = _some([f"{s.host}: {s.msg or s.title}" for s in undone])
+        steps = _first_few([f"{s.host}: {s.msg or s.title}" for s in undone])
         what = counted(
             undone,
             "repair failed or was refused, and its problem is",
@@ -89,13 +89,13 @@ def _end(judgement: Judgement, would: int, done: Collection[StepReport], repairs
         return "undone", f"{what} still there: {steps}"
     unrenewed = [r for r in judgement.refusals if repairs and _is_renewal(r)]
     if unrenewed:  # otherwise a scheduled job would stay silent until the certificates expire
-        reasons = _some([f"{r.host}: {r.reason}" for r in unrenewed])
+        reasons = _first_few([f"{r.host}: {r.reason}" for r in unrenewed])
         return "undone", f"certificates that expire soon could not be renewed: {reasons}"
     if judgement.unproven:
         what = counted(judgement.unproven, "vital check")
         return (
             "not_proven",
-            f"{_NOT_PROVEN}: {what} without a result{_briefly(judgement.unproven)}. "
+            f"{_NOT_PROVEN}: {what} without a result{_missing_tools(judgement.unproven)}. "
             "The report above gives the reasons.",
         )
     return "healthy", ""
@@ -214,10 +214,10 @@ def grouped(outcomes: Collection[Outcome], key: Callable[[Outcome], str]) -> lis
     return list(groups.values())
 
 
-def _briefly(unproven: Collection[Outcome]) -> str:
+def _missing_tools(unproven: Collection[Outcome]) -> str:
     """Return " (no TOOL on HOSTS)" for the tools that these checks lacked, or ""."""
     tools = [
-        f"no {group[0].lacks} on {_some([host for o in group for host in o.on], ', ')}"
+        f"no {group[0].lacks} on {_first_few([host for o in group for host in o.on], ', ')}"
         for group in grouped([o for o in unproven if o.lacks], lambda o: o.lacks)
     ]
     return f" ({'; '.join(tools)})" if tools else ""
@@ -229,10 +229,10 @@ def _root_causes(judgement: Judgement) -> str:
     for root, consequences in with_consequences(judgement.findings):
         if any(finding.severity == "critical" for finding in (root, *consequences)):
             hosts.setdefault(root.code, []).append(root.host)
-    return _some([f"{code} on {_some(on, ', ')}" for code, on in hosts.items()])
+    return _first_few([f"{code} on {_first_few(on, ', ')}" for code, on in hosts.items()])
 
 
-def _some(group: Iterable[str], between: str = "; ") -> str:
+def _first_few(group: Iterable[str], between: str = "; ") -> str:
     """Join the first few distinct items, and count the rest."""
     each = list(dict.fromkeys(group))
     rest = f"{between}and {len(each) - _NAMED} more" if len(each) > _NAMED else ""

@@ -97,7 +97,7 @@ def calendar(cluster: Cluster, inventory: Iterable[str]) -> Calendar:
         for name in inventory
         if name not in seen
     ]
-    return Calendar(cluster.now, within, cluster.hosts, tuple(sorted(rows.values(), key=_when)), tuple(unknown))
+    return Calendar(cluster.now, within, cluster.hosts, tuple(sorted(rows.values(), key=_expiry_order)), tuple(unknown))
 
 
 def days_left(ends: datetime, now: datetime) -> int:
@@ -105,7 +105,7 @@ def days_left(ends: datetime, now: datetime) -> int:
     return math.floor((ends - now) / timedelta(days=1))
 
 
-def _when(row: Row) -> tuple[str, str, str]:
+def _expiry_order(row: Row) -> tuple[str, str, str]:
     """Return the key that sorts rows by expiry. Unknown dates come first: they may have passed."""
     return (row.not_after.isoformat() if row.not_after else "", row.node, row.path)
 
@@ -155,14 +155,14 @@ def _control_plane(node: Node, cluster: Cluster) -> Iterator[_Place]:
     """Yield the certificates of the node's pki layer, including kubeconfigs in home directories, even on workers."""
     if node.pki is None:
         return
-    for cert in filter(_is_one, node.pki.certs):
+    for cert in filter(_is_certificate, node.pki.certs):
         if cert.kind == "ca":
             yield cert, of_ca(first=True), True
         elif cert.kind == "user_kubeconfig":
             yield cert, of_copy(cert, node, cluster), False
         else:
             yield cert, of_managed(cert, node, cluster), True
-    yield from ((cert, of_other(cert), cert.state != "in_image") for cert in filter(_is_one, node.pki.others))
+    yield from ((cert, of_other(cert), cert.state != "in_image") for cert in filter(_is_certificate, node.pki.others))
     yield from ((cert, of_ca(first=False), False) for cert in node.pki.bundled)
     yield from _shown(node.pki)
 
@@ -183,7 +183,7 @@ def _kubelet(node: Node, cluster: Cluster) -> Iterator[_Place]:
     yield from ((cert, of_ca(first=False), False) for cert in kubelet.ca_others)
 
 
-def _is_one(cert: Cert) -> bool:
+def _is_certificate(cert: Cert) -> bool:
     """Tell whether the entry is, or should be, a certificate. A kubeconfig with a token or plugin has none."""
     return cert.state != "ok" or bool(cert.sha256)
 
