@@ -9,7 +9,7 @@ from typing import Any
 from ..._inspect.etcd.etcd import EtcdFacts
 from ..._inspect.etcd.etcd_log import Blocked
 from ...model import Cluster, Finding, Node, facts_of
-from ..kubelet.kubelet_start import plan_own_start
+from ..kubelet.kubelet_start_plan import plan_own_start
 from ..registry import Planned, StepKind, Undoing, register
 from .etcd_start import unheld_of_etcd
 

@@ -1,4 +1,4 @@
-"""Repairs kubelet_kubeconfig, kubelet_config and kubelet_admin_credential: their plans and effects."""
+"""Plans and effects of kubelet_kubeconfig and kubelet_config, and the effect of kubelet_start."""
 
 from __future__ import annotations
 
@@ -8,7 +8,6 @@ from typing import Any
 
 from ..._diagnose.controllers.leases import kubelet_version
 from ..._diagnose.edits.named import named_in
-from ..._diagnose.file_owners import leaked
 from ..._diagnose.kubelet.kubelet_config import last_setting, lost_settings
 from ..._diagnose.node_gates import briefly
 from ..._diagnose.nodes.node_names import name_to_sign
@@ -24,11 +23,9 @@ from ..edits.hand_written import CONSENT, need_consent
 from ..registry import Planned, Refuse
 
 __all__ = [
-    "effect_admin",
     "effect_config",
     "effect_kubeconfig",
     "effect_start",
-    "plan_admin",
     "plan_config",
     "plan_kubeconfig",
 ]
@@ -207,19 +204,7 @@ def effect_config(node: Node, args: Mapping[str, Any]) -> Node:
     return replace(node, kubelet=replace(kubelet, config=fact, config_kind_ok=True))
 
 
-# kubelet_admin_credential
-
-
-def plan_admin(node: Node, cluster: Cluster, findings: tuple[Finding, ...]) -> Planned:
-    """Plan to move cluster-admin credentials away. They cannot be revoked, so they are reported as leaked."""
-    kubelet = facts_of(node, KubeletFacts)
-    paths = [a.path for a in leaked(node) if a.path.startswith(kubelet.cert_dir + "/")]
-    return Planned(f"move {len(paths)} cluster-admin credentials out of {kubelet.cert_dir}", {"paths": paths})
-
-
-def effect_admin(node: Node, args: Mapping[str, Any]) -> Node:
-    """Predict the node without cluster-admin credentials in the kubelet's files."""
-    return replace(node, kubelet=replace(facts_of(node, KubeletFacts), admin_credentials=()))
+# kubelet_start
 
 
 def effect_start(node: Node, args: Mapping[str, Any]) -> Node:

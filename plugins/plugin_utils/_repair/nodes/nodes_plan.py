@@ -12,7 +12,7 @@ from ..._diagnose.rbac.rbac import started_empty
 from ..._diagnose.witnesses import witnesses
 from ..._inspect.kubelet.kubelet import KubeletFacts
 from ...model import Cluster, Finding, Node, facts_of
-from ..kubelet.kubelet_start import plan_own_start
+from ..kubelet.kubelet_start_plan import plan_own_start
 from ..rbac.rbac_plan import admin_args
 from ..registry import Planned, Refuse, StepKind, Undoing, register
 

@@ -18,7 +18,7 @@ from ..._inspect.pods.pods import Pods
 from ..._inspect.runtime.runtimes import abilities
 from ...model import Cluster, Finding, Node, facts_of
 from ..etcd.etcd_start import unheld
-from ..kubelet.kubelet_start import plan_own_start
+from ..kubelet.kubelet_start_plan import plan_own_start
 from ..registry import Case, Planned, Refuse, StepKind, Undoing, register
 
 __all__ = ["COPY_SECRET", "with_needs"]
@@ -43,7 +43,7 @@ def with_needs(node: Node, **needs: Any) -> Node:
     return replace(node, kubelet=replace(kubelet, needs=replace(kubelet.needs, errors=(), pods=Pods(), **needs)))
 
 
-# Repairs that restart the kubelet come after all those that it needs to start (see kubelet_start.py).
+# Repairs that restart the kubelet come after all those that it needs to start (see kubelet_start_plan.py).
 
 # image_copy
 

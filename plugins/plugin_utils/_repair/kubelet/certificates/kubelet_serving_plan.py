@@ -14,7 +14,7 @@ from ....model import Cluster, Finding, Node, facts_of
 from ...apiserver.apiserver_plan import asking_args
 from ...lists import need_lists
 from ...registry import Planned, Refuse, StepKind, Undoing, register
-from ..kubelet_start import NO_RESTART, plan_start
+from ..kubelet_start_plan import NO_RESTART, plan_start
 
 __all__: list[str] = []
 

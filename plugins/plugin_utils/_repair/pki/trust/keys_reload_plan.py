@@ -17,7 +17,7 @@ from ....model import Cluster, Finding, Node, facts_of
 from ...apiserver.apiserver_plan import restart_args
 from ...etcd.etcd_args import member_of, peer_args
 from ...etcd.etcd_start import unheld, unheld_of_etcd
-from ...kubelet.kubelet_start import plan_own_start
+from ...kubelet.kubelet_start_plan import plan_own_start
 from ...registry import Case, Planned, Refuse, StepKind, Undoing, register
 
 __all__ = ["READERS", "quorum_args", "with_unloaded"]

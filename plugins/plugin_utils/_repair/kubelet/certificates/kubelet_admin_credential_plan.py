@@ -1,0 +1,49 @@
+"""Repair kubelet_admin_credential: moves unused cluster-admin credentials out of the kubelet's files."""
+
+from __future__ import annotations
+
+from collections.abc import Mapping
+from dataclasses import replace
+from typing import Any
+
+from ...._diagnose.file_owners import leaked
+from ...._inspect.kubelet.kubelet import KubeletFacts
+from ....model import Cluster, Finding, Node, facts_of
+from ...registry import Planned, StepKind, Undoing, register
+from ..kubelet_start_plan import moved
+
+__all__: list[str] = []
+
+
+def plan_admin(node: Node, cluster: Cluster, findings: tuple[Finding, ...]) -> Planned:
+    """Plan to move cluster-admin credentials away. They cannot be revoked, so they are reported as leaked."""
+    kubelet = facts_of(node, KubeletFacts)
+    paths = [a.path for a in leaked(node) if a.path.startswith(kubelet.cert_dir + "/")]
+    return Planned(f"move {len(paths)} cluster-admin credentials out of {kubelet.cert_dir}", {"paths": paths})
+
+
+def effect_admin(node: Node, args: Mapping[str, Any]) -> Node:
+    """Predict the node without cluster-admin credentials in the kubelet's files."""
+    return replace(node, kubelet=replace(facts_of(node, KubeletFacts), admin_credentials=()))
+
+
+register(
+    StepKind(
+        "kubelet_admin_credential",
+        "kubelet",
+        40,
+        plan_admin,
+        effect_admin,
+        answers=("kubelet.embedded_admin_credential",),
+        scripts="kubelet_lib.sh kubelet_admin_credential.sh",
+        moves=moved("paths"),
+        undo=Undoing("never", "it removed an administrator's key from the files of a kubelet"),
+        doc="""Move cluster-admin credentials out of the kubelet's files.
+
+Moves certificates of C(system:masters) or C(kubeadm:cluster-admins) and their keys from the kubelet's certificate
+directory to the backup directory of the run on that node.
+
+They are listed in the result. Treat them as leaked.
+""",
+    )
+)
