@@ -56,7 +56,7 @@ def _static_pod(fact: FileFact) -> StaticPod:
     if not isinstance(data, dict) or data.get("kind") != "Pod":
         return StaticPod(fact.path, "is not of kind Pod")
     metadata, spec = data.get("metadata") or {}, data.get("spec")
-    if not metadata.get("name") or not isinstance(spec, dict) or not spec.get("containers"):
+    if not (isinstance(metadata, dict) and metadata.get("name") and isinstance(spec, dict) and spec.get("containers")):
         return StaticPod(fact.path, "is a Pod without name or containers")
     if problem := incomplete(data):
         return StaticPod(fact.path, f"is incomplete: {problem}")

@@ -44,6 +44,7 @@ def flag_values(flags: Iterable[str]) -> dict[str, str]:
     found: dict[str, str] = {}
     for flag in flags:
         name, __, value = flag.removeprefix("--").partition("=")
+        name = name.replace("_", "-")  # Kubernetes reads --a_b as --a-b
         before = found.get(name, "") if name in _COLLECTED else ""
         found[name] = ",".join(filter(None, (before, value)))
     return found
@@ -51,9 +52,7 @@ def flag_values(flags: Iterable[str]) -> dict[str, str]:
 
 def flag_value(flags: Iterable[str], name: str) -> str:
     """Return the effective value of one flag, or "" if the flag is not given."""
-    # Kubernetes reads --a_b as --a-b.
-    parts = (flag.partition("=") for flag in flags)
-    return flag_values(key.replace("_", "-") + equals + value for key, equals, value in parts).get(name, "")
+    return flag_values(flags).get(name, "")
 
 
 def initial_members(entries: Iterable[str]) -> list[tuple[str, str]]:

@@ -38,7 +38,11 @@ def path_on_node(pod: dict[str, Any], path: str) -> str:
 def _mounts(pod: dict[str, Any]) -> Iterator[tuple[str, str]]:
     """Yield (path in the container, path on the node) for each hostPath mount."""
     spec = pod.get("spec") or {}
-    hosts = {v.get("name"): str((v.get("hostPath") or {}).get("path") or "") for v in _dicts(spec.get("volumes"))}
+    hosts = {
+        volume.get("name"): str(source.get("path") or "")
+        for volume in _dicts(spec.get("volumes"))
+        for source in _dicts([volume.get("hostPath")])
+    }
     for container in _containers(pod):
         for mount in _dicts(container.get("volumeMounts")):
             host, inner = hosts.get(mount.get("name"), ""), str(mount.get("mountPath") or "")

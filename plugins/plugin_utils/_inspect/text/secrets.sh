@@ -207,6 +207,7 @@ KR_GUARD=$KR_BY_LINE'
   FNR == 1 { if (name != "") finish(); begin() }
   cut { next }
   { size += length($0) + 1; if (size > 262144) { cut = 1; next } }
+  FNR == 1 && mode ~ /^config/ && index($0, "\357\273\277{") == 1 { $0 = substr($0, 4) } # a byte order mark
   mode ~ /^(unit|env|toml|json)$/ {
     sub(/\r$/, ""); gsub(/[^\t -~]/, "?")
     if (/^[ \t]*$/) say("")

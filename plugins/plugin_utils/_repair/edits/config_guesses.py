@@ -115,7 +115,9 @@ def mounted(text: str, paths: Iterable[str]) -> str | None:
         if any(_is_below(path, each.get("mountPath")) for each in mounts):
             continue
         volumes = {
-            each.get("name"): each.get("hostPath") or {} for each in spec.get("volumes") or () if isinstance(each, dict)
+            each.get("name"): each["hostPath"]
+            for each in spec.get("volumes") or ()
+            if isinstance(each, dict) and isinstance(each.get("hostPath"), dict)
         }
         unused = set(volumes) - {each.get("name") for each in mounts}
         name = next((each for each in volumes if each in unused and _is_below(path, volumes[each].get("path"))), "")

@@ -1,13 +1,17 @@
 """Settings are read as their programs read them, on the node and on the controller."""
 
+from types import SimpleNamespace
+
 import pytest
 from builders.probe_functions import probe_output, probe_section
 from builders.small_steps import Machine
 
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._inspect.apiserver.health_probes import anonymous_paths
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._inspect.kubelet import static_pods
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._inspect.kubelet.kubelet import settings_in
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._inspect.runtime import runtime
-from ansible_collections.kuberevive.cluster.plugins.plugin_utils._inspect.text.flags import flag_value
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._inspect.text.flags import flag_value, flag_values
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._inspect.text.mounts import mounts_of
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._inspect.text.scalars import integer
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._inspect.text.yaml_text import dump_yaml, load_yaml
 
@@ -126,3 +130,19 @@ def test_a_setting_is_only_reported_as_changed_if_it_was(shell, tmp_path, text, 
     path.write_text(text)
     answer = machine.run("kubelet_lib.sh kubelet_setting.sh", path=path, key="a", value="false", healthz="")
     assert (path.read_text(), answer.changed, bool(answer.refused)) == (after or text, bool(after), is_refused)
+
+
+def test_a_kubelet_configuration_in_json_may_begin_with_a_byte_order_mark(shell, tmp_path):
+    (tmp_path / "config").write_text('\ufeff{\n"kind": "KubeletConfiguration"\n}\n')
+    assert '\n{ "kind": "KubeletConfiguration" }\n' in probe_output(shell, f"kr_guard mode=config {tmp_path}/config")
+
+
+def test_a_flag_may_have_underscores():
+    assert flag_values(["--bind-address=a", "--bind_address=b"]) == {"bind-address": "b"}
+
+
+def test_text_in_the_place_of_a_mapping_is_no_crash():
+    container = {"volumeMounts": [{"name": "a", "mountPath": "/a"}]}
+    assert mounts_of({"spec": {"containers": [container], "volumes": [{"name": "a", "hostPath": "/a"}]}}) == ()
+    manifest = SimpleNamespace(usable=True, path="/a.yaml", content="kind: Pod\nmetadata: etcd\n")
+    assert static_pods._static_pod(manifest).problem == "is a Pod without name or containers"
