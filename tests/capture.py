@@ -21,7 +21,10 @@ sys.path[:0] = [str(ROOT / "collections"), str(ROOT / "tests")]
 
 from builders.wire import notation  # noqa: E402 # path first
 
-from ansible_collections.kuberevive.cluster.plugins.plugin_utils._inspect.probe_script import LIMITS, assemble  # noqa: E402 # path first
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._inspect.probe_script import (  # noqa: E402
+    LIMITS,
+    assemble,
+)
 
 
 def hosts(inventory: str) -> dict[str, dict[str, Any]]:

@@ -2,8 +2,9 @@
 
 PYTHONPATH=collections:tests .venv/bin/python tests/bench/backup.py RUNS PROFILE [MIB]
 
-The backup is the whole playbook, less the time of its trial. Both restores end at the same line: a Deployment that is scaled through the
-new API server has its new pod ready on the worker. The playbook goes on to verify the cluster meanwhile.
+The backup is the whole playbook, less the time of its trial. Both restores end at the same line: a Deployment that is
+scaled through the new API server has its new pod ready on the worker. The playbook goes on to verify the cluster
+meanwhile.
 """
 
 from __future__ import annotations
@@ -27,7 +28,8 @@ _KUBECTL = "kubectl --request-timeout=3s -n default"
 _UNSERVED = f"""{_KUBECTL} scale deployment finish --replicas=0
 while [ -n "$({_KUBECTL} get pods -l app=finish -o name)" ]; do sleep 0.5; done"""
 _SERVES = f"""until {_KUBECTL} scale deployment finish --replicas=1 >/dev/null 2>&1; do sleep 0.5; done
-until [ "$({_KUBECTL} get deployment finish -o jsonpath={{.status.readyReplicas}} 2>/dev/null)" = 1 ]; do sleep 0.5; done"""
+until [ "$({_KUBECTL} get deployment finish -o jsonpath={{.status.readyReplicas}} 2>/dev/null)" = 1 ]; \
+do sleep 0.5; done"""
 
 
 def _memory(process: int) -> int:

@@ -2,9 +2,10 @@
 
 PYTHONPATH=collections:tests .venv/bin/python tests/bench/bulk.py RUNS PROFILE [MIB …]
 
-Snapshots and copies are the parts of a repair, called over Ansible's SSH connection without a playbook. A member replacement
-is repair-etcd-member.yml, against a script that knows what to do. Both are timed until the new member votes: the playbook from
-its start, with its diagnosis, and its step etcd_member_replace alone, which goes on to compare the members.
+Snapshots and copies are the parts of a repair, called over Ansible's SSH connection without a playbook. A member
+replacement is repair-etcd-member.yml, against a script that knows what to do. Both are timed until the new member
+votes: the playbook from its start, with its diagnosis, and its step etcd_member_replace alone, which goes on to compare
+the members.
 """
 
 from __future__ import annotations
@@ -47,7 +48,8 @@ _TIDY = "rm -rf /var/lib/kuberevive /var/tmp/*.db /var/tmp/copy; sync"
 _SESSIONS = "sh,bash,etcdctl,curl,mawk,awk,base64,openssl,head,cat,sed,timeout"
 _PEAK = f"""peak=0; : >/run/watch
 while [ -e /run/watch ]; do
-  now=$(ps -C {_SESSIONS} -o rss= | awk '{{ s += $1 }} END {{ print s + 0 }}'); [ "$now" -le "$peak" ] || peak=$now; sleep 0.5
+  now=$(ps -C {_SESSIONS} -o rss= | awk '{{ s += $1 }} END {{ print s + 0 }}'); [ "$now" -le "$peak" ] || peak=$now; \
+sleep 0.5
 done; echo "$peak"
 """
 

@@ -1,5 +1,6 @@
-"""Runs that cannot repair anything, each in turn with the diagnosis of the same fault. Prints a Markdown table; `run.py dead_ends`
-calls it. Exits with 1 if a run takes more than three times as long as its diagnosis.
+"""Times runs that cannot repair anything against a diagnosis of the same fault; `run.py dead_ends` calls it.
+
+Prints a Markdown table. Exits with 1 if a run takes more than three times as long as its diagnosis.
 
 PYTHONPATH=collections:tests .venv/bin/python tests/bench/dead_ends.py RUNS PROFILE
 """
@@ -46,7 +47,8 @@ FAULTS = {
     "consent needed": Fault(
         "m1",
         f"cp {_MANIFEST} /root/good; echo a,b,1 >/etc/kubernetes/tokens.csv; "
-        f"sed 's|^    - kube-apiserver$|&\\n    - --token-auth-file=/etc/kubernetes/tokens.csv|' /root/good >/root/bad; "
+        "sed 's|^    - kube-apiserver$|&\\n"
+        "    - --token-auth-file=/etc/kubernetes/tokens.csv|' /root/good >/root/bad; "
         f"mv /root/bad {_MANIFEST}; while pgrep -x kube-apiserver; do sleep 1; done",
         f"cp /root/good {_MANIFEST}",
     ),

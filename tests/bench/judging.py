@@ -1,5 +1,6 @@
-"""What judge does for so many broken workers: reads the spool, judges, plans, writes the reports. Prints its processor seconds, and how
-many of them the reports took.
+"""Times judge for many broken workers: reading the spool, judging, planning and writing the reports.
+
+Prints the processor seconds in total and for the reports.
 
 PYTHONPATH=collections:tests .venv/bin/python tests/bench/judging.py WORKERS
 """

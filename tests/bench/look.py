@@ -1,5 +1,6 @@
-"""What one inspection costs a node, beside the probe of December 2026 (frozen_probe.txt) on a control plane node: processor time, and
-the programs of each section. Prints two Markdown tables; `run.py look` calls it.
+"""Measures what one inspection costs a control plane node, against the probe of December 2026 (frozen_probe.txt).
+
+Prints two Markdown tables: processor time, and the programs of each section. `run.py look` calls it.
 
 PYTHONPATH=collections:tests .venv/bin/python tests/bench/look.py RUNS PROFILE
 """
@@ -25,7 +26,8 @@ LOOKS = {
 _SECTIONS = re.compile(r"^KR_SECTIONS=.*$", re.MULTILINE)
 # Not the kubelet, whose file the probe compares with that of its process: its answer shows whether it was started.
 _COUNTERS = """mkdir -p /var/tmp/counted && cd /var/tmp/counted
-printf '%s\\n' '#!/bin/sh' 'echo "${0##*/}" >>/run/started' "exec \\"\\$(PATH=$PATH; command -v \\"\\${0##*/}\\")\\" \\"\\$@\\"" >.count
+printf '%s\\n' '#!/bin/sh' 'echo "${0##*/}" >>/run/started' "exec \\"\\$(PATH=$PATH; \
+command -v \\"\\${0##*/}\\")\\" \\"\\$@\\"" >.count
 chmod +x .count
 for path in /usr/bin/* /usr/sbin/* /usr/local/bin/*; do ln -sf .count "${path##*/}"; done
 rm -f kubelet sleep"""

@@ -1,5 +1,7 @@
-"""A diagnosis of a cluster with 500 Nodes, 300 ClusterRoles and 2,000 signing requests, and with ten times as many: the
-ratio of the times, the peak memory on both sides, and the vital checks without a result. Exit code 1: a target is missed.
+"""Times a diagnosis with 500 Nodes, 300 ClusterRoles and 2,000 signing requests, and with ten times as many.
+
+Prints the ratio of the times, the peak memory on both sides, and the vital checks without a result. Exits with 1 if a
+target is missed.
 
 PYTHONPATH=collections:tests .venv/bin/python tests/bench/many_objects.py [--profile current] [--runs 3] [--keep DIR]
 """
@@ -39,7 +41,7 @@ class Measured:
 
 
 def _memory(mark: str, known: dict[str, bool]) -> float:
-    """MB of all processes with that mark. Pages that forks share count once; the processes of lab nodes are seen here, too."""
+    """Return the MB used by all processes with that mark, also on lab nodes. Pages that forks share count once."""
     kib = 0
     for pid in filter(str.isdecimal, os.listdir("/proc")):
         with suppress(OSError):
@@ -114,7 +116,8 @@ def main() -> int:
     lab, name = ROOT / "lab/lab", ("--name", options.name)
     found: list[Measured] = []
     print(
-        "| Nodes | ClusterRoles | CSRs | diagnosis | CPU on the node | its memory | controller | vital checks without a result |"
+        "| Nodes | ClusterRoles | CSRs | diagnosis | CPU on the node | its memory | controller | "
+        "vital checks without a result |"
     )
     print("|---|---|---|---|---|---|---|---|")
     with tempfile.TemporaryDirectory() as scratch:
@@ -124,7 +127,10 @@ def main() -> int:
                 ballast = ("--nodes", nodes, "--cluster-roles", roles, "--csrs", requests)
                 run([lab, "ballast", *name, *ballast])
                 found.append(one := measure(options.name, options.runs, (options.keep or Path(scratch)) / str(nodes)))
-                figures = f"{one.seconds:.1f} s | {one.node_seconds:.1f} s | {one.node_mb:.0f} MB | {one.controller_mb:.0f} MB"
+                figures = (
+                    f"{one.seconds:.1f} s | {one.node_seconds:.1f} s | {one.node_mb:.0f} MB | "
+                    f"{one.controller_mb:.0f} MB"
+                )
                 print(f"| {nodes} | {roles} | {requests} | {figures} | {', '.join(one.blind) or 'none'} |", flush=True)
         finally:
             run([lab, "down", *name], check=False)

@@ -1,10 +1,10 @@
-"""Restores a lost quorum of etcd in turn with Kuberevive, etcd-recovery (github.com/vmware/etcd-recovery) and an oracle, each on a fresh
-copy of the lab with the same fault. Prints a Markdown table; `run.py quorum` calls it.
+"""Restores a lost quorum of etcd in turn with Kuberevive, etcd-recovery (github.com/vmware/etcd-recovery) and an
+oracle, each on a fresh copy of the lab with the same fault. Prints a Markdown table; `run.py quorum` calls it.
 
 PYTHONPATH=collections:tests .venv/bin/python tests/bench/quorum.py RUNS PROFILE [CASE…]   (numbers from 1)
 
-The programs of etcd-recovery are the operator's to bring: etcd-recovery, etcd-diagnosis, and crictl where the nodes lack it, in
-$KUBEREVIVE_PEER (default: ~/.cache/kuberevive/peer). What is not there is not measured, and the table says so.
+You must provide etcd-recovery, etcd-diagnosis, and crictl where the nodes lack it, in $KUBEREVIVE_PEER (default:
+~/.cache/kuberevive/peer). A missing program is not measured, and the table says so.
 """
 
 from __future__ import annotations
@@ -36,7 +36,7 @@ _BEST = re.compile(r"^- (\w+): ", re.MULTILINE)
 
 @dataclass(frozen=True)
 class Case:
-    """What is broken, who has the best data, and how many objects the fault itself wrote before (ConfigMaps order-N)."""
+    """A fault, the member with the best data, and the number of ConfigMaps order-N that the fault writes first."""
 
     title: str
     fault: str
@@ -119,17 +119,18 @@ def peer(case: Case, path: Path, folder: Path, made: Try) -> None:
     made.did += asked
 
 
-# Without an API server, a kubelet that was just started does not stop the pod of a manifest that is moved away, and
-# does not start it again when the manifest is back. The README of etcd-recovery does not say so; the operator is taken to know it.
+# Without an API server, a kubelet that was just started neither stops the pod of a removed manifest nor starts it when
+# the manifest is back. etcd-recovery's README does not say so; the bench assumes that the operator knows.
 _STOP = """mv /etc/kubernetes/manifests/etcd.yaml /root/etcd.yaml
-timeout 120 sh -c 'while crictl pods --name ^etcd- --state ready -q | xargs -r crictl stopp; pgrep -x etcd; do sleep 0.5; done' >/dev/null
+timeout 120 sh -c 'while crictl pods --name ^etcd- --state ready -q | xargs -r crictl stopp; pgrep -x etcd; \
+do sleep 0.5; done' >/dev/null
 systemctl restart kubelet
 """
 _KEEP = "cp -a /var/lib/etcd /root/etcd-data"
 
 
 def _prepare(path: Path, config: Path, home: Path) -> None:
-    """What an operator's machine and nodes have before anything breaks: known hosts, crictl and where it finds containerd."""
+    """Set up what an operator has before a failure: known hosts, and crictl configured for containerd."""
     inventoried = yaml.safe_load(path.read_text(encoding="utf-8"))["all"]
     (home / ".ssh").mkdir(parents=True, exist_ok=True)
     common = inventoried["vars"]

@@ -1,10 +1,11 @@
-"""A recovery or a renewal, in turn by Kuberevive and by its yardsticks, each on a fresh copy of the lab with the same fault. Prints a
-Markdown table; `run.py recovery` and `run.py renewal` call it.
+"""Times a recovery or renewal by Kuberevive and by reference scripts, each on a fresh lab with the same fault.
+
+Prints a Markdown table; `run.py recovery` and `run.py renewal` call it.
 
 PYTHONPATH=collections:tests .venv/bin/python tests/bench/repairs.py RUNS PROFILE recovery|renewal
 
-A recovery has two finish lines (wait_well.sh). Leases: nodes and leaders renew them; Kuberevive runs without canary pods. DNS: CoreDNS
-answers, too; Kuberevive runs as it does by default, with canary pods, which wait for that.
+A recovery has two finish lines (wait_well.sh). Leases: nodes and leaders renew them; Kuberevive runs without canary
+pods. DNS: CoreDNS answers, too; Kuberevive runs as it does by default, with canary pods, which wait for that.
 """
 
 from __future__ import annotations
@@ -24,7 +25,10 @@ _LINES = {"leases": (), "DNS": ("dns",)}
 
 
 def timed(fault: str, contenders: dict[str, Repair], folder: Path, runs: int, profile: str, *, is_alive: bool) -> Times:
-    """From the fault to each finish line. is_alive: the clock starts when the cluster is healthy again, and DNS is not waited for."""
+    """Time each contender from the fault to each finish line.
+
+    With is_alive, start the clock when the cluster is healthy again, and do not wait for DNS.
+    """
     took: Times = {}
     for _ in range(runs):
         for name, repair in contenders.items():

@@ -5,18 +5,21 @@
 look      processor time and programs that one inspection costs a node ÷ the probe of December 2026: see look.py
 fleet     diagnose of 100 inventory hosts ÷ `ansible -m raw -a true` of the same hosts (forks 20), and peak memory
 calendar  certificate-report of the same 100 hosts ÷ the same
-healthy   recover-power-loss of a healthy 3+1 ÷ one `raw` of them (these three also ÷ one raw task that sends the probe's text)
+healthy   recover-power-loss of a healthy 3+1 ÷ one `raw` of them
+          (these three also ÷ one raw task that sends the probe's text)
 recovery  recover-power-loss after incident.power_loss ÷ oracle.sh, and ÷ by_the_book.sh: see repairs.py
 renewal   renew-certificates of a living 3+1 (pki.certs_near_expiry) ÷ oracle_renewal.sh, to the same finish line
 dead_ends  recover-power-loss that can repair nothing ÷ diagnose of the same fault: see dead_ends.py
 simulated  diagnose of up to 1,000 pretended hosts ÷ `raw` of them, in the controller's processor time; needs no lab
 output    what our callback and the reports cost ÷ a diagnosis of 100 pretended hosts, in processor time; needs no lab
-judging   judge's evaluation and report of 1,000 broken workers ÷ of 100, in the controller's processor time; needs no lab
-quorum    a lost quorum restored by us, by etcd-recovery and by oracle_quorum.sh: see quorum.py. Only by name: it takes an hour
+judging   judge's evaluation and report of 1,000 broken workers ÷ of 100, in processor time; needs no lab
+quorum    a lost quorum restored by us, by etcd-recovery and by oracle_quorum.sh: see quorum.py.
+          Runs only by name, because it takes an hour
 bulk      snapshots, copies and a member replacement at 200 MiB and 2 GiB ÷ etcdctl, ssh and a script: see bulk.py
 backup    backup.yml and restore-cluster.yml at 1 GiB ÷ etcdctl, ssh and age, and ÷ a script: see backup.py
 objects   diagnose with 5,000 Nodes, 3,000 ClusterRoles and 20,000 CSRs ÷ with a tenth of them: see many_objects.py
-encryption  which key opens which of 50,000 secrets ÷ `etcdctl get --prefix` of them into /dev/null; peak memory on both sides
+encryption  which key opens which of 50,000 secrets ÷ `etcdctl get --prefix` of them into /dev/null;
+          peak memory on both sides
 The 100 hosts are aliases of the lab's four nodes, each with an SSH connection of its own. Prints a Markdown table.
 """
 
@@ -78,7 +81,10 @@ def rounds(
     here: dict[str, list[float]] | None = None,
     is_warm: bool = False,
 ) -> dict[str, list[float]]:
-    """A B C A B C …, after one warm-up of each, so that a noisy moment hits all; here: what this side's processors did of it."""
+    """Time the contenders in turn (A B C A B C …) after a warm-up, so that noise hits all alike.
+
+    here collects the controller's processor time.
+    """
     took: dict[str, list[float]] = {name: [] for name in contenders}
     for number in range(int(is_warm), runs + 1):
         for name, action in contenders.items():
@@ -271,7 +277,8 @@ def _pretended(folder: Path, hosts: int) -> Path:
 
 _BUILDERS = {"PYTHONPATH": f"{ROOT / 'collections'}:{ROOT / 'tests'}"}
 _PRETENDED = (
-    "import sys, pathlib; from builders.replayed import replayed; names = [f'n{n:04}' for n in range(int(sys.argv[2]) - 3)]; "
+    "import sys, pathlib; from builders.replayed import replayed; "
+    "names = [f'n{n:04}' for n in range(int(sys.argv[2]) - 3)]; "
     "print(replayed(pathlib.Path(sys.argv[1]), 'exit 1', 'healthy', names))"
 )
 

@@ -1,4 +1,4 @@
-"""How the time of a salvage grows with the database: a real one of etcd 3.6, with a hundredth of its pages zeroed. No lab.
+"""Measures how salvage time grows with a real etcd 3.6 database that has 1 in 100 pages zeroed. Needs no lab.
 
 PYTHONPATH=collections:tests:lab .venv/bin/python tests/bench/salvage.py [MIB...]
 """
@@ -51,7 +51,10 @@ def _measure(file: Path) -> str:
     remains = examine(Files(size, (), read))
     remains.write(0, lambda _, chunks: deque(chunks, 0))
     took, memory = time.process_time() - began, resource.getrusage(resource.RUSAGE_SELF).ru_maxrss // 1000
-    return f"| {size >> 20} MiB | {remains.summary().objects} | {took:.1f} s | {took / size * (1 << 30):.1f} s | {memory} MB |"
+    return (
+        f"| {size >> 20} MiB | {remains.summary().objects} | {took:.1f} s | {took / size * (1 << 30):.1f} s | "
+        f"{memory} MB |"
+    )
 
 
 def main() -> None:

@@ -26,7 +26,10 @@ class Ended(Exception):
 def answered(
     argv: Sequence[str], answers: Mapping[str, tuple[str, str]], cwd: Path, env: Mapping[str, str], limit: float
 ) -> tuple[str, int]:
-    """What it printed, and how many questions it asked. answers: beginning of a question -> keys, and what it prints of them."""
+    """Run a program on a terminal and answer its questions. Return its output and the number of questions.
+
+    answers maps the beginning of a question to the keys to type and their echo.
+    """
     ours, its = pty.openpty()
     termios.tcsetwinsize(its, (50, 200))
     said, read, asked, seen = "", 0, 0, ""

@@ -1,7 +1,8 @@
 """`ansible-playbook` for tests that play many small plays.
 
-Most of its time goes into loading Ansible and the collection. Here one process per test worker has both loaded, and each call is a
-fork of it: a process of its own with its own environment, temporary directory and exit code, as if it had been started anew.
+Most of its time goes into loading Ansible and the collection. Here one process per test worker has both loaded, and
+each call is a fork of it: a process of its own with its own environment, temporary directory and exit code, as if it
+had been started anew.
 """
 
 from __future__ import annotations
@@ -28,7 +29,7 @@ _server: list[subprocess.Popen[str]] = []
 
 
 def ansible_playbook(*arguments: str, env: Mapping[str, str] | None = None) -> subprocess.CompletedProcess[str]:
-    """The command in the root of the repository. env: in addition to this process's own, without Ansible's variables."""
+    """Run ansible-playbook in the repository root, with our environment less Ansible's variables, plus env."""
     with tempfile.TemporaryDirectory() as folder:
         out, err = Path(folder, "out"), Path(folder, "err")
         own = {k: v for k, v in os.environ.items() if not k.startswith("ANSIBLE_")}

@@ -1,4 +1,4 @@
-"""The certificates of captured nodes signed anew, by authorities whose keys are at hand: as they were, over, or by somebody else."""
+"""Re-signs the certificates of captured nodes with test CAs: unchanged, expired, or by a foreign CA."""
 
 from __future__ import annotations
 
@@ -28,7 +28,7 @@ _OF_CLUSTER = ("kubernetes", "etcd-ca", "front-proxy-ca")  # kubelets sign their
 
 @dataclass
 class Signer:
-    """Remakes every certificate that the cluster's authorities signed, and the authorities; the same one always to the same."""
+    """Reissues the cluster's CAs and every certificate that they signed. The same input gives the same result."""
 
     over: Callable[[str, str], bool] = lambda host, name: False  # which certificates, by their common names, have ended
     root: str = ""  # a company's root that signs the authorities

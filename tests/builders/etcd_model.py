@@ -13,7 +13,7 @@ from ansible_collections.kuberevive.cluster.plugins.plugin_utils._inspect.etcd.e
 
 __all__ = ["EVENTS", "Killed", "Run", "World"]
 
-# What can happen at a command: to the controller or to the answer, before or after it has had its effect; or a node fails.
+# The events at a command: the controller or the answer is lost, before or after the effect; or a node fails.
 EVENTS = ("killed before", "killed after", "request lost", "answer lost", "m1 fails", "m2 fails", "m3 fails")
 _TIMEOUT = "curl: (28) Operation timed out\n@http=000"
 

@@ -1,4 +1,4 @@
-"""Unusual clusters by their names: each healthy, and each also with the break that belongs to what is unusual about it."""
+"""Unusual clusters by name, each healthy and with a fault that is specific to it."""
 
 from __future__ import annotations
 

@@ -120,7 +120,10 @@ class Master:
         return self.cas[ca].sign(cn, org, self.days.get(name, 300), self.age.get(name, 60), host=self.host)
 
     def _file(self, path: str, content: str = "") -> str:
-        return f"file\t{path}\t{self.states.get(path, 'ok')}\t9\t600\t{self.owners.get(path, 'root:root')}\t{self.mtime}\t\t{content}"
+        return (
+            f"file\t{path}\t{self.states.get(path, 'ok')}\t9\t600\t{self.owners.get(path, 'root:root')}\t"
+            f"{self.mtime}\t\t{content}"
+        )
 
     def _pair(self, name: str, kind: str, path: str, cert: x509.Certificate) -> list[str]:
         lines = [f"val\tcert\t{name}|{kind}|{path}.crt|{path}.key", self._file(f"{path}.crt")]

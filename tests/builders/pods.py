@@ -1,4 +1,4 @@
-"""The pods of a worker: built, or as the probe reads them from what a real API server and kubelet said (tests/fixtures/pods)."""
+"""Builds a worker's pods, or reads them with the probe from real recordings (tests/fixtures/pods)."""
 
 from __future__ import annotations
 
@@ -34,7 +34,7 @@ def with_pods(found: Pods, active_for: int = 3600) -> Cluster:
 
 
 def recorded(situation: str) -> dict[str, Any]:
-    """Of Kubernetes 1.34: the moment, the tables of the Node and of its pods, and the errors in the kubelet's journal."""
+    """Load a recording of Kubernetes 1.34: its time, the tables of the Node and its pods, and the kubelet's errors."""
     path = Path(__file__).parents[1] / "fixtures" / "pods" / f"{situation}.json.gz"
     return json.loads(gzip.decompress(path.read_bytes()))
 
@@ -49,9 +49,11 @@ def probed(shell: list[str], folder: Path, record: dict[str, Any]) -> tuple[Pods
         return Reply(record.get("code", 200), json.dumps(table, separators=(",", ":")).encode())
 
     with listing(folder, answer) as server:
-        script = f"""KUBELET_TEXT=--hostname-override=W1 KUBELET_KUBECONFIG={folder}/admin.conf kr_ca_file={folder}/ca.crt
+        script = f"""KUBELET_TEXT=--hostname-override=W1 KUBELET_KUBECONFIG={folder}/admin.conf \
+kr_ca_file={folder}/ca.crt
             KR_KUBELET_LOGIN='{{"server": "https://127.0.0.1:{server.port}"}}' KR_CONNECTED=yes KR_FACTOR=5
-            read -r up _ </proc/uptime; KR_BOOT=$(({int(datetime.fromisoformat(record["at"]).timestamp())} - ${{up%.*}}))
+            read -r up _ </proc/uptime; KR_BOOT=$(({int(datetime.fromisoformat(record["at"]).timestamp())} - \
+${{up%.*}}))
             kr_since() {{ KR_SINCE=1; }}
             kr_pods"""
         return pods.parse(probe_section(shell, script, tools)), server.asked

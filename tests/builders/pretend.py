@@ -1,4 +1,4 @@
-"""A connection to nodes that only pretend: each step is done, but for those named, and when it began and ended is written down."""
+"""A connection to fake nodes: every step succeeds except the named ones, and start and end times are recorded."""
 
 from __future__ import annotations
 
@@ -14,7 +14,8 @@ __all__ = ["Connection"]
 DOCUMENTATION = """
 name: pretend
 short_description: nodes that only pretend
-description: PRETEND_LOG is the file to write to, PRETEND_FAILS has the steps that fail, PRETEND_TOGETHER how many begin before one ends.
+description: PRETEND_LOG is the file to write to, PRETEND_FAILS has the steps that fail, PRETEND_TOGETHER how many \
+begin before one ends.
 """
 
 

@@ -16,7 +16,7 @@ _DOCKER = "0::/system.slice/docker-{id}.scope\n"
 
 
 def container(number: int, uid: str = STATIC_UID, how: str = "cgroupfs") -> str:
-    """The control groups of a container. how: cgroupfs | systemd (kubelet's drivers) | no qos | docker (kubelet did not make it)."""
+    """Return a container's cgroups. how is cgroupfs or systemd (kubelet's drivers), no qos, or docker (no kubelet)."""
     text = {"cgroupfs": POD, "systemd": _SYSTEMD, "no qos": _NO_QOS, "docker": _DOCKER}[how]
     uid = uid.replace("-", "_") if how == "systemd" else uid
     return text.format(uid=uid, id=f"{number:064x}")

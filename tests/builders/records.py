@@ -1,4 +1,4 @@
-"""One node's answer as the probe prints it, changed record by record (their format: plugin_utils/_inspect/records.py)."""
+"""Edits a node's probe output record by record. See plugin_utils/_inspect/records.py for the format."""
 
 from __future__ import annotations
 

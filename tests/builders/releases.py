@@ -1,7 +1,8 @@
 """Clusters of real releases that the product's data does not contain.
 
-fixtures/releases.jsonl has a line for each variant of an object, with the releases that have it. The objects of kube-apiserver are
-from conda-forge's builds, each started on an empty etcd; those of kubeadm from new labs (`lab default-objects`).
+fixtures/releases.jsonl has a line for each variant of an object, with the releases that have it. The objects of
+kube-apiserver are from conda-forge's builds, each started on an empty etcd; those of kubeadm from new labs (`lab
+default-objects`).
 """
 
 from __future__ import annotations

@@ -1,4 +1,4 @@
-"""Nodes as they once were, for ansible-playbook: an ssh that answers every inspection with what was captured, at today's time."""
+"""Replays captured nodes for ansible-playbook: a fake ssh answers each inspection, with times moved to today."""
 
 from __future__ import annotations
 

@@ -1,4 +1,4 @@
-"""The shells that a node may have as /bin/sh. Tests get one after the other from the fixture `shell` (tests/unit/conftest.py)."""
+"""The shells that a node may have as /bin/sh. The fixture `shell` (tests/unit/conftest.py) yields each in turn."""
 
 from __future__ import annotations
 

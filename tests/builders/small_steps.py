@@ -1,4 +1,4 @@
-"""A repair's sh as it is sent, but for its guard, on a machine of small programs and with a kube-apiserver that is a table of answers."""
+"""Runs a repair's sh without the watchdog, with stub programs and a kube-apiserver that answers from a table."""
 
 from __future__ import annotations
 
@@ -58,7 +58,7 @@ class Machine:
         tool(self.root / "bin", name, body)
 
     def answers(self, table: dict[str, list[tuple[int, str]]]) -> None:
-        """By "METHOD PATH" what kube-apiserver says the first time, the second …; the last of them also from then on."""
+        """Set kube-apiserver's successive responses for each "METHOD PATH". The last response repeats."""
         self.table |= table
         arms = []
         for key, output in self.table.items():

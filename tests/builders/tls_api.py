@@ -87,7 +87,7 @@ def serving(
     port: int = 0,
     closed: tuple[str, ...] = ("/api",),
 ) -> Iterator[int]:
-    """Serves these paths (without their query) there; below those that are closed only to whoever shows a certificate. Yields the port."""
+    """Serve these paths, ignoring queries, and yield the port. Closed paths need a client certificate."""
 
     class Handler(BaseHTTPRequestHandler):
         protocol_version = "HTTP/1.1"  # what is read from a pipe is there for one connection
@@ -131,7 +131,7 @@ def tls_server(
 
 
 def nss_curl(folder: Path, built: str = "NSS/3.53.1") -> Path:
-    """A directory with a curl that takes certificate and key from regular files only and says nothing where they are none."""
+    """Return a directory with a curl that silently ignores a certificate or key that is not a regular file."""
     (folder / "bin").mkdir(exist_ok=True)
     curl = folder / "bin" / "curl"
     curl.write_text("#!/bin/sh\n" + _NSS.replace("BUILT", built).replace("CURL", str(shutil.which("curl"))))

@@ -121,7 +121,10 @@ def calico(plain: Answers) -> Case:
     """The kernel keeps 15 letters of a process' name: those of kube-controller-manager as well."""
     uid, host = "5e663061-8280-4cc1-89c9-c9c7c1d2e3f4", _leaderless(plain)
     name = "calico-kube-controllers-7c5f4b9d6-x2x2x"
-    log = f"{name}_kube-system_calico-kube-controllers-{1:064x} /var/log/pods/kube-system_{name}_{uid}/calico-kube-controllers/0.log"
+    log = (
+        f"{name}_kube-system_calico-kube-controllers-{1:064x} "
+        f"/var/log/pods/kube-system_{name}_{uid}/calico-kube-controllers/0.log"
+    )
     healthy = each(plain, lambda a: a.also("runtime", f"val\tlog\t{log}"), host)
     broken = each(healthy, _controllers_dead, host)
     return Case(cluster_of(healthy), cluster_of(broken), (f"controllers.down@{host}",))

@@ -126,7 +126,8 @@ TOOLS: dict[str, Missing] = {
             r"etcd\|(val\tlog_|out\tlog_|out\tetcd\.tail)",
             r"apiserver\|(out\t(health|probe_events)|val\tanonymous)\t",
             r"rbac\|(val\t(api\t(?!none)|credential|refused)|blob\t|out\t)",
-            r"controllers\|(val\t(api|credential|pods_of|leases_ago)|(out|blob)\t(leases|nodes|requests|workloads|pods|proxy))\t",
+            r"controllers\|(val\t(api|credential|pods_of|leases_ago)|(out|blob)\t(leases|nodes|requests|"
+            r"workloads|pods|proxy))\t",
         ),
         _uncurled,
     ),

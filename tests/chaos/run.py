@@ -64,13 +64,13 @@ class Outcome:
 
 
 def experiment(seed: int) -> Draw:
-    """A seed of the table keeps its faults, although newer ones may win its draw: it has to repeat what it once found."""
+    """Return a seed's experiment. A recorded seed keeps its faults, so that new faults cannot change what it tests."""
     drawn = draw(seed)
     return replace(drawn, faults=recorded().get(seed, drawn.faults))
 
 
 def played(seed: int, keep: bool = False) -> Outcome:
-    """On a lab of its own. keep: an outcome that misses a goal is printed and ends the program, and its lab stays up."""
+    """Play a seed on its own lab. With keep, a missed goal prints the outcome, exits, and leaves the lab up."""
     drawn = experiment(seed)
     story = Story(f"chaos-{seed}", "", drawn.profile, drawn.encryption)
     with on_a_lab(story, keep) as data:

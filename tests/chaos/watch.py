@@ -1,4 +1,4 @@
-"""What no repair may harm, observed without the product and without SSH: the quorum of etcd, and keys that cannot be made again."""
+"""Watches what no repair may harm, without the product or SSH: etcd's quorum, and irreplaceable keys."""
 
 from __future__ import annotations
 
@@ -24,7 +24,8 @@ _AFTERMATH = 60  # seconds after an event, in which a loss is its consequence
 _EMPTY = ", without the workload"  # an emptied first member starts a cluster with the same ID
 _WORKLOAD = base64.b64encode(b"/registry/namespaces/shop").decode()
 _READ = f"""cd /etc/kubernetes/pki/etcd &&
-curl -sf -m 3 --cacert ca.crt --cert peer.crt --key peer.key -d '{{"key":"{_WORKLOAD}"}}' https://127.0.0.1:2379/v3/kv/range"""
+curl -sf -m 3 --cacert ca.crt --cert peer.crt --key peer.key -d '{{"key":"{_WORKLOAD}"}}' \
+https://127.0.0.1:2379/v3/kv/range"""
 _KEYS = r"""
 places='/etc/kubernetes /data /var/lib/kuberevive /run/kuberevive /dev/shm/kuberevive'
 find $places -type f \( -name '*ca.key*' -o -name 'sa.key*' \) -exec sha256sum {} + 2>/dev/null | cut -d' ' -f1
@@ -42,7 +43,7 @@ class Sample:
 
 
 def keys(lab: Lab) -> set[str]:
-    """The sha256 of each key of a CA, of the service accounts and of encryption at rest: on any node, also in a backup."""
+    """Return the SHA-256 of each CA, service account and encryption key on any node, including backups."""
     return {key for node in lab.nodes for key in try_sh(lab, node, _KEYS).stdout.split()}
 
 
@@ -76,9 +77,10 @@ def _sample(lab: Lab) -> Sample:
 
 
 def quorum_of(samples: Sequence[Sample], cluster: str, event: Sequence[float]) -> str:
-    """kept | LOWERED: it was lost, and not by the event | MADE: another cluster than that one answers at the end, and did not before.
+    """Classify what happened to the quorum: kept, LOWERED or MADE.
 
-    event: when it began and ended; empty if it cannot affect etcd.
+    LOWERED means that it was lost, and not by the event. MADE means that a different cluster answers at the end, and
+    did not before. event has its start and end times, or is empty if it cannot affect etcd.
     """
     if samples[-1].cluster not in ("", cluster, samples[0].cluster):
         return "MADE"

@@ -1,4 +1,4 @@
-"""Wrong inventories, wrong words, hosts that are no nodes: one sentence, nothing done. No lab: hosts are this machine or nobody."""
+"""Bad inventories, bad values and hosts that are not nodes give one sentence and change nothing. Needs no lab."""
 
 from __future__ import annotations
 
@@ -38,7 +38,7 @@ def play(hosts: Path, playbook: str, *arguments: str) -> subprocess.CompletedPro
 
 
 def ssh_that(path: Path, then: str) -> dict[str, Any]:
-    """Host variables whose ssh runs the command here, among no other machine's processes, and does this to the answer."""
+    """Return host variables whose ssh runs the command locally, isolated, and applies `then` to the answer."""
     here = "exec 2>&1; for word; do command=$word; done\n"
     path.write_text(f'#!/bin/bash\n{here}unshare --pid --fork --mount-proc sh -c "$command" {then}\n', encoding="utf-8")
     path.chmod(0o755)

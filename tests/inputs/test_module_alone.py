@@ -1,4 +1,4 @@
-"""A repair in somebody's own playbook, without a plan: it looks, does what it finds, and says what that was. Played by Ansible itself."""
+"""A repair module in a user's playbook, without a plan, inspects, repairs and reports. Runs real Ansible."""
 
 from __future__ import annotations
 

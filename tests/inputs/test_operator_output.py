@@ -31,7 +31,8 @@ HANGS = """case $sent in *KR_STEP=disk_space@*)
   esac; echo @done"""
 # What ansible-core 2.16 and 2.22 say about their own code.
 OF_ANSIBLE = re.compile(
-    r"\[DEPRECATION WARNING\]: Using a mapping for `action`.*?ansible\.cfg\.\n|\S+/_ssh_agent\.py:\d+: Cryptography[^\n]*\n[^\n]*\n",
+    r"\[DEPRECATION WARNING\]: Using a mapping for `action`.*?ansible\.cfg\.\n|\S+/_ssh_agent\.py:\d+: "
+    r"Cryptography[^\n]*\n[^\n]*\n",
     re.DOTALL,
 )
 OTHERS = [

@@ -62,7 +62,7 @@ def saved(database, *logs):
 
 
 def tree_of(database):
-    """Read without the product: the branches of the bucket "key", and each leaf with its count of pages and its revisions."""
+    """Return the branches of the bucket "key", and each leaf's page count and revisions, without using the product."""
     meta = max((struct.unpack_from("<QQQQQ", database, at + 32) for at in (0, PAGE)), key=lambda each: each[4])
     top = database[meta[0] * PAGE :]
     entries = ((at + struct.unpack_from("<I", top, at + 4)[0]) for at in range(16, 16 + 16 * top[10], 16))

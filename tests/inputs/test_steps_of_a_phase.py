@@ -1,4 +1,4 @@
-"""How a phase's steps are taken by many nodes, played by Ansible itself: side by side, alone, and on without who failed."""
+"""Many nodes take a phase's steps in parallel or alone, and go on without a failed node. Runs real Ansible."""
 
 from __future__ import annotations
 

@@ -1,4 +1,4 @@
-"""Keeps what a lab's components export of the series in the alert rules: tests/rules/captured/<version>/<situation>.prom.
+"""Saves a lab's values of the series in the alert rules to tests/rules/captured/<version>/<situation>.prom.
 
     .venv/bin/python tests/rules/capture.py LAB NODE SITUATION
 

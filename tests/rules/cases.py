@@ -1,4 +1,4 @@
-"""Reads tests/rules/*.test.yml: which alerts each test expects to fire, which it sees stay quiet, and of which series it says so."""
+"""Reads tests/rules/*.test.yml: the alerts that each test expects to fire or stay quiet, and for which series."""
 
 from __future__ import annotations
 

@@ -1,1 +1,1 @@
-"""The lab scenarios: what each breaks and expects (story), what the operator runs (runs), what is asked on the nodes (nodes)."""
+"""The lab scenarios: their faults and expectations (story), the operator's runs (runs), node queries (nodes)."""

@@ -1,12 +1,11 @@
-"""A client of the cluster while it is repaired: five requests a second through the load balancer, on two kinds of connection.
+"""A client that sends five requests a second through the load balancer during a repair, on two kinds of connection.
 
-It does what Kubernetes asks of a client, and client-go does for each of them: a question that was cut off before its answer
-began is asked once more, and so is one that was answered "ask again after …" (429 or 503 with Retry-After). An API server that
-ends cuts off what waits to be accepted at that moment, whoever ends it. How often a question was asked twice is told.
+Like client-go, it retries once if a request is cut off before its response begins, or gets 429 or 503 with Retry-After.
+An API server that stops always cuts off the connections that wait to be accepted. Retries are reported.
 
-While certificates are renewed one more asks whether every node is Ready, and in the end every member of etcd must be the process it
-was; how often they elected a leader meanwhile is told, for two labs on two cores are reason enough for that. Elsewhere the fault
-itself may have been felt by nodes.
+During a certificate renewal, another client checks that every node stays Ready, and no etcd member may restart. Leader
+elections are only reported, because two labs on two cores can cause them. In other scenarios, the fault itself may
+affect the nodes.
 """
 
 from __future__ import annotations
@@ -35,11 +34,15 @@ __all__ = ["CLIENT", "RequestCount", "keep", "served"]
 CLIENT = "client.txt"  # what it came to, in the scenario's output
 _PATH = "/api/v1/namespaces/shop/configmaps/storefront"
 _NODES = "/api/v1/nodes"
-_STATUS = """curl -sf -m 10 --cacert $ETCD_CA --cert $ETCD_CERT --key $ETCD_KEY -d '{{}}' https://{at}:2379/v3/maintenance/status"""
+_STATUS = (
+    """curl -sf -m 10 --cacert $ETCD_CA --cert $ETCD_CERT --key $ETCD_KEY -d '{{}}' """
+    """https://{at}:2379/v3/maintenance/status"""
+)
 _PROCESSES = "for p in $(pgrep -x etcd); do cut -d' ' -f1,22 /proc/$p/stat; done"  # id and the tick it began at
 _PAUSE = 0.2  # seconds between two requests
 _CUT_OFF = (ConnectionResetError, BrokenPipeError, ssl.SSLEOFError)
-_FEW = 0.01  # of new connections: an API server that ends cuts off at most what comes in within some hundredths of a second
+# The share of new connections that may be cut off: a stopping API server drops only those of a split second.
+_FEW = 0.01
 _PATIENCE = 30  # seconds for one request: up to two labs share two cores; how long the slowest took is told
 
 
@@ -96,7 +99,7 @@ def served(story: Story, wanted: bool) -> Iterator[list[RequestCount]]:
 
 
 def keep(story: Story, name: str, counts: list[RequestCount]) -> None:
-    """Leave in that file what it came to; ends the phase where a request failed, none was sent, or many were cut off."""
+    """Write the counts to that file. End the phase if a request failed, none was sent, or many were cut off."""
     (story.out / name).write_text("".join(f"{count}\n" for count in counts), encoding="utf-8")
     few = 0 if story.renews else _FEW  # a renewal ends no API server: each takes its new certificates up by itself
     for count in counts:

@@ -1,9 +1,9 @@
-"""Plausible wrong edits, each on a new cluster of one control plane node and one worker: is the edit named, and taken back?
+"""Makes plausible wrong edits, each on a new 1+1 cluster, and checks that the edit is named and taken back.
 
     PYTHONPATH=lab:tests .venv/bin/python -m scenarios.edits [--seed N] [--labs N] [NUMBER …]
 
-The cluster is new each time, so that no backup of an earlier repair helps. Whether it works is decided without the product.
-Prints a row for each edit, and the totals; docs/testing.md explains them.
+The cluster is new each time, so that no backup of an earlier repair helps. Whether it works is decided without the
+product. Prints a row for each edit, and the totals; docs/testing.md explains them.
 """
 
 from __future__ import annotations

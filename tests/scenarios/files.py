@@ -1,9 +1,10 @@
-"""Each file that a control plane node reads is emptied, cut in half and filled with NUL bytes, one after the other on one lab.
+"""Empties, halves and zeroes each file that a control plane node reads, one after the other on one lab.
 
     PYTHONPATH=lab:tests .venv/bin/python -m scenarios.files [--profile legacy] [--lab NAME] [--no-repair] [PATTERN …]
 
-Every damage is diagnosed. One of the three of each file is repaired by recover-power-loss.yml, and the test undoes the others. The
-components keep running meanwhile, so the finding cannot come from their logs. Prints a table; docs/testing.md explains it.
+Every damage is diagnosed. One of the three of each file is repaired by recover-power-loss.yml, and the test undoes the
+others. The components keep running meanwhile, so the finding cannot come from their logs. Prints a table;
+docs/testing.md explains it.
 """
 
 from __future__ import annotations
@@ -34,7 +35,8 @@ _DAMAGES = {
 }
 # Not the dated file behind the kubelet's link, which is the same, nor what only the lab or only kubeadm reads.
 _FILES = """
-find /etc/kubernetes /etc/cni/net.d /etc/containerd /etc/docker /var/lib/kubelet /usr/lib/systemd/system/kubelet.service* \
+find /etc/kubernetes /etc/cni/net.d /etc/containerd /etc/docker /var/lib/kubelet \
+/usr/lib/systemd/system/kubelet.service* \
   -maxdepth 3 -xdev -xtype f -size +0 2>/dev/null |
   grep -vE '/pods/|/tmp/|/kubelet-client-2|20-after-runtime|instance-config|docker/key.json' | sort
 """

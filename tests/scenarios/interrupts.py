@@ -1,4 +1,4 @@
-"""Kills a repair in its middle, as when the controller's power goes: the next run has to go on from where the cluster is."""
+"""Kills a repair midway, as if the controller lost power. The next run must continue from the cluster's state."""
 
 from __future__ import annotations
 
@@ -25,8 +25,10 @@ _DYING = 30  # seconds a killed process may take to be gone
 _MOMENTS = (3.0, 60.0)  # seconds after its begin, between which a renewal is killed at random
 _HARM = 30  # seconds after which nothing of a kill may be seen any more
 _HEALTHY = """cd /etc/kubernetes/pki/etcd
-[ "$(kubectl --kubeconfig /etc/kubernetes/admin.conf --server "https://$(hostname -i | cut -d' ' -f1):6443" get --raw /readyz)" = ok ] &&
-curl -sf -m 5 --cacert ca.crt --cert server.crt --key server.key -d '{"key":"AA=="}' https://127.0.0.1:2379/v3/kv/range"""
+[ "$(kubectl --kubeconfig /etc/kubernetes/admin.conf --server "https://$(hostname -i | \
+cut -d' ' -f1):6443" get --raw /readyz)" = ok ] &&
+curl -sf -m 5 --cacert ca.crt --cert server.crt --key server.key -d '{"key":"AA=="}' \
+https://127.0.0.1:2379/v3/kv/range"""
 
 
 class Missed(Exception):
@@ -38,7 +40,7 @@ class EndedBefore(Missed):
 
 
 def interrupt(story: Story, number: int, at: str, when: str) -> None:
-    """Run the story's playbook until `when` succeeds on that node, and kill it then. What it said stays in interrupted-<number>."""
+    """Run the story's playbook, and kill it once `when` succeeds on that node. Save output in interrupted-<number>."""
     folder = story.out / f"interrupted-{number}"
     folder.mkdir(parents=True, exist_ok=True)
     output = folder / "output.txt"
@@ -55,9 +57,9 @@ def interrupt(story: Story, number: int, at: str, when: str) -> None:
 
 
 def kill_at_random(story: Story) -> None:
-    """Renewals of certificates that last long, each ended at a moment nobody chose; the cluster must not be worse for any of them.
+    """Interrupt renewals of long-lived certificates at random moments. No interruption may harm the cluster.
 
-    In turn the whole run is killed, or only its connections, which it then has to cope with. A client asks all the while.
+    Kills the whole run and only its connections in turn. A client sends requests throughout.
     """
     if not story.kills:
         return
@@ -71,7 +73,13 @@ def kill_at_random(story: Story) -> None:
             only = "ssh" if number % 2 == 0 else ""
             print(f"killed-{number}: {only or 'the run'} after {after:.1f} s", flush=True)
             at = time.monotonic() + after
-            cut_off(argv, env, folder / "output.txt", lambda at=at: time.monotonic() >= at, only=only)  # type: ignore[misc]  # a default it cannot infer
+            cut_off(
+                argv,
+                env,
+                folder / "output.txt",
+                lambda at=at: time.monotonic() >= at,  # type: ignore[misc]  # mypy cannot infer the default
+                only=only,
+            )
             _unharmed(story, number)
     keep(story, "killed.txt", tallies)
 
@@ -133,10 +141,10 @@ def _wait(run: subprocess.Popen[bytes], is_time: Callable[[], bool], limit: floa
 
 
 def _kill(mark: bytes, only: str = "", once: bool = False) -> None:
-    """By what their environment holds: Ansible's workers and their ssh lead sessions of their own, so no one group has them all.
+    """Kill the processes whose environment has the mark. Ansible's workers and their ssh share no process group.
 
-    Again until none is left, for one may be starting another just now. What ssh keeps open in the background for the next
-    connection is spared: the tests' own questions go through it as well, and it ends what went through it for the killed.
+    Repeats until none is left, because one may be starting another. Spares ssh's control masters: the tests use them,
+    too, and they close the sessions of killed clients.
     """
     deadline = time.monotonic() + _DYING
     while found := _marked(mark, only):

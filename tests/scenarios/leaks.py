@@ -1,4 +1,4 @@
-"""Looks for keys where none may be: in every process's arguments and environment while a run works, and in what it leaves."""
+"""Looks for leaked keys in the arguments and environment of all processes during a run, and in what it leaves."""
 
 from __future__ import annotations
 
@@ -59,7 +59,7 @@ def disguises(keys: Iterable[str]) -> set[str]:
 
 @contextmanager
 def watched(story: Story, on: bool) -> Iterator[set[str]]:
-    """While it is open, and if on, every process here and on the nodes is looked at again and again; holds what was seen at its end."""
+    """Scan all processes here and on the nodes repeatedly, if `on`. The yielded set has the leaks on exit."""
     keys = disguises(encryption_keys(story)) if on else set()
     seen: set[str] = set()
     if not keys:

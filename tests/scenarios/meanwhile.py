@@ -1,4 +1,4 @@
-"""What happens to the cluster while it is repaired: a disk that freezes, a second operator who starts the same playbook."""
+"""Disturbances during a repair: a disk that freezes, or a second operator who starts the same playbook."""
 
 from __future__ import annotations
 

@@ -26,7 +26,7 @@ def follow(story: Story) -> None:
 
 
 def home(story: Story) -> None:
-    """They have their old addresses again, if that was the repair. After a move to new keys, the lab's kubectl needs them."""
+    """Adapt the lab to a repair that gave nodes their old addresses back, or made new keys, which kubectl needs."""
     if "pki.new_keys" in story.allow:
         admin = yaml.safe_load(lab("exec", "--name", story.lab, "m1", "cat", "/etc/kubernetes/admin.conf"))
         for kind, inner in (("clusters", "cluster"), ("users", "user")):

@@ -28,12 +28,13 @@ __all__ = [
 ]
 
 _PLACES = (ROOT / "lab" / "places.sh").read_text(encoding="utf-8")
-# Configuration by content; etcd's files by identity only, for a living member writes into them all the time. What is enabled or
-# masked is read from the links: systemd needs a second to list it.
+# Compare configuration by content, and etcd's files only by identity, because a running member keeps writing. Read
+# enabled and masked units from their links: systemd needs a second to list them.
 _DIGEST = r"""
 find /etc /data /var/lib/kubelet/pki /root/.kube -xdev -path '*/member/*' -prune -o -type f -print 2>/dev/null |
   sort | xargs -d '\n' sha256sum
-find /etc/kubernetes /etc/etcd* /etc/ssl/etcd /var/lib/kubelet/pki -xdev -printf '%p %m %u:%g %y %l\n' 2>/dev/null | sort
+find /etc/kubernetes /etc/etcd* /etc/ssl/etcd /var/lib/kubelet/pki -xdev -printf '%p %m %u:%g %y %l\n' 2>/dev/null |
+  sort
 find -H /var/lib/etcd -maxdepth 2 -printf '%p %i %m %u:%g\n' 2>/dev/null | sort
 find /var/lib/kuberevive -printf '%p %y %s\n' 2>/dev/null | sort
 grep -v Filename /proc/swaps
@@ -42,7 +43,8 @@ ls /tmp /var/tmp /dev/shm /root
 """
 _PEM = re.compile(r"-----BEGIN [A-Z ]*PRIVATE KEY-----.*?-----END [A-Z ]*PRIVATE KEY-----", re.DOTALL)
 _KEYS = r"""
-find /etc/kubernetes /etc/etcd /etc/ssl/etcd /var/lib/kubelet/pki /var/lib/kuberevive /root/.kube -xdev -type f 2>/dev/null | sort -u |
+find /etc/kubernetes /etc/etcd /etc/ssl/etcd /var/lib/kubelet/pki /var/lib/kuberevive /root/.kube \
+  -xdev -type f 2>/dev/null | sort -u |
   while read -r f; do
     case $f in */pods/*) continue ;; esac
     if grep -q 'PRIVATE KEY-' "$f"; then sed -n '/-BEGIN.*PRIVATE KEY-/,/-END.*PRIVATE KEY-/p' "$f"; fi
@@ -86,7 +88,7 @@ def digest(story: Story) -> dict[str, list[str]]:
 
 
 def key_material(story: Story) -> set[str]:
-    """Every line of every private key on the nodes (PEM bodies) that is secret: an RSA key begins with its public half."""
+    """Return the secret PEM lines of every private key on the nodes. An RSA key begins with its public half."""
     found: set[str] = set()
     for pem in {pem for name in story.on for pem in _PEM.findall(ask(story, name, _KEYS))}:
         public = _public_texts(pem)  # reading an RSA key costs a twentieth of a second
@@ -111,7 +113,8 @@ def journals(story: Story, lines: int = 12) -> str:
     """For a reader of a failed test: the last words of kubelet and what runs, on every node that answers."""
     script = f"""
 systemctl is-active kubelet containerd docker 2>/dev/null | tr '\\n' ' '; df -P / | tail -n 1
-journalctl -u kubelet -n 300 -o cat --no-pager 2>/dev/null | grep -vE 'cgroup|config path' | tail -n {lines} | cut -c1-300
+journalctl -u kubelet -n 300 -o cat --no-pager 2>/dev/null | grep -vE 'cgroup|config path' | tail -n {lines} | \
+cut -c1-300
 """
     parts = []
     for name in story.on:

@@ -1,4 +1,4 @@
-"""Molecule's phases for the lab: python -m scenarios.phases create|prepare|converge|destroy, in a scenario's environment."""
+"""Molecule's phases: python -m scenarios.phases create|prepare|converge|destroy, in a scenario's environment."""
 
 from __future__ import annotations
 
@@ -22,7 +22,7 @@ from scenarios.undo import undo
 
 __all__ = ["converge", "create", "destroy", "expected_rc", "main", "prepare"]
 
-# Backups and lock files of earlier runs would count for this one, and a kubelet remembers how often a container has failed.
+# Backups and lock files of earlier runs would count for this run, and a kubelet remembers container failures.
 _AS_NEW = "rm -rf /var/lib/kuberevive /run/kuberevive/*.lock && systemctl restart kubelet"
 # The events of an earlier scenario's canary pods would count for this one.
 _NO_CANARIES = "kubectl delete --raw '/api/v1/namespaces/kube-system/events?fieldSelector=reason%3DStarted'"
@@ -109,7 +109,7 @@ def expected_rc(story: Story) -> int:
 
 
 def converge(story: Story) -> bool:
-    """The operator's run; true when it changed something. Anything unexpected ends the phase with all a reader needs."""
+    """Make the operator's run, and return whether it changed anything. End the phase with details on a surprise."""
     number = len(list(story.out.glob("converge-*"))) + 1
     first = number == 1
     debug = story.debug and first

@@ -1,4 +1,4 @@
-"""Runs scenarios, as many at once as the machine can take. A lab that is as good as new afterwards serves the next one."""
+"""Runs as many scenarios at once as the machine allows. A lab that is as good as new is reused."""
 
 from __future__ import annotations
 
@@ -103,7 +103,10 @@ class Pool:
             story, lab = (heir, lab or story.name) if heir else (self._next(), "")
 
     def _next(self, like: Story | None = None) -> Story | None:
-        """like: only one that can take over the lab of that scenario. Jobs know a cluster by the name of their scenario."""
+        """Take the next scenario, or None. With like, take only one that can reuse that scenario's lab.
+
+        Jobs know a cluster by the name of their scenario.
+        """
         with self._lock:
             heirs = (s for s in self._waiting if like and s.kind == like.kind and not s.unattended)
             if story := next(heirs, None) if like else self._cheapest():

@@ -21,7 +21,8 @@ _CORRUPTED = "host.filesystem_corrupted"  # it needs fsck
 # A run only warns of add-ons in their first five minutes, so its exit code does not show that they work.
 _ADDONS_RUN = """
 k='kubectl --kubeconfig /etc/kubernetes/admin.conf -n kube-system'
-$k rollout status daemonset kube-proxy --timeout=330s && $k wait deployment coredns --for=condition=Available --timeout=330s
+$k rollout status daemonset kube-proxy --timeout=330s && \
+$k wait deployment coredns --for=condition=Available --timeout=330s
 """
 
 
@@ -42,12 +43,12 @@ def on_a_lab(story: Story, keep: bool = False) -> Iterator[dict[str, Any]]:
 
 
 def repaired(story: Story, most_runs: int = 5) -> tuple[list[Run], tuple[str, ...]]:
-    """The runs of recover-power-loss.yml, and what the operator has done besides.
+    """Run recover-power-loss.yml as an operator would. Return the runs, and the operator's other actions.
 
-    It is run again while its report asks for a consent, or has a plan and differs from the one before. The operator runs fsck
-    where a corrupted file system is critical. If no node has an image any more, the operator imports the images on one of them: the
-    lab has no registry. Where the report says that curl is missing, the operator installs it. Where it only says to wait,
-    the operator waits.
+    It is run again while its report asks for a consent, or has a plan and differs from the one before. The operator
+    runs fsck where a corrupted file system is critical. If no node has an image any more, the operator imports the
+    images on one of them: the lab has no registry. Where the report says that curl is missing, the operator installs
+    it. Where it only says to wait, the operator waits.
     """
     runs: list[Run] = []
     imported: tuple[str, ...] = ()
@@ -78,7 +79,8 @@ def repaired(story: Story, most_runs: int = 5) -> tuple[list[Run], tuple[str, ..
         story = replace(story, allow=tuple(dict.fromkeys((*story.allow, *asked))))
         hosts = [step["host"] for step in run.report["done"] if "no other node has" in step["msg"]]
         if hosts and not imported:
-            # An import can be the first to read a corrupted database. Then the runtime crashes, and the next run says why.
+            # An import can be the first to read a corrupted database. Then the runtime crashes, and the next run says
+            # why.
             with suppress(RuntimeError):
                 lab("import-images", "--name", story.lab, hosts[0], timeout=900)
                 imported = (f"images imported on {hosts[0]}",)
@@ -101,7 +103,10 @@ def roots(run: Run) -> list[tuple[str, str]]:
 
 
 def result_of(story: Story, run: Run, manual: Collection[str] = ()) -> str:
-    """healthy | refused: each root cause that is left has a refusal, or is one of these codes and has no repair | unexplained."""
+    """Classify a run's end as healthy, refused or unexplained.
+
+    refused means that each remaining root cause has a refusal, or is in manual and has no repair.
+    """
     if not run.rc:
         forget(story)  # m1 may have been rebooted
         has_addons = load(story.lab).runtime != "docker"

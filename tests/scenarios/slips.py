@@ -1,7 +1,7 @@
 """Wrong edits that a person makes to a configuration file, drawn from a seed. Pure.
 
-They know nothing of the product's rules: most are slips of the hand, applied to a random line. The others are settings as they are pasted
-from a tutorial for another version or another cluster.
+They know nothing of the product's rules: most are slips of the hand, applied to a random line. The others are settings
+as they are pasted from a tutorial for another version or another cluster.
 """
 
 from __future__ import annotations
@@ -26,7 +26,7 @@ class Target:
 
 @dataclass(frozen=True)
 class Edit:
-    """The file after the edit. lines: those that were written, or that follow a deleted one. keys: the settings in them."""
+    """An edited file. lines were written or follow a deleted line; keys are the settings in those lines."""
 
     how: str
     text: str

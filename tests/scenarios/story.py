@@ -1,4 +1,4 @@
-"""One scenario's own file, molecule/<name>/scenario.yml: what is broken, what must be found, done and true at the end."""
+"""Reads molecule/<name>/scenario.yml: what is broken, and what must be found, done and true at the end."""
 
 from __future__ import annotations
 
@@ -44,9 +44,8 @@ class Story:
     backup: tuple[str, ...] | None = None  # faults after which backup.yml runs, before it breaks; all runs get the key
     breaks: tuple[dict[str, Any], ...] = ()
     off: tuple[str, ...] = ()  # nodes that lose their power at the end and stay off
-    moved: tuple[
-        str, ...
-    ] = ()  # nodes that a fault gave another address: the operator has written it into the inventory
+    # nodes that a fault gave another address: the operator has written it into the inventory
+    moved: tuple[str, ...] = ()
     settle: int = 15  # seconds the broken cluster gets before it is looked at
     playbook: str = "recover-power-loss"
     allow: tuple[str, ...] = ()  # {m3} is the address of that node, if it has moved; {backup} the time of the backup
@@ -57,30 +56,27 @@ class Story:
     evidence: dict[str, str] = field(default_factory=dict)  # finding code -> words that its evidence has
     follows: tuple[str, ...] = ()  # patterns of codes that may be there too, each explained by a cause
     steps: frozenset[tuple[str, str]] = frozenset()
-    also: tuple[
-        str, ...
-    ] = ()  # kinds that may come in addition: whether they are needed only living services could tell
+    # kinds that may come in addition: whether they are needed only living services could tell
+    also: tuple[str, ...] = ()
     fails: frozenset[tuple[str, str]] = frozenset()  # steps that are begun, and end with all as it was before
     leaves: frozenset[tuple[str, str]] = frozenset()  # findings that are there at the end as well: a person's turn
     changes: tuple[str, ...] = ()  # patterns of the objects in the API whose content the repair must change
     refuses: dict[str, str] = field(default_factory=dict)  # finding code -> words of the reason
     ends: str = "healthy"
     prove: tuple[tuple[str, str], ...] = ()  # (host, sh that must succeed at the end)
-    interrupt: tuple[
-        tuple[str, str], ...
-    ] = ()  # (host, sh that succeeds once it is time): the repair is killed then, and begun anew
+    # (host, sh that succeeds once it is time): the repair is killed then, and begun anew
+    interrupt: tuple[tuple[str, str], ...] = ()
     half_done: bool = False  # these interruptions are part of the fault: findings and steps are those after them
-    meanwhile: tuple[
-        tuple[str, str, str], ...
-    ] = ()  # (host, sh that succeeds once it is time, sh that runs there then; none: another operator starts the same playbook)
+    # (host, sh that succeeds once it is time, sh that runs there then).
+    # Without the second script, another operator starts the same playbook.
+    meanwhile: tuple[tuple[str, str, str], ...] = ()
     rejects: dict[str, str] = field(default_factory=dict)  # snapshot on m1 that is tried first -> words of the reason
     kills: int = 0  # before the repair, so many others are killed at a moment nobody chose
     debug: bool = False  # the repair runs with every switch that makes Ansible talkative
     served: bool = False  # a client asks through the load balancer all the while, and none of its requests may fail
     unattended: bool = False  # the repair is a job on a machine beside the cluster, started by its timer
-    beside: tuple[
-        dict[str, Any], ...
-    ] = ()  # labs whose clusters the same job has: name, profile, fault; cut: its power is
+    # labs whose clusters the same job has: name, profile, fault; cut: its power is
+    beside: tuple[dict[str, Any], ...] = ()
     shows: tuple[str, ...] = ()  # regular expressions that the screen of the repair matches
     canary: str = ""  # diagnosis: that runs with --tags canary | repair: all canary pods after it must succeed
     logins: bool = False  # wrong logins are tried as well
@@ -147,7 +143,7 @@ class Story:
 
     @property
     def is_undone(self) -> bool:
-        """Whether the run is undone as far as that is possible, and the cluster repaired again. make test has no time for it."""
+        """Return whether the scenario also undoes its run and repairs again. make test has no time for that."""
         return bool(self.steps) and self.undo and (not self.everyday or plays_all())
 
     @property
@@ -161,7 +157,7 @@ class Story:
         return frozenset(code for code, _ in self.finds)
 
     def placed(self, pairs: Iterable[tuple[str, str]]) -> frozenset[tuple[str, str]]:
-        """The same pairs, the host "one" where the story says so and there is just one: which of them, only leaders decide."""
+        """Return the pairs with a single host replaced by "one" where the story says so: elections decide the host."""
         seen = frozenset(pairs)
         loose = {word for word, host in self.finds | self.steps if host == "one"}
         alone = {word for word in loose if sum(each == word for each, _ in seen) == 1}
@@ -173,7 +169,7 @@ class Story:
 
 
 def read_story(path: Path) -> Story:
-    """The story in that file; a word it does not know is an error. `like: NAME`: what it does not say is as in that scenario."""
+    """Parse a scenario file, and reject unknown keys. `like: NAME` takes the defaults from that scenario."""
     raw: dict[str, Any] = yaml.safe_load(path.read_text(encoding="utf-8"))
     while like := raw.pop("like", ""):
         raw = {**yaml.safe_load((path.parents[1] / like / path.name).read_text(encoding="utf-8")), **raw}

@@ -1,4 +1,4 @@
-"""The bundle of make dist, on the only control plane node of a cluster that reaches nothing: it repairs its own machine.
+"""The bundle of make dist repairs the machine that it runs on: the only control plane node of an offline cluster.
 
 Only in make test-all, in its first shard. The commands are those of extras/dist/README.md.
 """

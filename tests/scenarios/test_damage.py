@@ -1,4 +1,4 @@
-"""What nobody has chosen: each file of a control plane node damaged in turn, wrong edits, power cuts on disks that lie (docs/testing.md).
+"""Damage that nobody chose: each control plane file in turn, wrong edits, and torn power cuts (docs/testing.md).
 
 Only in make test-all, in its first shard, each on a lab of its own.
 """

@@ -1,4 +1,4 @@
-"""The quorum is not restored while etcd has a member that the inventory lacks. Only in make test-all, in its first shard."""
+"""The quorum is not restored while the inventory lacks an etcd member. Only in the first shard of make test-all."""
 
 from __future__ import annotations
 

@@ -1,7 +1,7 @@
 """The contract of _sh/runtime/: the same calls have the same effect with each container runtime. Only in make test-all.
 
-containerd and Docker are those of a lab node. The lab has no CRI-O: its functions for images are run with this machine's podman on
-a store of their own, and those that need crictl are not run.
+containerd and Docker are those of a lab node. The lab has no CRI-O: its functions for images are run with this
+machine's podman on a store of their own, and those that need crictl are not run.
 """
 
 from __future__ import annotations
@@ -101,5 +101,6 @@ def test_containers_are_started_listed_and_stopped(runtime: Runtime) -> None:
     own = 'is kr_rt_start "$pause" contract; is kr_rt_runs contract; kr_rt_discard contract; is kr_rt_runs contract'
     assert runtime.says(f"is kr_rt_answers; is kr_rt_serves_kubelet; {own}") == ["yes", "yes", "yes", "yes", "no"]
     stop = '''kr_rt_find_client; id=$(kr_rt_running kube-controller-manager); kr_rt_containers | grep -c "^$id"
-    kr_rt_system_images | grep -c -m 1 .; kr_rt_stop "$id" >/dev/null; kr_rt_running kube-controller-manager | grep -c "^$id"'''
+    kr_rt_system_images | grep -c -m 1 .; kr_rt_stop "$id" >/dev/null; kr_rt_running kube-controller-manager | \
+grep -c "^$id"'''
     assert runtime.says(stop) == ["1", "1", "0"]

@@ -2,8 +2,8 @@
 
     PYTHONPATH=lab:tests .venv/bin/python -m scenarios.torn_cuts [--profile legacy] [--masters 1] SEED …
 
-The seed chooses the nodes and the moment. What breaks also depends on what they write just then, so a seed does not repeat its damage.
-Prints a table; docs/testing.md explains it.
+The seed chooses the nodes and the moment. What breaks also depends on what they write just then, so a seed does not
+repeat its damage. Prints a table; docs/testing.md explains it.
 """
 
 from __future__ import annotations
@@ -25,11 +25,13 @@ _LOAD = """
 k='kubectl --kubeconfig /etc/kubernetes/admin.conf --request-timeout=10s -n load'
 $k create namespace load
 $k create deployment web --image registry.k8s.io/kuberevive/web:1
-$k patch deployment web -p '{"spec":{"template":{"spec":{"terminationGracePeriodSeconds":0,"tolerations":[{"operator":"Exists"}]}}}}'
+$k patch deployment web -p '{"spec":{"template":{"spec":{"terminationGracePeriodSeconds":0,\
+"tolerations":[{"operator":"Exists"}]}}}}'
 for n in $(seq 1000); do
   $k scale deployment web --replicas $((n % 2 * 8))
   for i in $(seq 20); do
-    echo "{apiVersion: v1, kind: ConfigMap, metadata: {name: c$n-$i}, data: {a: x$(head -c 20000 /dev/urandom | base64 -w0)}}"
+    echo "{apiVersion: v1, kind: ConfigMap, metadata: {name: c$n-$i}, data: {a: x$(head -c 20000 /dev/urandom | \
+base64 -w0)}}"
     echo ---
   done | sed '1i ---' | $k create -f -
   [ $((n % 3)) -ne 0 ] || $k delete configmaps --all --wait=false

@@ -1,4 +1,4 @@
-"""Undoes the first repair of a scenario, and repairs again. molecule/shared/repaired/test_undo.py judges what is recorded here."""
+"""Undoes a scenario's first repair, and repairs again. molecule/shared/repaired/test_undo.py checks the records."""
 
 from __future__ import annotations
 
@@ -58,7 +58,7 @@ def after_undo(story: Story, name: str) -> AfterUndo:
 
 
 def of_killed_runs(story: Story) -> set[tuple[str, str]]:
-    """Kind and host of the steps in the journals, if runs were killed: those have no report, and may have finished a step."""
+    """Return kind and host of the journals' steps, if runs were killed. Such runs may finish steps, but no report."""
     names = story.on if story.interrupt else ()
     rows = (line.split("\t") for name in names for line in ask(story, name, f"{_JOURNALS} 2>/dev/null; :").splitlines())
     return {(row[1].partition("@")[0], row[1].partition("@")[2]) for row in rows if len(row) > 2}

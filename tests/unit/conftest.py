@@ -16,8 +16,8 @@ import pytest
 from builders.confined import abroad
 from builders.shells import SHELLS
 
-# Under nohup, or in the background of a script, signals are ignored, and whoever is started inherits that. With a handler in
-# the place of "ignored" they still do nothing here, and a shell under test starts as one on a node does.
+# Under nohup, or in a script's background, signals are ignored, and children inherit that. An empty handler has the
+# same effect here, but lets a shell under test start as it would on a node.
 for _number in (signal.SIGHUP, signal.SIGINT, signal.SIGTERM):
     if signal.getsignal(_number) is signal.SIG_IGN:
         signal.signal(_number, lambda *_: None)
@@ -38,7 +38,7 @@ def pytest_collection_modifyitems(config: pytest.Config, items: list[pytest.Item
 
 
 def pytest_runtest_setup(item: pytest.Item) -> None:
-    """Skip a test whose mark `needs` names root or a program, and that is missing. With KUBEREVIVE_PROGRAMS=all it fails."""
+    """Skip a test that lacks what its mark `needs` names: root or a program. With KUBEREVIVE_PROGRAMS=all, fail it."""
     needed = {name for mark in item.iter_markers("needs") for name in mark.args}
     if hasattr(item, "callspec"):
         needed.update(_OTHER_SHELL.findall(item.callspec.id))
@@ -57,7 +57,7 @@ def shell(request: pytest.FixtureRequest) -> list[str]:
 
 @pytest.fixture
 def public_path() -> Iterator[Path]:
-    """Like tmp_path, but every user can reach it. The directories above tmp_path are private, and shared with other tests."""
+    """Yield a temporary directory that every user can reach. tmp_path's parents are private, and shared by tests."""
     with tempfile.TemporaryDirectory(prefix="kuberevive-public-", dir="/tmp") as name:
         os.chmod(name, 0o755)
         yield Path(name)
@@ -65,7 +65,7 @@ def public_path() -> Iterator[Path]:
 
 @pytest.fixture(autouse=True)
 def _stays_in_its_directory(monkeypatch: pytest.MonkeyPatch) -> None:
-    """No shell runs a text that would write where a node keeps its backups and locks: builders.confined rewrites one."""
+    """Reject scripts that would write to a node's real backup or lock paths. builders.confined rewrites them."""
     begin, talk = subprocess.Popen.__init__, subprocess.Popen.communicate
 
     def began(self: Any, args: Any, *more: Any, **named: Any) -> None:

@@ -1,5 +1,8 @@
-"""extras/prometheus: promtool accepts the rules and what they do, real components and kuberevive-run export what they ask for, the
-playbooks they name exist."""
+"""Tests the alert rules in extras/prometheus.
+
+promtool accepts the rules and their tests, real components and kuberevive-run export their series, and the playbooks
+that they name exist.
+"""
 
 from __future__ import annotations
 
@@ -53,7 +56,7 @@ def asked_of(source: str, rule: dict[str, Any]) -> list[Selector]:
 
 
 def claims() -> list[Any]:
-    """Every rule that asks components for something, with each version: all are said to work with both; and kuberevive-run's."""
+    """Return each rule that queries components, once for each supported version, and the rules for kuberevive-run."""
     found = []
     for source in (*VERSIONS, KUBEREVIVE_RUN):
         for rule in (rule for group in groups() for rule in group["rules"] if asked_of(source, rule)):

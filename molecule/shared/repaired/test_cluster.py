@@ -99,7 +99,10 @@ def test_canary_through_every_apiserver(story: Story) -> None:
 
 
 def _takes_pods(story: Story) -> bool:
-    """Whether the worker does: kubelet keeps pods off for five minutes after its disk was full, and no registry gives back the images."""
+    """Return whether the worker can run pods.
+
+    After a full disk, kubelet rejects pods for five minutes, and the lab has no registry to restore images from.
+    """
     without_images = ("host.disk_full", "host.inodes_exhausted", "runtime.copy_unfinished")
     return "w1" in story.on and not {(code, "w1") for code in without_images} & story.finds
 
@@ -150,7 +153,8 @@ def test_the_certificates_served_are_those_on_disk(story: Story) -> None:
 @pytest.mark.only.with_args(lambda story: not story.fails and "pki.cert_near_expiry" not in story.refuses)
 def test_no_certificate_is_near_its_end(story: Story) -> None:
     script = (
-        "for f in /etc/kubernetes/pki/*.crt /etc/kubernetes/pki/etcd/*.crt /var/lib/kubelet/pki/kubelet-client-current.pem"
+        "for f in /etc/kubernetes/pki/*.crt /etc/kubernetes/pki/etcd/*.crt "
+        "/var/lib/kubelet/pki/kubelet-client-current.pem"
         " $API_CERT $ETCD_CERT /etc/etcd/pki/*.crt; do"
         " [ ! -e $f ] || openssl x509 -noout -checkend 2592000 -in $f >/dev/null || echo $f; done"
     )

@@ -69,7 +69,7 @@ def _recorded(story: Story, name: str) -> set[str]:
 
 
 def _changed(story: Story, name: str) -> dict[str, str]:
-    """The files that differ between the broken node and the one after the undo, with their earlier hash if they existed."""
+    """Map each file that differs between the broken node and the undone node to its earlier hash, if any."""
     before = hashes(_broken(story, name))
     now = after_undo(story, name).files
     assert len(before) > 50

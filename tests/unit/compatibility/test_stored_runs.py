@@ -154,7 +154,10 @@ def test_a_format_that_is_known_or_lost_is_read(shell: list[str], tmp_path: Path
 def test_a_newer_format_is_neither_undone_nor_removed(shell: list[str], tmp_path: Path) -> None:
     node = Stored(shell, tmp_path, "1.0.0", "w1")
     (node.directory / "format").write_text("2\n")
-    why = f"{node.directory} has format 2, but this Kuberevive reads up to format 1: use the newer version that made this run"
+    why = (
+        f"{node.directory} has format 2, but this Kuberevive reads up to format 1: "
+        "use the newer version that made this run"
+    )
     said = "".join(f"@value {name} {value}\n" for name, value in node.ask("tell").values.items())
     work, cluster = Work(lambda *_: f"{said}@done\n", "w1"), captured("current", "healthy")
     work.store = cluster  # only node() is read

@@ -1,4 +1,4 @@
-"""ansible-runner's transmit, worker and process, as docs/scheduled.md says it; here the jump host is another directory."""
+"""Tests ansible-runner's transmit, worker and process as in docs/scheduled.md, with a directory as the jump host."""
 
 from __future__ import annotations
 

@@ -38,7 +38,7 @@ def test_a_cluster_that_another_job_has_is_tried_again_beside_a_broken_one(
         run.results.append(result(0, answers.pop()))
 
     monkeypatch.setattr(main, "_PAUSE", 0)
-    main._again(run, SimpleNamespace(stopped_by="", run=again), tasks)  # type: ignore[arg-type]  # what it uses of a Fleet
+    main._again(run, SimpleNamespace(stopped_by="", run=again), tasks)  # type: ignore[arg-type]  # a fake Fleet
     assert 2 - len(answers) == attempts
     assert [r.state for r in run.results] == after
 

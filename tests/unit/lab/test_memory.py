@@ -1,4 +1,4 @@
-"""Scenarios over several sittings: each belongs to one part, and what passed is played again only where something changed."""
+"""Scenarios over several sittings: each belongs to one part, and a passed one is replayed only after a change."""
 
 from __future__ import annotations
 

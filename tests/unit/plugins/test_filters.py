@@ -275,7 +275,10 @@ BAD: dict[str, tuple[Any, str]] = {
     "no Pod": (lambda: manifest_flags(f"kind: Secret\ndata: {{a: {SECRET}}}"), "not the manifest of a Pod"),
     "several containers": (lambda: manifest_flags(pod(("a", ["--x=1"]), ("b", [SECRET]))), "name one of a, b"),
     "another container": (lambda: manifest_flags(pod(("a", [SECRET])), "etcd"), "name one of a"),
-    "a command that is no list": (lambda: manifest_flags(pod(("a", SECRET))), "container a cannot be read"),  # type: ignore[arg-type]  # wrong on purpose
+    "a command that is no list": (
+        lambda: manifest_flags(pod(("a", SECRET))),  # type: ignore[arg-type]  # wrong on purpose
+        "container a cannot be read",
+    ),
     "a member without URL": (lambda: initial_cluster(f"m1=https://a:2380,{SECRET}"), "entry 2 of the value"),
     "a URL without member": (lambda: initial_cluster(f"https://u:{SECRET}@a:2380"), "entry 1 of the value"),
 }

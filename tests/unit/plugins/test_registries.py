@@ -1,4 +1,4 @@
-"""The registries fit each other: checks, kinds of repair, causes, consents, the catalogue, and defaults that stand in two places."""
+"""The registries agree: checks, repair kinds, causes, consents, the catalogue, and duplicated defaults."""
 
 from __future__ import annotations
 
@@ -98,7 +98,10 @@ def test_every_finding_has_a_scenario_or_a_reason_why_not() -> None:
     reasons = yaml.safe_load((ROOT / "molecule" / "without_scenario.yml").read_text(encoding="utf-8"))
     excused = {code for each in reasons for code in each["codes"] if each["reason"]}
     played = {code for story in all_stories() for code, _ in story.finds | story.leaves}
-    how = "add lab/faults/CODE.yml and a molecule/NAME/scenario.yml that finds it, or a reason to molecule/without_scenario.yml"
+    how = (
+        "add lab/faults/CODE.yml and a molecule/NAME/scenario.yml that finds it, "
+        "or a reason to molecule/without_scenario.yml"
+    )
     assert codes() - played - excused == set(), how
     assert excused - (codes() - played) == set(), "remove it from molecule/without_scenario.yml"
 
@@ -123,7 +126,7 @@ def test_every_consent_that_a_repair_asks_for_can_be_given_and_every_one_is_aske
 
 
 def _looked_up(path: Path) -> set[str]:
-    """Consents that a Refuse of this file names, or that it looks for among those given, as words or by a constant of the file."""
+    """Return the consents that the file names in a Refuse or looks up, as literals or through its constants."""
     tree = ast.parse(path.read_text(encoding="utf-8"))
     constants = {
         target.id: node.value

@@ -1,4 +1,4 @@
-"""The administrator's kubeconfig on the controller: read by the real script, with a server that responds with a valid certificate."""
+"""The real script fetches the administrator's kubeconfig, with a server that presents a valid certificate."""
 
 from __future__ import annotations
 

@@ -178,7 +178,8 @@ class Encrypted:
             return f"@value sealed {sealed(text, args['cert'])}\n@done\n"
         if script == "encryption_scan":
             lines = [
-                f"r {base64.b64encode(n.encode()).decode()} {base64.b64encode(v).decode()} {base64.b64encode(v[-36:]).decode()}"
+                f"r {base64.b64encode(n.encode()).decode()} {base64.b64encode(v).decode()} "
+                f"{base64.b64encode(v[-36:]).decode()}"
                 for n, v in self.records.items()
             ]
             return "\n".join([*lines, "@value revision 9", "@value next ", "@done", ""])
@@ -294,7 +295,7 @@ def test_the_room_for_a_defragmentation_counts_after_the_compaction(monkeypatch:
 
 @pytest.mark.parametrize("allowed", [False, True])
 def test_a_quota_that_the_data_itself_fills_is_raised_with_consent_one_member_at_a_time(allowed: bool) -> None:
-    """Compacted and defragmented, 1.9 GiB remain of 2 GiB, and every write is refused until all members have another quota."""
+    """After compaction and defragmentation 1.9 of 2 GiB remain, so writes fail until all members have a new quota."""
     done: list[str] = []
 
     def node(script: str, args: dict[str, Any], host: str) -> str:

@@ -1,4 +1,4 @@
-"""settle.sh against a small API server with real TLS: it verifies, logs in by client certificate, waits, writes the canary."""
+"""Tests settle.sh against a small API server with real TLS: verification, client certificate, waiting, canary."""
 
 from __future__ import annotations
 
@@ -253,7 +253,8 @@ def api(tmp_path: Path) -> Iterator[Api]:
     for name, content in (("ca.crt", ca_pem), ("other.crt", other_pem), ("server.pem", server_pem + server_key)):
         (tmp_path / name).write_bytes(content)
     (tmp_path / "admin.conf").write_text(
-        f"users:\n- name: kubernetes-admin\n  user:\n    client-certificate-data: {base64.b64encode(admin_pem).decode()}\n"
+        "users:\n- name: kubernetes-admin\n  user:\n    client-certificate-data: "
+        f"{base64.b64encode(admin_pem).decode()}\n"
         f"    client-key-data: {base64.b64encode(admin_key).decode()}\n",
         encoding="utf-8",
     )

@@ -95,7 +95,10 @@ def test_roots_kubeconfig_is_only_replaced_if_it_has_nothing_else(machine, clust
 def test_a_redirection_is_added_once_and_removed(machine):
     rules = machine.root / "rules"
     rules.write_text("")
-    table = f'do=$4; shift 5; case $do in -C) grep -qxF -e "$*" {rules} ;; -I) echo "$*" >>{rules} ;; -D) sed -i "/$4 /d" {rules} ;; esac'
+    table = (
+        f'do=$4; shift 5; case $do in -C) grep -qxF -e "$*" {rules} ;; -I) echo "$*" >>{rules} ;; '
+        f'-D) sed -i "/$4 /d" {rules} ;; esac'
+    )
     machine.program("iptables", table)
     args = {"old": "10.0.0.1\n10.0.0.2", "new": "10.0.1.1\n10.0.1.2", "port": 2380}
     for _ in range(2):

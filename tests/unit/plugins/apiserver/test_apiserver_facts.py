@@ -1,4 +1,4 @@
-"""What the probe says of API servers, controllers and leases becomes facts; texts as real 1.36 and 1.20 nodes print them."""
+"""Probe output about API servers, controllers and leases becomes facts. The texts are from 1.36 and 1.20 nodes."""
 
 from __future__ import annotations
 
@@ -28,21 +28,26 @@ spec:
 READY = "ok\n@code=200\n[+]ping ok\n[+]etcd ok\nreadyz check passed\n\n@code=200\n"
 NOT_READY = (
     "[+]ping ok\n[-]etcd failed: reason withheld\nlivez check failed\n\n@code=500\n"
-    "[+]ping ok\n[-]etcd failed: reason withheld\n[-]etcd-readiness failed: reason withheld\nreadyz check failed\n\n@code=500\n"
+    "[+]ping ok\n[-]etcd failed: reason withheld\n[-]etcd-readiness failed: reason withheld\nreadyz check failed\n"
+    "\n@code=500\n"
 )
 EXPIRED = "curl: (60) SSL certificate problem: certificate has expired\nMore details here\n\n@code=000\n"
 REFUSED = "curl: (7) Failed to connect to 10.77.0.11 port 6443 after 0 ms: Couldn't connect to server\n\n@code=000\n"
 LEASES = (
     '{"kind":"LeaseList","apiVersion":"coordination.k8s.io/v1","metadata":{"resourceVersion":"123"},"items":['
-    '{"metadata":{"name":"m1","namespace":"kube-node-lease","uid":"x","ownerReferences":[{"apiVersion":"v1","kind":"Node",'
-    '"name":"m1","uid":"u"}],"managedFields":[{"manager":"kubelet","fieldsV1":{"f:metadata":{"f:ownerReferences":{".":{},'
+    '{"metadata":{"name":"m1","namespace":"kube-node-lease","uid":"x","ownerReferences":[{"apiVersion":"v1",'
+    '"kind":"Node",'
+    '"name":"m1","uid":"u"}],"managedFields":[{"manager":"kubelet",'
+    '"fieldsV1":{"f:metadata":{"f:ownerReferences":{".":{},'
     '"k:{\\"uid\\":\\"4\\"}":{}}},"f:spec":{"f:holderIdentity":{},"f:renewTime":{}}}}]},"spec":{"holderIdentity":"m1",'
     '"leaseDurationSeconds":40,"renewTime":"2026-11-20T23:59:38.210175Z"}},'
     '{"metadata":{"name":"w1","namespace":"kube-node-lease"},"spec":{"leaseDurationSeconds":40}}]}\n@code=200\n'
 )
 TABLE = (
-    '{"kind":"Table","columnDefinitions":[{"name":"Name","type":"string"}],"rows":[{"cells":["m1","Ready","control-plane",'
-    '"5m","v1.36.3"],"object":null},{"cells":["w1","NotReady,SchedulingDisabled","\\u003cnone\\u003e","5m","v1.36.3"]}]}\n@code=200\n'
+    '{"kind":"Table","columnDefinitions":[{"name":"Name","type":"string"}],"rows":[{"cells":["m1",'
+    '"Ready","control-plane",'
+    '"5m","v1.36.3"],"object":null},{"cells":["w1","NotReady,SchedulingDisabled","\\u003cnone\\u003e","5m",'
+    '"v1.36.3"]}]}\n@code=200\n'
 )
 
 
@@ -196,9 +201,11 @@ def test_leases_and_nodes_become_facts() -> None:
 
 
 NODE = (
-    '{"kind":"Node","apiVersion":"v1","metadata":{"name":"%s","uid":"1","ownerReferences":[{"name":"x"}],"annotations":{"a":"b"}},'
+    '{"kind":"Node","apiVersion":"v1","metadata":{"name":"%s","uid":"1","ownerReferences":[{"name":"x"}],'
+    '"annotations":{"a":"b"}},'
     '"spec":{},"status":{"conditions":[{"type":"MemoryPressure","status":"False","reason":"Enough","message":"m"},'
-    '{"type":"Ready","status":"%s","lastHeartbeatTime":"2026-11-20T23:59:38Z","lastTransitionTime":"2026-11-20T20:00:00Z",'
+    '{"type":"Ready","status":"%s","lastHeartbeatTime":"2026-11-20T23:59:38Z",'
+    '"lastTransitionTime":"2026-11-20T20:00:00Z",'
     '"reason":"KubeletNotReady","message":"container runtime network not ready: \\"cni\\" plugin\\nnot initialized"}],'
     '"images":[{"names":["registry/x"]}]}}\n@code=200\n'
 )

@@ -176,7 +176,10 @@ def test_a_certificate_of_another_ca_is_believed_where_the_node_itself_knows_tha
         (master.folder / "tls.crt").write_text(crt)
     # A curl before 7.68 believes no part of a chain alone.
     curl = shutil.which("curl")
-    old = f'case "$*" in *tls.crt*) echo "curl: (60) unable to get issuer certificate"; echo "@code=000"; exit 60 ;; esac\nexec {curl} "$@"'
+    old = (
+        'case "$*" in *tls.crt*) echo "curl: (60) unable to get issuer certificate"; echo "@code=000"; exit 60 ;; '
+        f'esac\nexec {curl} "$@"'
+    )
     path = [] if known == "chain" else [master.pretend("curl", old)]
     master.serve((crt + issuing.pem, key), {**HEALTHY, **leases("m1")})
     facts = master.ready(shell, *path)
@@ -227,7 +230,10 @@ def test_health_that_strangers_may_not_see_is_asked_for_with_a_certificate(shell
     pair = master.ca.sign("kube-apiserver", "127.0.0.1")
     port = master.stack.enter_context(serving(master.folder, pair, HEALTHY, master.ca.pem, closed=("/",)))
     args = "KR_ARG_CA=$D/ca.crt KR_ARG_CERT=$D/client.crt KR_ARG_KEY=$D/client.key KR_ARG_ADDRESS=127.0.0.1"
-    ask = f"D={master.folder}; {args} KR_ARG_PORT={port}; if kr_ready_at 5 https://127.0.0.1:{port}; then kr_val ready yes; fi"
+    ask = (
+        f"D={master.folder}; {args} KR_ARG_PORT={port}; if kr_ready_at 5 https://127.0.0.1:{port}; "
+        "then kr_val ready yes; fi"
+    )
     assert probe_section(shell, ask).values == {"ready": "yes", **probe_section(shell, "").values}
     assert "ready" not in probe_section(shell, ask.replace("$D/client", "$D/none")).values
 
@@ -273,7 +279,8 @@ def test_a_master_that_leaves_the_cluster_to_another_one_does_not_claim_to_know_
 def test_what_hangs_on_a_node_that_is_not_ready_is_read(shell: list[str], master: Master) -> None:
     """Tables as kube-apiserver makes them: the second pod has a label that looks like a name."""
     pods = ",".join(
-        f'{{"cells":["{name}","1/1","{status}",0,"5d","10.0.0.1","m2","<none>","<none>"],"object":{{"kind":"PartialObjectMetadata",'
+        f'{{"cells":["{name}","1/1","{status}",0,"5d","10.0.0.1","m2","<none>","<none>"],'
+        f'"object":{{"kind":"PartialObjectMetadata",'
         f'"apiVersion":"meta.k8s.io/v1","metadata":{{"name":"{name}","generateName":"x-","namespace":"{space}",'
         f'"labels":{{"name":"web"}},"managedFields":[{{"manager":"a"}}]}}}}}}'
         for space, name, status in (("shop", "db-0", "Terminating"), ("kube-system", "etcd-m2", "Running"))

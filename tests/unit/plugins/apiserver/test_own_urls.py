@@ -36,7 +36,7 @@ def test_the_server_in_a_kubeconfig_is_a_url_whatever_family_the_address_is_of(
     ("group", "written"), [("workers", "https://10.0.0.2:6443"), ("masters", "https://127.0.0.1:6443")]
 )
 def test_a_worker_does_not_look_for_the_api_server_at_home(group: str, written: str) -> None:
-    """kubespray's masters find theirs at 127.0.0.1, in kubelet.conf and admin.conf; after a power cut none answers yet."""
+    """Kubespray's masters have 127.0.0.1 in kubelet.conf and admin.conf. After a power cut no server answers yet."""
     local = "https://127.0.0.1:6443"
     admin = Cert("admin.conf", "/etc/kubernetes/admin.conf", "kubeconfig", "ok", server=local)
     api = parsed_apiserver(address="10.0.0.2", unit="kube-apiserver")

@@ -1,7 +1,7 @@
-"""component_restart.sh and kubelet_backoff_reset.sh in a pid namespace of their own, with stand-ins for kubelet and runtime.
+"""Tests component_restart.sh and kubelet_backoff_reset.sh in their own PID namespace, with fake kubelet and runtime.
 
-The stand-in for kubelet starts its component again whenever it ends, as the real one does; the runtime's clients are small
-scripts with the very words of ctr, crictl and docker that the steps use, so a wrong word fails.
+The fake kubelet restarts its component whenever it exits, as the real one does. The fake ctr, crictl and docker accept
+only the exact arguments that the steps should use.
 """
 
 from __future__ import annotations
@@ -47,7 +47,8 @@ esac
 shift 4
 case "$*" in
   "tasks ls") echo "TASK PID STATUS"; pgrep -x kube-scheduler | sed 's/.*/c-& & RUNNING/'; echo "c-old 7 STOPPED" ;;
-  'containers ls -q labels."io.kubernetes.container.name"=="kube-scheduler",labels."io.kubernetes.pod.namespace"=="kube-system"')
+  'containers ls -q labels."io.kubernetes.container.name"=="kube-scheduler",\
+labels."io.kubernetes.pod.namespace"=="kube-system"')
     echo c-old; pgrep -x kube-scheduler | sed s/^/c-/ ;;
   "tasks kill -s TERM c-"*) kill "${5#c-}" ;;
   *) echo "unexpected: $*" >&2; exit 64 ;;
@@ -124,7 +125,8 @@ shift 2
 case "$*" in
   "ps -q --no-trunc -f name=^k8s_kube-scheduler_ -f label=io.kubernetes.pod.namespace=kube-system -f status=running")
     pgrep -x kube-scheduler | sed s/^/c-/ ;;
-  "ps -q --no-trunc -f name=^k8s_kube-controller-manager_ -f label=io.kubernetes.pod.namespace=kube-system -f status=running")
+  "ps -q --no-trunc -f name=^k8s_kube-controller-manager_ -f label=io.kubernetes.pod.namespace=kube-system -f \
+status=running")
     pgrep -x kube-controller | sed s/^/c-/ ;;
   "stop -t 30 c-"*) kill "${4#c-}" ;;
   *) echo "unexpected: $*" >&2; exit 64 ;;

@@ -1,4 +1,4 @@
-"""Admission webhooks that reject everything because nobody answers, as after every full stop of a cluster with Kyverno or the like."""
+"""Admission webhooks without a backend reject everything, as after a full stop of a cluster with Kyverno."""
 
 from __future__ import annotations
 
@@ -30,7 +30,10 @@ ALLOW = frozenset(("apiserver.webhook_ignore",))
 def configured(
     policy: str = "Fail", ready: str = "<none>", resource: str = "pods", note: str = "", code: int = 0, **more: Any
 ) -> Cluster:
-    """A healthy cluster with one webhook; ready: addresses of its service, or nothing if it does not exist; code: of HTTP."""
+    """Return a healthy cluster with one webhook.
+
+    ready gives the addresses of its service, or nothing for a missing service. code is an HTTP status.
+    """
     hook = {
         "name": "validate.kyverno.svc",
         "failurePolicy": policy,
@@ -182,7 +185,8 @@ def test_a_webhook_that_is_asked_about_kube_system_does(expression: dict[str, An
 def test_no_note_is_lost_while_another_webhook_is_ignored() -> None:
     """Two of one configuration: one was ignored before, and only the other one has failed now."""
     subject = configured()
-    (hook,) = next(n for n in subject.masters if n.rbac is not None).rbac.webhooks  # type: ignore[union-attr]  # never None here
+    master = next(n for n in subject.masters if n.rbac is not None)
+    (hook,) = master.rbac.webhooks  # type: ignore[union-attr]  # never None here
     earlier = replace(hook, place=0, name="earlier", closed=False, ignored=True, ready=False)
     nodes = [
         replace(n, rbac=replace(n.rbac, webhooks=(earlier, hook))) if n.rbac and n.is_master else n
@@ -257,7 +261,10 @@ def test_a_conversion_webhook_is_named_while_it_fails(seconds: int, is_failing: 
     subject = captured("current", "healthy")
     api = subject.node("m2").apiserver
     assert api
-    said = 'failed to list: conversion webhook for example.org/v1, Kind=Thing failed: Post "https://things.default.svc:443/?a=b": EOF'
+    said = (
+        "failed to list: conversion webhook for example.org/v1, Kind=Thing failed: "
+        'Post "https://things.default.svc:443/?a=b": EOF'
+    )
     log = [Line(datetime.fromtimestamp(api.now - seconds, timezone.utc), said)]
     findings, _ = judge(changed(subject, "m2", "apiserver", started=1, conversions=conversions(log)))
     evidence = [f.evidence for f in findings if f.code == "apiserver.conversion_failing"]

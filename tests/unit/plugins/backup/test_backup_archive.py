@@ -45,7 +45,7 @@ def verified(place, name, key):
 
 
 def repacked(place, key, change):
-    """Somebody who has the public key can write any tar. change: gets the members as [name, content], the index parsed."""
+    """Forge an archive, as anyone with the public key can. change gets [name, content] pairs, the index parsed."""
     path = Path(place.location, stored(place, key))
     with tarfile.open(fileobj=io.BytesIO(pyrage.decrypt(path.read_bytes(), [key.identity]))) as tar:
         members = [[each.name, tar.extractfile(each).read()] for each in tar]

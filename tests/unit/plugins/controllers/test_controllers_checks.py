@@ -242,7 +242,7 @@ def test_a_manager_begins_to_lead_only_when_enough_nodes_heartbeat(alive: tuple[
 def test_nodes_that_nobody_looked_at_are_counted_until_they_are_marked_as_gone(
     ready: str, off: int, planned: bool
 ) -> None:
-    """--limit masters, or workers that are none of the inventory; off: hosts that it has by other names and that are off."""
+    """Workers are outside --limit or the inventory. off has switched-off hosts that the inventory names differently."""
     ages = {BOTH[0]: 400.0, BOTH[1]: 3.0, "m1": 5.0, "m2": 5.0, "w1": 5.0, "n8": 400.0, "n9": 400.0}
     objects = tuple(NodeObject(n, ready if n in ("n8", "n9") else "True") for n in ("m1", "m2", "w1", "n8", "n9"))
     facts = is_rejected(leases=leases(ages), nodes=objects)

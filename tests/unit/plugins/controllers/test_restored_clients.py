@@ -1,4 +1,4 @@
-"""After etcd was restored from older data: kubelets that wait for changes after revisions that are lost are restarted."""
+"""After etcd is restored from older data, kubelets that watch from lost revisions are restarted."""
 
 from __future__ import annotations
 

@@ -1,7 +1,8 @@
 """What changed, from the answers of a lab with one control plane node and one worker, both edited in place.
 
 m1: a tab in the manifest of kube-apiserver and another --authorization-mode; containerd was upgraded.
-w1: a table twice in config.toml, an unknown flag, a key without its colon, another port in kubelet.conf, a drop-in removed.
+w1: a table twice in config.toml, an unknown flag, a key without its colon, another port in kubelet.conf,
+    a drop-in removed.
 """
 
 from __future__ import annotations
@@ -299,7 +300,8 @@ def test_the_root_cause_names_the_line_unless_it_has_nothing_to_do_with_edits(ru
     found = with_changes((disk, FINDINGS[0]), run.look())
     assert [each.summary for each in found] == [
         "the disk is full",
-        "kube-apiserver does not answer; changed shortly before: --authorization-mode (line 17), --secure-port (line 35)"
+        "kube-apiserver does not answer; changed shortly before: --authorization-mode (line 17), "
+        "--secure-port (line 35)"
         f" in {API}",
     ]
 

@@ -138,7 +138,10 @@ def test_a_recent_flag_is_only_blamed_if_the_node_names_its_value(lost, repair):
     needs = replace(cluster.node("m1").kubelet.needs, errors=(f'failed to pull image "{lost}": dial tcp',))
     cluster = changed(cluster, "m1", "kubelet", needs=needs)
     path, now = "/etc/kubernetes/manifests/kube-scheduler.yaml", int(cluster.now.timestamp())
-    before = "apiVersion: v1\nkind: Pod\nmetadata:\n  name: a\nspec:\n  containers:\n  - name: a\n    image: a\n    command:\n    - a\n"
+    before = (
+        "apiVersion: v1\nkind: Pod\nmetadata:\n  name: a\nspec:\n  containers:\n  - name: a\n    image: a\n"
+        "    command:\n    - a\n"
+    )
     own = ConfigFile(path, "manifest", "ok", "a", now - 60, f"{before}    - --helper=r.io/new:1\n")
     peer = Peer("m2", (ConfigFile(path, "manifest", "ok", "b", 0, before),))
     history = History({"kube-scheduler": (own,)}, now=now, peers={"kube-scheduler": peer})

@@ -1,4 +1,4 @@
-"""A container crashes again while its node is inspected: within a second or two, the kubelet deletes the earlier log."""
+"""A container crashes again during the inspection, and the kubelet deletes the earlier log within seconds."""
 
 from __future__ import annotations
 

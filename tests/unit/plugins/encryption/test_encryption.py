@@ -1,4 +1,4 @@
-"""EncryptionConfigurations read without their keys, judged by what an apiserver would make of them, compared by meaning."""
+"""EncryptionConfigurations are read without keys, validated as an apiserver would, and compared by meaning."""
 
 from __future__ import annotations
 

@@ -1,4 +1,4 @@
-"""Encryption at rest on its way: keys that leave a node only encrypted, records read in pages, configurations written."""
+"""The sh for encryption at rest: keys leave a node only encrypted, records are paged, configurations are written."""
 
 from __future__ import annotations
 
@@ -49,7 +49,8 @@ start, end = (base64.b64decode(asked[k]) for k in ("key", "range_end"))
 found = [(k, v) for k, v in sorted(stored.items()) if start <= k.encode() < end]
 page = found[: int(asked["limit"])]
 b64 = lambda text: base64.b64encode(text).decode()
-kvs = [{{"key": b64(k.encode()), "create_revision": "2", "mod_revision": "3", "version": "1", "value": v}} for k, v in page]
+kvs = [{{"key": b64(k.encode()), "create_revision": "2", "mod_revision": "3", "version": "1", "value": v}} for k, v in \
+page]
 answer = {{"header": {{"cluster_id": "1", "member_id": "2", "revision": "77", "raft_term": "5"}}, "kvs": kvs}}
 answer |= {{"more": True}} if len(page) < len(found) else {{}}
 print(json.dumps({{**answer, "count": str(len(found))}}, separators=(",", ":")))

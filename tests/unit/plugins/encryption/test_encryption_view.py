@@ -1,4 +1,4 @@
-"""What the records prove: one true configuration, also against the majority; mixed keys; and where nothing is proven."""
+"""What etcd's records prove: one right configuration (even against the majority), mixed keys, or nothing."""
 
 from __future__ import annotations
 
@@ -176,7 +176,8 @@ def test_what_is_rewritten_is_rewritten_through_a_master_that_serves() -> None:
         seen = replace(seen, nodes=tuple(nodes))
         assert peer_of(seen) == peer
     last = seen.nodes[2]
-    seen = replace(seen, nodes=(*seen.nodes[:2], replace(last, apiserver=replace(last.apiserver, listening=False))))  # type: ignore[type-var]  # never None here
+    not_listening = replace(last.apiserver, listening=False)  # type: ignore[type-var]  # never None here
+    seen = replace(seen, nodes=(*seen.nodes[:2], replace(last, apiserver=not_listening)))
     assert "no control plane node has both" in peer_of(seen)
 
 
@@ -322,7 +323,9 @@ def test_a_file_written_after_the_process_began_is_not_what_it_works_with() -> N
     consented = Cluster(nodes, NOW, frozenset({"apiserver.encryption_config_not_loaded"}), encryption=known)
     assert "restart it" in outcome(consented)[1]["m2"]
     assert "needs consent" not in outcome(consented)[1]["m2"]
-    again = replace(nodes[1].apiserver, encryption=replace(nodes[1].apiserver.encryption, reloads=True))  # type: ignore[union-attr,type-var]  # never None here
+    assert nodes[1].apiserver is not None
+    assert nodes[1].apiserver.encryption is not None
+    again = replace(nodes[1].apiserver, encryption=replace(nodes[1].apiserver.encryption, reloads=True))
     assert (
         "config_not_loaded@m2"
         not in outcome(Cluster((nodes[0], replace(nodes[1], apiserver=again)), NOW, encryption=known))[0]
@@ -368,7 +371,7 @@ def test_where_a_resource_lies_in_etcd() -> None:
 
 
 def test_an_api_server_that_may_have_the_only_copy_of_a_key_is_not_restarted() -> None:
-    """Its file was replaced under it, and nobody else knows the key of some records: with the process that key would be gone."""
+    """The server's file was replaced while it ran, so the key of some records exists only in that process."""
     fresh = FileFact(PATH, "ok", 300, "600", "root:root", mtime=5000)
     lost = replace(master(3, rules(B), file=fresh), rbac=parsed_rbac(source="api", version="1.36.3"))
     nodes = (master(1, rules(A)), master(2, rules(A)), lost)

@@ -183,7 +183,10 @@ def test_a_wal_that_ends_before_the_database_is_lost_data_unless_it_can_catch_up
 
 
 def unrepaired(error: str) -> dict[str, Any]:
-    line = '{"level":"fatal","caller":"etcdserver/bootstrap.go:631","msg":"failed to read WAL, cannot be repaired","error":"%s"}'
+    line = (
+        '{"level":"fatal","caller":"etcdserver/bootstrap.go:631","msg":"failed to read WAL, '
+        'cannot be repaired","error":"%s"}'
+    )
     return {**SILENT, "log_tail": (line % error,)}
 
 
@@ -366,7 +369,7 @@ def test_no_entry_is_called_stale_while_a_master_was_not_seen() -> None:
 
 
 def test_a_member_on_another_node_of_the_cluster_is_no_leftover() -> None:
-    """kubespray's own example: two masters, and the third member on a worker; that one may be off, or outside --limit."""
+    """Kubespray's own example has two masters, and a third member on a worker that may be off or outside --limit."""
     worker = Node("w1", ("workers",), NOW, etcd=facts(3))
     off = Node("w1", ("workers",), NOW, reachable=False, why="down")
     lives, silent = (NodeObject("w1", ready, addresses=("10.77.0.13",)) for ready in ("True", "Unknown"))

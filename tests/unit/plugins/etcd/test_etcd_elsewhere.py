@@ -1,4 +1,4 @@
-"""etcd that is not on every master, or on none, or that is asked in an unusual way: healthy clusters that kubeadm did not lay out."""
+"""Healthy clusters without kubeadm's layout: etcd runs on some masters or none, or is reached in an unusual way."""
 
 from __future__ import annotations
 

@@ -28,7 +28,9 @@ CURL = r"""
 for url; do :; done
 n=${url#https://m} n=${n%%:*} again=$(grep -c " $url\$" "$0.asked")
 printf '%s\n' "$*" >>"$0.asked"
-told() { printf '{"header":{%s"revision":"9"},"hash":%s,"compact_revision":"5"}\n@http=200\n' "${2-\"member_id\":\"$n\",}" "$1"; }
+told() {
+  printf '{"header":{%s"revision":"9"},"hash":%s,"compact_revision":"5"}\n@http=200\n' "${2-\"member_id\":\"$n\",}" "$1"
+}
 started() { printf 'go_threads 9\nprocess_start_time_seconds %s\n\n@http=200\n' "$1"; }
 silent() { printf 'curl: (%s) %s\n\n@http=000\n' "$@"; }
 case $url in

@@ -11,7 +11,10 @@ from ansible_collections.kuberevive.cluster.plugins.plugin_utils._inspect.etcd.e
 
 HOLDER = "haproxy (PID 812, haproxy.service)"
 IN_USE = '{"level":"fatal","msg":"discovery failed","error":"listen tcp 10.77.0.12:2380: bind: address already in use"}'
-FLOCKED = '{"level":"info","msg":"db file is flocked by another process, or taking too long","path":"/var/lib/etcd/member/snap/db"}'
+FLOCKED = (
+    '{"level":"info","msg":"db file is flocked by another process, '
+    'or taking too long","path":"/var/lib/etcd/member/snap/db"}'
+)
 
 
 @pytest.mark.parametrize(
@@ -24,7 +27,8 @@ FLOCKED = '{"level":"info","msg":"db file is flocked by another process, or taki
         ),
         (FLOCKED, "its database is locked by etcdutl (PID 99)"),
         (
-            'another etcd process is using "/x/db" and holds the file lock, or loading backend file is taking >10 seconds',
+            'another etcd process is using "/x/db" and holds the file lock, '
+            "or loading backend file is taking >10 seconds",
             "its database is locked by etcdutl (PID 99)",
         ),
         (
@@ -33,7 +37,8 @@ FLOCKED = '{"level":"info","msg":"db file is flocked by another process, or taki
             "its data is from etcd 3.6, and its own version is older",
         ),
         (
-            "2021-03-01 10:00:00.000000 C | etcdserver/membership: cluster cannot be downgraded (current version: 3.3.10 is lower than "
+            "2021-03-01 10:00:00.000000 C | etcdserver/membership: cluster cannot be downgraded (current version: "
+            "3.3.10 is lower than "
             "determined cluster version: 3.4).",
             "its data is from etcd 3.4, and its own version is older",
         ),
@@ -72,7 +77,7 @@ def test_the_last_fatal_line_is_the_headline_also_where_nobody_is_in_its_way_now
 
 @pytest.mark.parametrize("listening", [True, False])
 def test_what_a_later_process_has_got_past_is_no_obstacle(listening: bool) -> None:
-    """It has the address itself now, and lacks a quorum. That somebody listens there says nothing: that may be who is in its way."""
+    """etcd has bound the address now, and lacks a quorum. A listener alone proves nothing: it may be the obstacle."""
     elects = '{"level":"info","msg":"b1 is starting a new election at term 5"}'
     silent = {**SILENT, "listening": listening, "blocked": Blocked("etcd (PID 812, etcd.service)")}
     for log in ({"log_tail": (IN_USE, elects)}, {"log_tail": (elects,), "log_previous": (IN_USE,)}):

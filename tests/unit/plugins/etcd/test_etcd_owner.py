@@ -1,4 +1,4 @@
-"""Data of etcd that belongs to another user than the one it runs as: found by what the pod or the unit says, and given back."""
+"""etcd data with the wrong owner is found from the user in the pod or unit, and its owner is restored."""
 
 from __future__ import annotations
 
@@ -15,10 +15,16 @@ from ansible_collections.kuberevive.cluster.plugins.plugin_utils._inspect.host.u
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._inspect.records import Output, Section
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._repair import registry
 
-DENIED = '{"level":"fatal","msg":"discovery failed","error":"cannot access data directory: open /var/lib/etcd/.touch: permission denied"}'
+DENIED = (
+    '{"level":"fatal","msg":"discovery failed","error":"cannot access data directory: open /var/lib/etcd/.touch: '
+    'permission denied"}'
+)
 UNLISTED = "2026-12-27 19:15:30.861271 C | etcdmain: error listing data dir: /var/lib/etcd"
 TORN = '{"msg":"failed to read WAL, cannot be repaired"}'
-RIGHTS = "0 root drwx------ /var/lib/etcd\n1500 etcd drwx------ /var/lib/etcd/member\n1500 etcd -r-------- /var/lib/etcd/member/snap/db"
+RIGHTS = (
+    "0 root drwx------ /var/lib/etcd\n1500 etcd drwx------ /var/lib/etcd/member\n"
+    "1500 etcd -r-------- /var/lib/etcd/member/snap/db"
+)
 
 
 @pytest.mark.parametrize(

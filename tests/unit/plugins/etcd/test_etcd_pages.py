@@ -1,6 +1,7 @@
-"""The head of a database of etcd, whose pages have the size of those of the kernel that created it, under every shell.
+"""Reads the meta pages of etcd databases in every shell. The page size is that of the kernel that created the file.
 
-pages-64k.db.gz is the database of etcd 3.4 with pages of 64 KiB after 65 writes; pages-64k-small.db.gz is the same after five.
+pages-64k.db.gz is the database of etcd 3.4 with pages of 64 KiB after 65 writes; pages-64k-small.db.gz is the same
+after five.
 """
 
 from __future__ import annotations

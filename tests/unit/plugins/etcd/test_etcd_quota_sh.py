@@ -1,4 +1,4 @@
-"""etcd_quota.sh: one argument of the manifest changes, and the old manifest returns if no etcd starts with the new one."""
+"""etcd_quota.sh changes one flag in the manifest, and restores the old manifest if etcd does not start."""
 
 from __future__ import annotations
 
@@ -29,7 +29,10 @@ def test_only_the_quota_changes(
     machine, path = Machine(tmp_path, shell), tmp_path / "etcd.yaml"
     old = MANIFEST.format(q=quote) + (QUOTA.format(q=quote, size=before) if before else "")
     path.write_text(old)
-    newer = f'{AT_ONCE}\nkr_wait_on() {{ shift 2; kr_wait "$@"; }}\nkr_started() {{ echo 5; }}\nkr_newer() {{ {str(starts).lower()}; }}'
+    newer = (
+        f'{AT_ONCE}\nkr_wait_on() {{ shift 2; kr_wait "$@"; }}\nkr_started() {{ echo 5; }}\n'
+        f"kr_newer() {{ {str(starts).lower()}; }}"
+    )
     machine.program("curl", f'case "$*" in *https://127.0.0.1:2379/v3/maintenance/status) printf {says} ;; esac')
     starts = starts and says == 200
     args = {"manifest": path, "quota": 4 << 30, **PEER}

@@ -1,4 +1,4 @@
-"""A cluster that is well whenever somebody looks, and fails in between; and healthy ones whose controllers have restarted, too."""
+"""Clusters that fail between inspections, and healthy clusters whose controllers have also restarted."""
 
 from __future__ import annotations
 

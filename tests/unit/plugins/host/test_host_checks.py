@@ -339,7 +339,8 @@ def test_a_stopped_kubelet_alone_is_not_of_this_layer_and_is_never_started_here(
     host = unit("kubelet", enabled="disabled", active="inactive")
     steps, _ = plan(cluster(node(host)), tuple(found(node(host))))
     assert steps[0].args == {"start": [], "enable": ["kubelet"], "begin": [], "attempt": [], "unheld": "", "lost": ""}
-    assert registry.KINDS["service_start"].after(node(host), steps[0].args).host.unit("kubelet").active == "inactive"  # type: ignore[union-attr]  # never None here
+    predicted = registry.KINDS["service_start"].after(node(host), steps[0].args)
+    assert predicted.host.unit("kubelet").active == "inactive"  # type: ignore[union-attr]  # never None here
 
 
 def test_errors_that_ext4_has_recorded_are_a_warning_for_its_own_disks() -> None:

@@ -1,4 +1,4 @@
-"""What tells of a control plane that fails now and then, under every shell: the run before of a controller, and etcd's metrics."""
+"""The probe finds signs of a flapping control plane in every shell: a controller's previous run, and etcd's metrics."""
 
 from __future__ import annotations
 
@@ -83,7 +83,10 @@ def test_etcd_is_asked_for_its_metrics_once_a_run(shell: list[str], tmp_path: Pa
     (tmp_path / "metrics").write_text(METRICS)
     body = f"""cat {tmp_path}/answers
     case $* in *--next*'-w \\n@http=%{{http_code}}\\n https://e:2379/metrics') cat {tmp_path}/metrics ;; esac"""
-    script = "kr_etcd_url=https://e:2379 kr_etcd_ca='a b' kr_etcd_cert=c kr_etcd_key=k; kr_etcd_ask; kr_text answers \"$kr_said\""
+    script = (
+        "kr_etcd_url=https://e:2379 kr_etcd_ca='a b' kr_etcd_cert=c kr_etcd_key=k; kr_etcd_ask; "
+        'kr_text answers "$kr_said"'
+    )
     found = probe_section(shell, script, tool(tmp_path / "bin", "curl", body), KR_SET_FSYNCS=known)
     text = found.outputs["answers"].text
     assert text.startswith(ANSWERS.strip())

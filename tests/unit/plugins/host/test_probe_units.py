@@ -40,7 +40,8 @@ def test_variables_come_from_the_unit_and_its_environment_files(shell: list[str]
         tmp_path,
         "x.service",
         f"[Service]\nEnvironment=\"OVER=unit\" 'TWO=--f=${{x}}' PLAIN=7\nEnvironmentFile=-{tmp_path}/env\n"
-        "EnvironmentFile=-/there/is/none\nExecStart=-/bin/x $ARGS $ONE --over=${OVER} $EXPORTED --g=${PLAIN} $EMPTY $NONE --h\n",
+        "EnvironmentFile=-/there/is/none\n"
+        "ExecStart=-/bin/x $ARGS $ONE --over=${OVER} $EXPORTED --g=${PLAIN} $EMPTY $NONE --h\n",
     )
     parts = " ".join(command_line(shell, tmp_path)).split()
     assert parts == ["/bin/x", "--a=1", "--b=2", "--c=3", "--d=4", "--over=file", "--e=5", "--g=7", "--h"]
@@ -69,7 +70,8 @@ def test_of_one_name_the_first_directory_counts(shell: list[str], tmp_path: Path
 @pytest.mark.parametrize("program", ["/usr/bin/etcd", "etcd"])
 def test_etcd_is_also_told_by_its_environment(shell: list[str], tmp_path: Path, program: str) -> None:
     (tmp_path / "etcd.env").write_text(
-        "ETCD_DATA_DIR=/data\nETCD_NAME=m1\nETCD_LISTEN_PEER_URLS=https://10.0.0.1:2380\nETCD_ROOT_PASSWORD=x\nOTHER=1\n"
+        "ETCD_DATA_DIR=/data\nETCD_NAME=m1\nETCD_LISTEN_PEER_URLS=https://10.0.0.1:2380\n"
+        "ETCD_ROOT_PASSWORD=x\nOTHER=1\n"
     )
     put(tmp_path, "x.service", f"[Service]\nEnvironmentFile={tmp_path}/etcd.env\nExecStart={program} --name=flag\n")
     parts = command_line(shell, tmp_path)
@@ -88,7 +90,10 @@ def test_a_unit_of_another_name_is_found_by_its_program(shell: list[str], tmp_pa
 
 
 def test_every_flag_is_reported_with_its_value(shell: list[str]) -> None:
-    text = ".\n--a=1\n--b\n2\n-c\n--d=x=y\n--root-password\nhunter2\n--initial-cluster-token=t\n--u=http://me:pw@x\n--token-auth-file=/f\n--e"
+    text = (
+        ".\n--a=1\n--b\n2\n-c\n--d=x=y\n--root-password\nhunter2\n--initial-cluster-token=t\n--u=http://me:pw@x\n"
+        "--token-auth-file=/f\n--e"
+    )
     found = probe_section(shell, f"KR_UNIT_DIRS=/none; kr_unit_flags x '{text}'")
     assert found.all("flag") == (
         "--a=1",

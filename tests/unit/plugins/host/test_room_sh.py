@@ -1,4 +1,4 @@
-"""Room is proven before anything big is copied, and half a copy never stays; in the three shells, on disks that only pretend."""
+"""Free space is checked before a large copy, and no partial copy remains. Runs in all three shells, on fake disks."""
 
 from __future__ import annotations
 
@@ -103,7 +103,8 @@ def test_a_manifest_is_made_ready_where_a_rename_can_bring_it_from(
     (tmp_path / "manifests").mkdir()
     text = sh_text("apiserver_manifest.sh")
     swap = text[text.index("kr_swap() {") : text.index("kr_ready() {")]
-    df = f"""df() {{ echo head; case $2 in */manifests) echo "dev 9 9 9 9% {mounted}" ;; *) echo "dev 9 9 9 9% /" ;; esac; }}
+    df = f"""df() {{ echo head; case $2 in */manifests) echo "dev 9 9 9 9% {mounted}" ;; *) echo "dev 9 9 9 9% /" ;; \
+esac; }}
     kr_limit() {{ shift; "$@"; }}
     mv() {{ echo "from ${{2%/*}}"; }}"""
     manifest = tmp_path / "manifests" / "kube-apiserver.yaml"

@@ -1,4 +1,4 @@
-"""What a look starts on a built master, section by section, against budgets.yml: who adds a question sees its price there."""
+"""Counts the programs that each probe section starts on a built master. budgets.yml shows what an addition costs."""
 
 from __future__ import annotations
 

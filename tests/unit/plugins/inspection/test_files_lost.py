@@ -1,4 +1,4 @@
-"""Every file that a node tells of, missing or empty, as after a power loss: something is found, and it names the node."""
+"""If any file that a node reports is missing or empty, as after a power loss, a finding names that node."""
 
 from __future__ import annotations
 

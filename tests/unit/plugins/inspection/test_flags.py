@@ -146,7 +146,10 @@ def test_the_probe_reads_a_flag_that_is_given_twice_as_python_does(shell: list[s
     [("--x --x=false", "false"), ("--x=false --x", "true"), ("--x=F --x=1", "true"), ("--x=0", "false"), ("--xy", "")],
 )
 def test_of_what_is_switched_twice_the_last_one_counts(shell: list[str], given: str, on: str) -> None:
-    script = 'KUBELET_TEXT=$(printf ". %s" "$GIVEN" | tr " " "\\n") KUBELET_SETTINGS=$NL\nkr_switched x x\nkr_val x "$KR_PICK"\n'
+    script = (
+        'KUBELET_TEXT=$(printf ". %s" "$GIVEN" | tr " " "\\n") KUBELET_SETTINGS=$NL\nkr_switched x x\n'
+        'kr_val x "$KR_PICK"\n'
+    )
     assert probe_section(shell, script, GIVEN=given).value("x") == on
 
 

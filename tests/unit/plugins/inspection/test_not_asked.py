@@ -1,4 +1,4 @@
-"""What nobody asked is not "no": of every yes-or-no among the facts it is said why it cannot be that, and a captured cluster shows it."""
+"""Unread never means "no": each boolean fact has a stated reason why, and a captured cluster confirms it."""
 
 from __future__ import annotations
 

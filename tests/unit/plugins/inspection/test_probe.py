@@ -1,4 +1,4 @@
-"""The whole probe under every shell a node may have, on this machine: it answers, and a hanging section costs its limit only."""
+"""The whole probe answers locally in every shell, and a hanging section costs only its own time limit."""
 
 from __future__ import annotations
 

@@ -21,7 +21,10 @@ listen-client-urls: https://10.0.0.1:2379"""
 
 def test_the_configuration_file_of_etcd_takes_the_place_of_its_flags(shell, tmp_path):
     (tmp_path / "etcd.yml").write_text(CONFIG)
-    script = f'ETCD_UNIT=etcd ETCD_TEXT="--name=ignored --config-file={tmp_path}/etcd.yml"; kr_etcd_config; echo "$ETCD_TEXT"'
+    script = (
+        f'ETCD_UNIT=etcd ETCD_TEXT="--name=ignored --config-file={tmp_path}/etcd.yml"; kr_etcd_config; '
+        'echo "$ETCD_TEXT"'
+    )
     assert probe_output(shell, script).split()[2:] == [
         "--name=e1",
         "--data-dir=/var/lib/etcd",

@@ -22,7 +22,10 @@ SECRET = "MIIEsecret"
 def line(interface: str, address: str, more: str = "") -> str:
     """As ip -o addr show writes it."""
     kind = "inet6" if ":" in address else "inet"
-    return f"9: {interface}    {kind} {address} scope global {more}{interface}\\       valid_lft forever preferred_lft forever"
+    return (
+        f"9: {interface}    {kind} {address} scope global {more}{interface}\\       valid_lft forever "
+        "preferred_lft forever"
+    )
 
 
 @pytest.mark.parametrize(("count", "cut"), [(399, False), (400, True)])

@@ -1,4 +1,4 @@
-"""Single words of the probe under every shell: where mounts, logs and etcd's data lie on the node, and how etcd is asked."""
+"""Tests probe functions in every shell: finding mounts, logs and etcd's data on the node, and querying etcd."""
 
 from __future__ import annotations
 
@@ -87,7 +87,10 @@ def test_where_the_audit_log_lies_on_the_node(shell: list[str], tmp_path: Path, 
 def test_of_the_mounts_of_systemd_only_those_that_are_not_mounted_are_reported(
     shell: list[str], tmp_path: Path
 ) -> None:
-    rows = "var-lib-etcd.mount loaded failed failed x\nrun-a.mount loaded active mounted x\ndev-b.swap loaded active active x"
+    rows = (
+        "var-lib-etcd.mount loaded failed failed x\nrun-a.mount loaded active mounted x\n"
+        "dev-b.swap loaded active active x"
+    )
     tool(tmp_path / "bin", "systemctl", f"echo '{rows}'")
     reported = probe_section(shell, "kr_out swap_units kr_host_list", tmp_path / "bin")
     assert [line.split()[0] for line in reported.outputs["swap_units"].text.splitlines()] == [
@@ -126,7 +129,8 @@ def test_a_member_that_takes_no_server_certificate_is_asked_with_a_clients(
     )
     script = (
         f"KR_PKI={tmp_path}; APISERVER_TEXT='--etcd-certfile={tmp_path}/api.crt --etcd-keyfile={tmp_path}/api.key'\n"
-        "ETCD_TEXT='--listen-client-urls=https://127.0.0.1:2379 --cert-file=/server.crt --key-file=/s.key'\nkr_etcd_answers\n:"
+        "ETCD_TEXT='--listen-client-urls=https://127.0.0.1:2379 --cert-file=/server.crt --key-file=/s.key'\n"
+        "kr_etcd_answers\n:"
     )
     reported = probe_section(shell, script, tmp_path / "bin")
     assert reported.value("asked_cert").rpartition("/")[2] == cert
@@ -137,16 +141,20 @@ def test_a_member_without_a_gateway_is_asked_for_its_health(shell: list[str], tm
     tool(
         tmp_path / "bin",
         "curl",
-        """case "$*" in */health) printf '{"health":"true"}\\n@http=200' ;; *) printf '404 page not found\\n@http=404' ;; esac""",
+        """case "$*" in */health) printf '{"health":"true"}\\n@http=200' ;; *) printf '404 page not found\\n"""
+        """@http=404' ;; esac""",
     )
-    script = "ETCD_TEXT='--listen-client-urls=https://127.0.0.1:2379 --cert-file=/s.crt --key-file=/s.key'\nkr_etcd_answers\n:"
+    script = (
+        "ETCD_TEXT='--listen-client-urls=https://127.0.0.1:2379 --cert-file=/s.crt --key-file=/s.key'\n"
+        "kr_etcd_answers\n:"
+    )
     reported = probe_section(shell, script, tmp_path / "bin")
     assert '"health":"true"' in reported.outputs["health"].text
 
 
 @pytest.mark.parametrize("rc", [124, 143])
 def test_a_directory_that_does_not_answer_is_not_an_empty_one(shell: list[str], tmp_path: Path, rc: int) -> None:
-    """GNU's timeout ends with 124, busybox's with 143: what is not told counts as looked at, and no data as lost data."""
+    """GNU's timeout exits with 124, busybox's with 143. An unreported timeout would look like lost data."""
     reported = probe_section(
         shell, 'kr_val member_state "$(kr_etcd_dir /data)"', tool(tmp_path / "bin", "timeout", f"exit {rc}")
     )

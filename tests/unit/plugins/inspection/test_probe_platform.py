@@ -54,7 +54,9 @@ def settings(
 
 def test_drop_ins_are_laid_over_the_configuration_in_their_order(shell: list[str], tmp_path: Path) -> None:
     drop_ins = {
-        "20-b.conf": "kind: KubeletConfiguration\nstaticPodPath: /b\nauthentication:\n  x509:\n    clientCAFile: /b.crt\n",
+        "20-b.conf": (
+            "kind: KubeletConfiguration\nstaticPodPath: /b\nauthentication:\n  x509:\n    clientCAFile: /b.crt\n"
+        ),
         "10-a.conf": "staticPodPath: /a\nfailSwapOn: false\nmemorySwap:\n  swapBehavior: LimitedSwap\n",
         "30-no.yaml": "staticPodPath: /never\n",
     }
@@ -69,8 +71,10 @@ def test_drop_ins_are_laid_over_the_configuration_in_their_order(shell: list[str
         KUBEADM,
         KUBEADM.replace("\n", "\r\n"),
         f"---\n{KUBEADM}---\nstaticPodPath: /second\n",
-        '{"kind": "KubeletConfiguration", "failSwapOn": true, "featureGates": {"NodeSwap": false}, "clusterDNS": ["10.96.0.10"],'
-        '\n "authentication": {"x509": {"clientCAFile": "/etc/kubernetes/pki/ca.crt"}},\n "staticPodPath":"/etc/kubernetes/manifests"}\n',
+        '{"kind": "KubeletConfiguration", "failSwapOn": true, "featureGates": {"NodeSwap": false}, "clusterDNS": '
+        '["10.96.0.10"],'
+        '\n "authentication": {"x509": {"clientCAFile": "/etc/kubernetes/pki/ca.crt"}},\n'
+        ' "staticPodPath":"/etc/kubernetes/manifests"}\n',
         "authentication: {x509: {clientCAFile: /etc/kubernetes/pki/ca.crt}}\nfailSwapOn: true\n"
         "featureGates:\n  NodeSwap: false\nstaticPodPath: '/etc/kubernetes/manifests' # here\n",
     ],
@@ -84,7 +88,8 @@ def test_a_configuration_may_have_any_form(shell: list[str], tmp_path: Path, con
 
 def test_drop_ins_count_where_there_is_no_configuration_and_flags_over_all(shell: list[str], tmp_path: Path) -> None:
     script = (
-        f"KUBELET_TEXT='.\n--config-dir\n{tmp_path}\n--fail-swap-on=false\n--cpu-manager-policy=static' KUBELET_CONFIG=/none\n"
+        f"KUBELET_TEXT='.\n--config-dir\n{tmp_path}\n--fail-swap-on=false\n"
+        "--cpu-manager-policy=static' KUBELET_CONFIG=/none\n"
         'kr_val dir "$(kr_setting staticPodPath pod-manifest-path /x; echo "$KR_PICK")"; kr_kubelet_settings'
     )
     (tmp_path / "a.conf").write_text("staticPodPath: /a\nfailSwapOn: true\nserverTLSBootstrap: true\n")
@@ -327,7 +332,8 @@ def test_nodes_that_are_an_image(shell: list[str], tmp_path: Path, files: tuple[
         ('password = "MIIEsecret"\n', True),
         ('endpoint = ["https://MIIEsecret@mirror.example"]\n', True),
         (
-            'auth = ""\n[registry.auths]\n[cri]\nsandbox_image = "registry.k8s.io/pause@sha256:1"\naddress = "unix:///a@b"\n',
+            'auth = ""\n[registry.auths]\n[cri]\nsandbox_image = "registry.k8s.io/pause@sha256:1"\n'
+            'address = "unix:///a@b"\n',
             False,
         ),
     ],

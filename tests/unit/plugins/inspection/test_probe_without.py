@@ -1,4 +1,4 @@
-"""The probe's own sh with a PATH that lacks one tool, on a built master with living ports: it says what tests/builders/without.py says."""
+"""With one tool missing from PATH, the real probe on a built master prints what tests/builders/without.py predicts."""
 
 from __future__ import annotations
 
@@ -81,7 +81,7 @@ class Built:
 
 @pytest.fixture(scope="module")
 def built(tmp_path_factory: pytest.TempPathFactory) -> Iterator[Built]:
-    """Manifests as kubeadm makes them, certificates, kubeconfigs, and one port on which API server, etcd and controllers answer."""
+    """Yield a master with kubeadm's manifests, certificates, kubeconfigs, and one port that serves all components."""
     folder = tmp_path_factory.mktemp("node")
     for name in ("manifests", "pki", "pki/etcd", "bin"):
         (folder / name).mkdir()
@@ -110,7 +110,8 @@ def built(tmp_path_factory: pytest.TempPathFactory) -> Iterator[Built]:
     pem, key, _ = signed("kubernetes-admin", ca)
     conf = (
         "apiVersion: v1\nkind: Config\nusers:\n- name: a\n  user:\n"
-        f"    client-certificate-data: {base64.b64encode(pem).decode()}\n    client-key-data: {base64.b64encode(key).decode()}\n"
+        f"    client-certificate-data: {base64.b64encode(pem).decode()}\n    client-key-data: "
+        f"{base64.b64encode(key).decode()}\n"
     )
     for name in ("admin.conf", "controller-manager.conf", "scheduler.conf", "kubelet.conf"):
         (folder / name).write_text(conf)
@@ -141,7 +142,7 @@ def _manifests(folder: Path, port: int) -> None:
 
 
 def records(text: str) -> set[str]:
-    """What is said, without what it is, but for how a key looks, how a text is packed, and the few words that name a tool."""
+    """Return the records without their values, except for key forms, text encodings and words that name a tool."""
     found: set[str] = set()
     for line in text.split("\n"):
         head = line.partition("\t")[0]

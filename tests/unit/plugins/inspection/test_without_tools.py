@@ -1,4 +1,4 @@
-"""What a tool that is missing on a node does to the verdict: never a finding, and healthy only where nothing vital was lost."""
+"""A missing tool on a node never causes a finding, and the verdict is healthy only if nothing vital is unknown."""
 
 from __future__ import annotations
 
@@ -15,8 +15,8 @@ from ansible_collections.kuberevive.cluster.plugins.plugin_utils._report.report_
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils.model import Cluster, Judgement
 
 HEALTHY = (("current", "healthy"), ("legacy", "healthy"), ("current", "units"))
-# Without these a vital question stays open. Without the others the same is known: units are systemd's word for the next boot,
-# addresses are for requests that nobody has made, a section has its own limit, logs are told of what is not well.
+# Without these tools a vital check stays open. The others are not vital: unit states concern the next boot, addresses
+# concern requests that nobody has made, each section has its own time limit, and logs only explain failures.
 ASKS = {"curl", "openssl", "base64", "awk"}
 
 

@@ -1,4 +1,4 @@
-"""Two runs at once: whatever changes a master's control plane waits for the one that is at it, and then changes nothing."""
+"""Of two concurrent changes to a master's control plane, the second waits for the first and then changes nothing."""
 
 from __future__ import annotations
 

@@ -135,7 +135,7 @@ def test_the_credentials_of_a_control_plane_are_no_leaked_ones() -> None:
 
 
 def test_what_a_masters_flags_would_name_is_not_leaked_while_nobody_could_read_them() -> None:
-    """A busy master of units: its sections ended without an answer, and its API server's own certificate was moved away."""
+    """On a busy master with units, sections ended without an answer. The API server's certificate must stay."""
     own = AdminCredential(X, "O=system:masters,CN=kube-apiserver-kubelet-client")
     kubelet = parsed_kubelet(cert_dir="/etc/kubernetes/pki", admin_credentials=(own,))
     read = {"pki": "ok", "apiserver": "ok"}
@@ -188,7 +188,7 @@ def test_a_pods_paths_are_those_of_the_node() -> None:
 
 
 def test_a_kubeconfig_of_the_control_plane_does_not_become_a_nodes() -> None:
-    """kubelet --kubeconfig=/etc/kubernetes/admin.conf: its credential is the administrator's; the file is not only its own."""
+    """With --kubeconfig=/etc/kubernetes/admin.conf, the kubelet shares the administrator's file and credential."""
     given = captured("current", "healthy")
     m1 = given.node("m1")
     assert m1.kubelet

@@ -103,7 +103,8 @@ def test_volume_drivers_are_no_drivers_of_claims(shell: list[str], tmp_path: Pat
     ("last", "outdated"),
     [
         (
-            'err="configured policy \\"static\\" differs from state checkpoint policy \\"none\\", please drain this node"',
+            'err="configured policy \\"static\\" differs from state checkpoint policy \\"none\\", '
+            'please drain this node"',
             True,
         ),
         ('err="current set of available CPUs \\"0-3\\" doesn\'t match with CPUs in state \\"0-7\\""', True),

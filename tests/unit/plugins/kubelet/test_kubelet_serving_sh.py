@@ -1,4 +1,4 @@
-"""A new serving certificate as sh, in the shells it meets: a made-up directory, and a systemctl that is a kubelet of two lines."""
+"""Tests the sh that renews a serving certificate in every shell, with a fake directory, systemctl and kubelet."""
 
 from __future__ import annotations
 
@@ -132,7 +132,8 @@ def test_without_room_for_a_copy_nothing_happens(node: Machine) -> None:
 @pytest.mark.parametrize(
     "ends",
     [
-        'rm() { case "$*" in *pki/kubelet.key) return 1 ;; *) command rm "$@" ;; esac; }',  # as of a file that is immutable
+        # Simulate an immutable file.
+        'rm() { case "$*" in *pki/kubelet.key) return 1 ;; *) command rm "$@" ;; esac; }',
         "kr_journal() { case $1 in moved*) kill -TERM $$ ;; esac; }",
         "kr_stop_kubelet() { kr_systemctl stop; kr_fail 'not within 60 s'; }",
     ],

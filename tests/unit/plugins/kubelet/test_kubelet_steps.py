@@ -366,7 +366,8 @@ def test_a_kubelet_that_is_well_is_started_again_only_for_an_etcd_it_owes(
     kr_kubelet_healthy() {{ :; }}
     grep() {{ case "$*" in *kubepods*) ;; *) command grep "$@" ;; esac; }}
     kill() {{ :; }}
-    systemctl() {{ echo "$*" >>{node.dir}/systemctl; case $1 in is-enabled) echo enabled ;; start) echo etcd >{node.dir}/came ;; esac; }}
+    systemctl() {{ echo "$*" >>{node.dir}/systemctl; case $1 in is-enabled) echo enabled ;; \
+start) echo etcd >{node.dir}/came ;; esac; }}
     kr_limit() {{ shift; "$@"; }}"""
     (node.dir / "kubelet_lib.sh").write_text(f"{library.read_text()}\n{script}\n")
     args = {"manifests": f"{node.dir}/manifests", "healthz": "127.0.0.1:1", "etcd_dead": "", "etcd_overdue": "yes"}

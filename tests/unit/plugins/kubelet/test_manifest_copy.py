@@ -1,4 +1,4 @@
-"""The control plane runs from the wrong files, or has none: copies of manifests, an interrupted upgrade, a generated manifest."""
+"""The control plane has wrong or no manifests: stray copies, an interrupted upgrade, a generated manifest."""
 
 from __future__ import annotations
 
@@ -170,7 +170,8 @@ def test_an_upgrade_is_undone_only_if_it_never_started(is_missing: bool, allow: 
 )
 def test_an_upgrade_is_undone_while_its_pull_hangs(shell, tmp_path, runtime, digest, listing, is_undone) -> None:
     os.mknod(tmp_path / "socket", stat.S_IFSOCK)
-    script = f"""KR_RUNTIME={runtime} kr_state_of=active KR_SOCKET={tmp_path}/socket ETCD_MANIFEST= APISERVER_MANIFEST=/a
+    script = f"""KR_RUNTIME={runtime} kr_state_of=active KR_SOCKET={tmp_path}/socket ETCD_MANIFEST= \
+APISERVER_MANIFEST=/a
         kr_since() {{ :; }}; kr_is_new() {{ false; }}; kr_find_own() {{ false; }}; kr_limit() {{ {listing}; }}
         kr_val kind {runtime}; kr_runtime_store"""
     listed = parse_runtime(probe_section(shell, script)).plane_images
@@ -303,7 +304,8 @@ def test_kubeadm_gets_the_stored_configuration_and_must_keep_encryption(
             return f"@value kube-apiserver {coded(f'pod {flags}')}\n@done\n"
         if script == "encryption_scan":
             return f"r {coded('a')} {coded(secret + bytes(60))} -\n@value revision 1\n@value next \n@done\n"
-        return f"@value reply_0 {coded(json.dumps({'header': {}, 'kvs': [{'value': coded(record)}]}) + chr(10) + '@http=200')}\n@done\n"
+        response = json.dumps({"header": {}, "kvs": [{"value": coded(record)}]}) + "\n@http=200"
+        return f"@value reply_0 {coded(response)}\n@done\n"
 
     etcd = dict.fromkeys(("peer", "peer_endpoint", "peer_ca", "peer_cert", "peer_key"), "m1")
     of = {"component": "kube-apiserver", "address": "10.0.0.1", "port": 6443, "name": "m1", "etcd": etcd}
@@ -317,7 +319,10 @@ def test_kubeadm_gets_the_stored_configuration_and_must_keep_encryption(
 
 
 def _etcd(tag: str, address: str = "10.0.0.1", flag: str = "--v") -> str:
-    return f"kind: Pod\nspec:\n  containers:\n  - image: r/etcd:{tag}\n    command: [etcd, '{flag}', 'https://{address}:2380']\n"
+    return (
+        f"kind: Pod\nspec:\n  containers:\n  - image: r/etcd:{tag}\n    command: [etcd, '{flag}', "
+        f"'https://{address}:2380']\n"
+    )
 
 
 @pytest.mark.parametrize(

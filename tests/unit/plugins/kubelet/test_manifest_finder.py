@@ -1,4 +1,4 @@
-"""Which manifest runs a component, what it is told, and where the node's files are, whatever form and place somebody chose."""
+"""A component's manifest, flags and host files are found in any format and location."""
 
 from __future__ import annotations
 

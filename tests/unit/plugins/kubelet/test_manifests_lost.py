@@ -32,7 +32,7 @@ ADDRESSES = {"m1": "10.77.1.11", "m2": "10.77.1.12", "m3": "10.77.1.13"}
 
 
 def emptied(*names: str, upgraded: tuple[str, ...] = ()) -> Cluster:
-    """A healthy cluster, but for these manifests of m2, which have zero bytes. upgraded: nodes that run the next patch release."""
+    """Return a healthy cluster with these manifests of m2 emptied. The upgraded nodes run the next patch release."""
 
     def change(answer: Answer) -> Answer:
         if answer.name in upgraded:

@@ -154,7 +154,8 @@ def test_an_address_that_a_node_only_claims_is_not_approved(claimed: str, why: s
     assert expected(w1, given) == Expected("w1", ("w1",), ("10.77.0.21",))
     assert expected(m1, given) == Expected("m1", ("m1",), ("10.77.0.11",))
     forged = asked(pem((*OWN, x509.IPAddress(ipaddress.ip_address(claimed)))))
-    assert objection(forged, expected(w1, given)).startswith(f"{claimed} is not confirmed as an address")  # type: ignore[arg-type]  # asserted above
+    objected = objection(forged, expected(w1, given))  # type: ignore[arg-type]  # asserted above
+    assert objected.startswith(f"{claimed} is not confirmed as an address")
 
 
 VIP = "10.77.0.10"  # what the kubeconfigs of cluster_of name
@@ -163,7 +164,7 @@ VIP = "10.77.0.10"  # what the kubeconfigs of cluster_of name
 def holder(
     reported: bool = True, node_object: str = "10.77.0.11", advertised: str = "10.77.0.11", **changes: Any
 ) -> Cluster:
-    """m1 holds the virtual IP at the moment of the look, and its certificate of before has it; changes: of its kubelet."""
+    """Return a cluster where m1 holds the virtual IP, which its old certificate names. changes apply to its kubelet."""
     plain = cluster_of(asked(), reported=reported)
     m1, w1 = plain.nodes
     assert m1.kubelet

@@ -86,7 +86,10 @@ def test_a_kubelet_configuration_is_restored_with_the_address_of_its_node():
 
 def test_a_drop_in_gets_the_name_and_address_of_its_node(monkeypatch):
     def drop_in(name, more=""):
-        return f'Environment="KUBELET_EXTRA_ARGS=--node-ip={HEALTHY.node(name).apiserver.address} --hostname-override={name}"{more}'
+        return (
+            f'Environment="KUBELET_EXTRA_ARGS=--node-ip={HEALTHY.node(name).apiserver.address} '
+            f'--hostname-override={name}"{more}'
+        )
 
     swaps = {name: swaps_of(HEALTHY.node(name), HEALTHY.node("m2")) for name in ("m1", "m3")}
     monkeypatch.setattr(unit_restore, "read", lambda work, path, peer, secret: drop_in(peer))

@@ -1,4 +1,4 @@
-"""A node gets its old address back, in the three shells: only where no machine answers at it, and as the source that etcd expects."""
+"""A node gets its old address back only if no machine answers there, and as the source address that etcd expects."""
 
 from __future__ import annotations
 

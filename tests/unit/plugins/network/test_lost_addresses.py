@@ -37,7 +37,7 @@ USED = (
 
 
 def moved(*networks: Network, allow: str = "", **others: Any) -> Cluster:
-    """m3 has another address since its last boot, and its etcd does not run. others: changes of kubelet facts, by node."""
+    """Return a cluster where m3 booted with a new address and etcd is down. others changes kubelet facts by node."""
     subject = captured("current", "healthy")
     nodes = []
     for each in subject.nodes:
@@ -69,7 +69,8 @@ def test_all_that_names_the_old_address_is_listed_with_the_command_that_gives_it
         "certificates that are valid for it: /etc/kubernetes/pki/apiserver.crt",
         "/etc/kubernetes/pki/etcd/peer.crt",
         "etcd's member list: m3",
-        f"ip address add {OLD}/32 dev eth0; to keep it, reserve it on the DHCP server, or configure eth0 (netplan) with it",
+        f"ip address add {OLD}/32 dev eth0; to keep it, reserve it on the DHCP server, "
+        "or configure eth0 (netplan) with it",
     ):
         assert words in text, text
 

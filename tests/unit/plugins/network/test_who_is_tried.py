@@ -76,7 +76,10 @@ def test_how_a_connection_failed(shell: list[str], tmp_path: Path, curl: str, ho
     assert found == (() if how is None else (Unreached("10.0.0.1", 2380, how),))
 
 
-_LIST = '{"members":[{"name":"m1","peerURLs":["https://10.0.0.1:2380"]},{"name":"m2","peerURLs":["https://10.0.0.2:2380"]}]}'
+_LIST = (
+    '{"members":[{"name":"m1","peerURLs":["https://10.0.0.1:2380"]},{"name":"m2","peerURLs":["https:/'
+    '/10.0.0.2:2380"]}]}'
+)
 _AT_PEER_URL = '[{"id":9270875485894235611,"peerURLs":["https://10.0.0.2:2380"],"name":"m2"}]\n@http=200'
 _TOLD = "--initial-cluster=m1=https://10.0.0.1:2380,m3=https://10.0.0.3:2380,m4=https://m4.example:2380"
 

@@ -1,4 +1,4 @@
-"""Workers that are down: on purpose, with pods that stay Terminating, or because their kubelet does not fit the cluster."""
+"""Workers that are down: on purpose, with pods stuck in Terminating, or with a kubelet that does not fit."""
 
 from __future__ import annotations
 

@@ -1,4 +1,4 @@
-"""Whose a node name is: what is signed, what is refused and what is found where two hosts say that they are one node."""
+"""What is signed, refused and found when two hosts claim the same node name."""
 
 from __future__ import annotations
 
@@ -144,7 +144,7 @@ def test_one_machine_under_two_names_is_no_clone(machine: str, code: str) -> Non
 
 
 def test_a_host_outside_the_limit_keeps_its_name() -> None:
-    """It counted as nobody's there, so that a clone of it was signed a certificate as soon as no API server answered."""
+    """If the name counted as free, a clone of the host would get a certificate whenever no API server answers."""
     given = Cluster((node("m1"), node("w1", "w2", cert=False)), NOW, unseen=(Node("w2", ("workers",)),))
     assert "w2 is the node of inventory host w2" in taken(given.node("w1"), "w2", given)
     decided = signed(given, "w1")
@@ -345,9 +345,11 @@ def test_files_of_before_tell_names(tmp_path: Path) -> None:
 
 def test_the_addresses_of_node_objects_come_with_them(shell: list[str]) -> None:
     rows = (
-        '{"cells":["m1","Ready","control-plane","5d","v1.36.3","10.77.0.11","\\u003cnone\\u003e","Debian","6.1"],"object":null}\n'
+        '{"cells":["m1","Ready","control-plane","5d","v1.36.3","10.77.0.11","\\u003cnone\\u003e","Debian",'
+        '"6.1"],"object":null}\n'
         '{"cells":["w1","Ready","\\u003cnone\\u003e","5d","v1.36.3","fd00::1","192.0.2.7","D"],"x":1}\n'
-        '{"cells":["old","Ready","\\u003cnone\\u003e","5d","v1.36.3","\\u003cnone\\u003e","\\u003cnone\\u003e"]}\n@code=200\n'
+        '{"cells":["old","Ready","\\u003cnone\\u003e","5d","v1.36.3","\\u003cnone\\u003e","\\u003cnone\\u003e"]}\n'
+        "@code=200\n"
     )
     argv = [*shell, "-c", f"{sh_file('rows.sh').read_text()}\nkr_rows node"]
     text = subprocess.run(argv, input=rows, capture_output=True, text=True, check=True).stdout

@@ -32,7 +32,7 @@ def made() -> Calendar:
 
 def first(made: Calendar, **values: str) -> Calendar:
     """The same with other words in its first row."""
-    return replace(made, rows=(replace(made.rows[0], **values), *made.rows[1:]))  # type: ignore[arg-type]  # fields by name
+    return replace(made, rows=(replace(made.rows[0], **values), *made.rows[1:]))  # type: ignore[arg-type]  # any field
 
 
 def lines(made: Calendar) -> list[dict[str, str]]:

@@ -253,7 +253,10 @@ def test_admin_conf_is_only_created_with_consent() -> None:
 @pytest.mark.parametrize(("server", "is_found"), [("https://10.0.0.9:6443", True), ("https://lb.example:6443", False)])
 def test_a_silent_server_is_named_unless_the_kubelets_use_it_too(server: str, is_found: bool) -> None:
     found, _, _ = decided(with_cert(with_pki(M1, silent=("scheduler.conf",)), "scheduler.conf", server=server))
-    command = "kubectl --kubeconfig /etc/kubernetes/scheduler.conf config set-cluster kubernetes --server https://10.0.0.1:6443"
+    command = (
+        "kubectl --kubeconfig /etc/kubernetes/scheduler.conf config set-cluster kubernetes --server "
+        "https://10.0.0.1:6443"
+    )
     assert [f.evidence[0] for f in found.values()] == [command] * is_found
 
 

@@ -1,4 +1,4 @@
-"""An expired CA, and keys that no control plane node has any more: the old ones come back, or the cluster moves to new ones."""
+"""For an expired CA, or keys that every master has lost, the old keys are restored or the cluster gets new ones."""
 
 from __future__ import annotations
 

@@ -1,4 +1,4 @@
-"""From the probe's records of a master's certificates to findings and steps: one healthy master, and one for each damage."""
+"""A master's certificate records lead to the right findings and steps, when healthy and for each kind of damage."""
 
 from __future__ import annotations
 
@@ -133,7 +133,7 @@ def test_a_lost_server_certificate_takes_its_names_from_another_master(master: M
 
 
 def test_a_lost_certificate_is_not_made_for_another_masters_address() -> None:
-    """Behind NAT, or a virtual IP, etcd's own address is not the advertised one: it was signed for that of the master asked."""
+    """Behind NAT or a virtual IP, etcd's own address differs from the advertised one."""
 
     def behind_nat(number: int, state: str, url: str = "") -> Node:
         sans = (f"DNS:m{number}", f"IP:10.0.0.{number}", "IP:127.0.0.1")

@@ -102,7 +102,7 @@ def test_without_a_quorum_no_running_master_is_touched(master: Master) -> None:
 
 
 def test_while_another_masters_clock_is_wrong_no_running_master_is_touched(master: Master) -> None:
-    """What is signed here would not be valid there yet; where something is broken already, nobody waits for that clock."""
+    """A new certificate would not be valid on that master yet. A broken master does not wait for that clock."""
     master.days = {"apiserver": 20}
     api = parsed_apiserver(address="10.0.0.1", listening=True, readyz=200)
     others = [replace(Master(master.cas, host=f"m{n}").node(), apiserver=api) for n in (2, 3)]

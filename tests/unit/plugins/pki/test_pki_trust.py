@@ -1,4 +1,4 @@
-"""Certificates that are valid by their dates, and that others do not accept: of another CA, or without a name that clients use."""
+"""Certificates with valid dates that peers reject: from another CA, or without a name that clients use."""
 
 from __future__ import annotations
 

@@ -1,4 +1,4 @@
-"""What the probe finds of certificates outside the standard set, under every shell, and what its parsers make of that."""
+"""The probe finds certificates outside the standard set in every shell, and the parsers read them."""
 
 from __future__ import annotations
 
@@ -196,7 +196,8 @@ def kubelet(shell: list[str], folder: Path, flags: str, config: str) -> kubelet_
     (folder / "kubelet.conf").write_text(kubeconfig("client-certificate: /nowhere.pem"))
     section = probe_section(
         shell,
-        f"KUBELET_TEXT=$(printf '%s' '{flags}' | kr_words) KUBELET_CONFIG='{folder}/config.yaml' KUBELET_PKI='{folder}/pki'\n"
+        f"KUBELET_TEXT=$(printf '%s' '{flags}' | kr_words) KUBELET_CONFIG='{folder}/config.yaml' "
+        f"KUBELET_PKI='{folder}/pki'\n"
         f"KUBELET_KUBECONFIG='{folder}/kubelet.conf' KR_PKI='{folder}'\n"
         'kr_val cert_dir "$KUBELET_PKI"; kr_val config_path "$KUBELET_CONFIG"\n'
         'kr_val kubeconfig_path "$KUBELET_KUBECONFIG"\n'

@@ -22,7 +22,7 @@ MANAGER = "kube-controller-manager"
 
 
 def written_again(begins: datetime | None, ends: datetime | None, *, before: timedelta = HOUR) -> Cluster:
-    """m1's controller-manager has run for some time, and a minute ago its kubeconfig was written, with such a certificate."""
+    """Return a cluster where m1's running controller-manager got a kubeconfig with such a certificate a minute ago."""
     healthy = captured("current", "healthy")
     node = healthy.node("m1")
     assert node.controllers

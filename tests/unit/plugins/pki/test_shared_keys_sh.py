@@ -228,7 +228,8 @@ def test_the_probe_finds_a_key_that_the_pod_has_from_another_path(shell: list[st
     (tmp_path / "sa.key").write_bytes(key_of(OURS))
     mount = "    volumeMounts:\n    - mountPath: /pki/sa.key\n      name: k\n"
     (tmp_path / "pod").write_text(
-        f"spec:\n  containers:\n  - name: a\n{mount}  volumes:\n  - hostPath:\n      path: {tmp_path}/sa.key\n    name: k\n"
+        f"spec:\n  containers:\n  - name: a\n{mount}  volumes:\n  - hostPath:\n      path: {tmp_path}/sa.key\n"
+        "    name: k\n"
     )
     (key,) = account_keys(
         probe_section(shell, f"kr_pki_accounts --service-account-key-file=/pki/sa.key {tmp_path}/pod")

@@ -45,8 +45,11 @@ def signed_for_kubelet(host: Host, **args: Any) -> str:
 
 
 def old_openssl(host: Host) -> None:
-    """x509 before 3.4 knows no -not_before, and before 3.0 makes of a certificate only a request for its own public key (which
-    nobody signs where another key has signed it); before 1.1 ca names no serial by itself."""
+    """Make the host's openssl behave like old releases.
+
+    Before 3.4, x509 has no -not_before. Before 3.0, it turns a certificate only into a request for the same public key,
+    which cannot be signed if another key signed the request. Before 1.1, ca chooses no serial itself.
+    """
     real = shutil.which("openssl")
     host.command(
         "openssl",
@@ -93,7 +96,7 @@ def test_a_master_signs_for_two_nodes_at_once(host: Host) -> None:
 @pytest.mark.needs("root")
 @pytest.mark.parametrize("kind", ["intermediate", "rotation", "namesake", "nameless"])
 def test_whatever_a_ca_file_holds_what_its_key_signs_is_proven(host: Host, kind: str) -> None:
-    """An intermediate alone, two CAs while one replaces the other, two of the same name, one without a key identifier."""
+    """Covers a lone intermediate, two CAs in a rotation, two with the same name, and one without a key identifier."""
     ca, ca_key = host.ca, host.pki / "ca.key"
     arguments = ["-newkey", "ec", "-pkeyopt", "ec_paramgen_curve:prime256v1", "-nodes", "-days", "3000"]
     new, new_key = host.pki / "new.crt", host.pki / "new.key"

@@ -34,7 +34,8 @@ from ansible_collections.kuberevive.cluster.plugins.plugin_utils.model import Cl
 RESOLVED = "/run/systemd/resolve/resolv.conf"
 PULL = (
     'E1220 09:00:02.000000 1 pod_workers.go:1] "Error syncing pod, skipping" err="failed to \\"StartContainer\\" for'
-    ' \\"kube-apiserver\\" with ImagePullBackOff: \\"Back-off pulling image \\\\\\"registry.k8s.io/kube-apiserver:v1.36.3\\\\\\"'
+    ' \\"kube-apiserver\\" with ImagePullBackOff: '
+    '\\"Back-off pulling image \\\\\\"registry.k8s.io/kube-apiserver:v1.36.3\\\\\\"'
     '" pod="kube-system/kube-apiserver-m2"'
 )
 

@@ -139,7 +139,8 @@ LOG = (
     'E1220 09:00:01.000000 1 reflector.go:1] "Failed to watch" err="dial tcp: connection refused"',
     'E1220 09:00:02.000000 1 pod_workers.go:1] "Error syncing pod, skipping" err="failed to \\"CreatePodSandbox\\" for'
     ' \\"kube-apiserver-m2_kube-system(1)\\": rpc error: failed to get sandbox image \\"registry.k8s.io/pause:3.10\\":'
-    ' failed to pull image \\"registry.k8s.io/pause:3.10\\": dial tcp: no such host" pod="kube-system/kube-apiserver-m2"',
+    ' failed to pull image \\"registry.k8s.io/pause:3.10\\": dial tcp: '
+    'no such host" pod="kube-system/kube-apiserver-m2"',
 )
 
 
@@ -169,7 +170,10 @@ def test_a_worker_without_an_api_server_says_why_its_pods_get_no_sandbox(
     shell: list[str], tmp_path: Path, seconds: int, stuck: tuple[str, ...]
 ) -> None:
     """Not at once: the next attempt may succeed."""
-    said = 'E1220 09:00:02 1 x.go:1] "Error syncing pod" err="x with CreatePodSandboxError: \\"blob not found\\"" pod="a/b"'
+    said = (
+        'E1220 09:00:02 1 x.go:1] "Error syncing pod" err="x with CreatePodSandboxError: '
+        '\\"blob not found\\"" pod="a/b"'
+    )
     lines = (f"2100-01-01T00:00:{at:02}+0000 w1 kubelet[1]: {said}\n" for at in (0, seconds))
     (tmp_path / "log").write_text("".join(lines))
     tools = tool(tmp_path / "bin", "journalctl", f"cat {tmp_path}/log")
@@ -195,7 +199,10 @@ def test_addresses_are_those_of_the_node_itself(shell: list[str]) -> None:
     etcd = (
         "--listen-peer-urls=https://10.0.0.3:2380$NL--listen-client-urls=https://127.0.0.1:2379,https://[fd00::3]:2379"
     )
-    told = f'ETCD_TEXT="{etcd}" APISERVER_TEXT=--bind-address=0.0.0.0 KUBELET_TEXT=--node-ip=10.0.0.3,fd00::3; kr_needs_addresses'
+    told = (
+        f'ETCD_TEXT="{etcd}" APISERVER_TEXT=--bind-address=0.0.0.0 KUBELET_TEXT=--node-ip=10.0.0.3,fd00::3; '
+        "kr_needs_addresses"
+    )
     found = [(each.flag, each.address) for each in needs(shell, told).listens_at]
     assert found == [
         ("--listen-peer-urls", "10.0.0.3"),
@@ -286,5 +293,8 @@ def test_a_kubelet_without_a_kubeconfig(
 ) -> None:
     (tmp_path / "kubeadm-flags.env").write_text("KUBELET_KUBEADM_ARGS=" * by_kubeadm)
     (tmp_path / "kubelet.service").write_text(f"[Service]\nExecStart={unit}\n")
-    known = f"KUBELET_ROOT={tmp_path} KR_UNIT_DIRS={tmp_path} KR_KUBELET_UNITS={tmp_path}/kubelet.service KUBELET_TEXT='. {flags}'"
+    known = (
+        f"KUBELET_ROOT={tmp_path} KR_UNIT_DIRS={tmp_path} KR_KUBELET_UNITS={tmp_path}/kubelet.service "
+        f"KUBELET_TEXT='. {flags}'"
+    )
     assert probe_section(shell, f"{known}; kr_kubelet_standalone ''").value("standalone") == standalone

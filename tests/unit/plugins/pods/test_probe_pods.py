@@ -88,8 +88,10 @@ def test_the_words_of_a_kubelet_before_1_21(shell: list[str], tmp_path: Path) ->
     record = recorded("network-plugin")
     pod = "web-59bcc45d8d-wlmjh_shop(2b3bb3eb)"
     said = (
-        f'E1230 20:46:20.2 74 pod_workers.go:191] Error syncing pod 2b3bb3eb ("{pod}"), skipping: failed to "CreatePodSandbox" for '
-        f'"{pod}" with CreatePodSandboxError: "CreatePodSandbox for pod \\"{pod}\\" failed: rpc error: code = Unknown desc = no shim"'
+        f'E1230 20:46:20.2 74 pod_workers.go:191] Error syncing pod 2b3bb3eb ("{pod}"), skipping: '
+        'failed to "CreatePodSandbox" for '
+        f'"{pod}" with CreatePodSandboxError: "CreatePodSandbox for pod \\"{pod}\\" failed: rpc error: '
+        'code = Unknown desc = no shim"'
     )
     record["journal"] = [f"2026-12-30T20:46:{second}+0000 w1 kubelet[74]: {said}" for second in (34, 46)]
     (finding,) = judge(with_pods(probed(shell, tmp_path, record)[0]))[0]

@@ -158,7 +158,7 @@ def test_kube_proxy_needs_its_binding_although_1_20_was_recorded_without_it() ->
 
 
 def test_the_configuration_of_the_kubelets_may_have_another_name() -> None:
-    """kubeadm 1.23 with the feature gate UnversionedKubeletConfigMap. A role of the usual name proves that it had that one."""
+    """kubeadm 1.23 has the gate UnversionedKubeletConfigMap. A role with the usual name proves the usual ConfigMap."""
     facts = replace(rbac_facts(24), version="1.23.5", objects={**rbac_facts(24).objects, **release("1.23.5").objects})
     assert codes(cluster(facts)) == set()
     role = "Role kube-system/kubeadm:kubelet-config-1.23"

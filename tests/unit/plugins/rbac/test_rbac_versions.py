@@ -1,4 +1,4 @@
-"""What is expected of the roles of each version, and of clusters that were hardened or have feature gates set by hand."""
+"""The expected roles of each version, and of clusters that are hardened or have custom feature gates."""
 
 from __future__ import annotations
 
@@ -13,8 +13,8 @@ from ansible_collections.kuberevive.cluster.plugins.plugin_utils._inspect.rbac.r
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._inspect.rbac.rbac_defaults import defaults_of
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._repair.plan import plan
 
-# Since which minor version kube-apiserver makes them with its default feature gates, by the tables of Kubernetes' own tests of its
-# bootstrap policy (plugin/pkg/auth/authorizer/rbac/bootstrappolicy/testdata, 1.18.20 to 1.36.3). All others are older than 1.18.
+# The minor version since which kube-apiserver creates each object with default feature gates, from Kubernetes' test
+# data (plugin/pkg/auth/authorizer/rbac/bootstrappolicy/testdata, 1.18.20 to 1.36.3). All others are older than 1.18.
 SINCE = {
     "system:controller:endpointslicemirroring-controller": 19,
     "system:controller:root-ca-cert-publisher": 20,
@@ -30,14 +30,14 @@ SINCE = {
     "system:controller:volumeattributesclass-protection-controller": 34,
     "system:controller:device-taint-eviction-controller": 36,
 }
-# 20, 28, 29 and 36 were captured from fresh clusters (`lab default-objects`). The roles of 24, 31 and 33 are from the tables above,
-# which are equal to these captures in every object; what kubeadm adds, from its source.
+# 20, 28, 29 and 36 were captured from fresh clusters (`lab default-objects`). The roles of 24, 31 and 33 are from the
+# test data above, which equals these captures in every object; kubeadm's additions are from its source.
 CAPTURED = (20, 24, 28, 29, 31, 33, 36)
 
 
 @pytest.mark.parametrize("minor", range(18, 37))
 def test_of_every_version_only_what_it_makes_is_expected(minor: int) -> None:
-    """A cluster of 1.18 has no root-ca-cert-publisher, one of 1.36 has; between two captured versions what both have is expected."""
+    """1.36 has a root-ca-cert-publisher, 1.18 has none. Between captured versions, only common objects are expected."""
     expected = {key.partition(" ")[2] for key in defaults_of(minor).bootstrap}
     assert [name for name in expected if SINCE.get(name, 0) > minor] == []
     captured = max((m for m in CAPTURED if m <= minor), default=minor)
@@ -121,7 +121,7 @@ CLOSED = (
 
 @pytest.mark.parametrize("also", [(), ("kube-public/cluster-info",)])
 def test_a_hardened_cluster_is_left_closed(also: tuple[str, ...]) -> None:
-    """kubeadm's documentation says how to close it: delete the binding of cluster-info, and the approval of new nodes."""
+    """kubeadm's documentation advises deleting the binding of cluster-info, and the approval of new nodes."""
     facts = without(rbac_facts(36), *CLOSED)
     facts = replace(facts, config_maps=tuple(name for name in facts.config_maps if name not in also))
     found, _ = judge(cluster(facts), ["rbac"])

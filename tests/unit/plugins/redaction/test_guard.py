@@ -1,7 +1,8 @@
 """A step returns within its time limit, whatever hangs, and what it must restore is restored; in the three shells.
 
-No test measures time, which a busy machine stretches. A second of the step is a tenth of one, and the first begins when the step is
-where the test wants it. What must not be waited for takes so long that the test would run into its own timeout.
+No test measures time, which a busy machine stretches. A second of the step is a tenth of one, and the first begins when
+the step is where the test wants it. What must not be waited for takes so long that the test would run into its own
+timeout.
 """
 
 from __future__ import annotations
@@ -46,7 +47,7 @@ class Node:
         hung: int = 6 * LONG,
         begun: Callable[[], bool] = lambda: True,
     ) -> Answer:
-        """What the controller reads. Where a child holds the channel, communicate would wait for it. begun: when time begins."""
+        """Run a step and return its answer; a child that holds the channel blocks this. begun says when time starts."""
         (self.home / "bin").mkdir(exist_ok=True)
         (self.home / "bin" / "sleep").write_text(SLEEP.replace("@", str(self.home)), encoding="utf-8")
         (self.home / "bin" / "sleep").chmod(0o755)
@@ -132,7 +133,7 @@ def test_a_child_that_ignores_term_is_killed_and_the_trap_runs_then(node: Node, 
 
 @pytest.mark.needs("kill")
 def test_a_child_that_cannot_be_ended_does_not_keep_the_channel_open(node: Node, tmp_path: Path) -> None:
-    """As one in state D: nothing ends it, it is left out of every list of processes to end, and it has our stdout and stderr."""
+    """The child acts like one in state D: it is left off every kill list, and holds our stdout and stderr."""
     pid = tmp_path / "pid"
     stuck = f"(setsid sh -c 'echo $$ >{pid}.new; mv {pid}.new {pid}; exec sleep {LONG}' &) ; while :; do sleep 1; done"
     answer = node.run(stuck, limit=1, begun=pid.exists)

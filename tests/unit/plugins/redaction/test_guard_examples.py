@@ -1,4 +1,4 @@
-"""What decides what may leave a node has examples above it in the probe (see _inspect/probe_lib.sh): each is tried here, in every shell."""
+"""Runs the examples above each of the probe's secret filters (see _inspect/probe_lib.sh) in every shell."""
 
 from __future__ import annotations
 

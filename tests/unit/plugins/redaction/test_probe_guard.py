@@ -1,4 +1,4 @@
-"""What of manifests and of the kubelet's configuration leaves the node, under every shell: a table of secrets, and of what must stay."""
+"""Tests in every shell which parts of manifests and kubelet configurations leave the node, with a table of secrets."""
 
 from __future__ import annotations
 
@@ -106,7 +106,10 @@ SECRETS = {
     "script in a block": f"    args:\n    - |\n      PW={SECRET}\n      exec etcd\n",
     "script, folded": f"    args:\n    - exec etcd\n      {SECRET}\n",
     "header": f"    httpHeaders:\n    - name: Authorization\n      value: Bearer {SECRET}\n",
-    "annotation": f"    annotations:\n      my/token: {SECRET}\n      kubectl.kubernetes.io/last-applied-configuration: '{SECRET}'\n",
+    "annotation": (
+        f"    annotations:\n      my/token: {SECRET}\n      kubectl.kubernetes.io/last-applied-configuration: "
+        f"'{SECRET}'\n"
+    ),
     "comment": f"    #- name: ROOT_PASSWORD\n    #  value: {SECRET}\n    x: y # token {SECRET}\n",
 }
 
@@ -245,7 +248,7 @@ def test_no_secret_of_a_static_pod_or_of_the_kubelet_is_in_the_whole_answer(shel
 
 
 def test_of_real_nodes_everything_that_is_judged_still_leaves(shell: list[str], tmp_path: Path) -> None:
-    """What captured nodes held, sent again: manifests and configurations as they are, and as foreign pods judged alike."""
+    """Captured manifests and configurations pass unchanged, and are judged the same when sent as foreign pods."""
     texts: dict[str, str] = {}
     for path in sorted(FIXTURES.rglob("*.txt")):
         answer = path.read_text(encoding="utf-8").partition("\n")[2]

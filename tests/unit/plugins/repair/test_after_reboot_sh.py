@@ -1,4 +1,4 @@
-"""Repairs of what a reboot changed, as sh, in the three shells: kernel settings, flags of the kubelet, host name, firewall."""
+"""Tests the sh that repairs a reboot's changes in all shells: kernel settings, kubelet flags, host name, firewall."""
 
 from __future__ import annotations
 
@@ -64,7 +64,8 @@ def test_the_host_name_comes_back(machine: Machine) -> None:
     ("before", "after"),
     [
         (
-            'KUBELET_KUBEADM_ARGS="--network-plugin=cni --pod-infra-container-image=r.example/pause:3.9 --node-ip=10.0.0.1"',
+            'KUBELET_KUBEADM_ARGS="--network-plugin=cni --pod-infra-container-image=r.example/pause:3.9 '
+            '--node-ip=10.0.0.1"',
             'KUBELET_KUBEADM_ARGS="--node-ip=10.0.0.1"',
         ),
         ("KUBELET_EXTRA_ARGS=--network-plugin cni --v=2", "KUBELET_EXTRA_ARGS=--v=2"),
@@ -101,7 +102,7 @@ def test_flags_that_begin_a_line_go_as_well(machine: Machine) -> None:
 
 
 def test_a_kubelet_gets_the_cgroup_driver_that_docker_has_now(machine: Machine) -> None:
-    """In the flag that kubeadm wrote before 1.22, and in its configuration. What Docker had when it was looked at does not count."""
+    """Both the configuration and kubeadm's flag (before 1.22) change. Docker's driver at the inspection is ignored."""
     env, config = machine.root / "etc/flags.env", machine.root / "etc/config.yaml"
     env.write_text('KUBELET_KUBEADM_ARGS="--cgroup-driver=systemd --network-plugin=cni"\n')
     config.write_text("kind: KubeletConfiguration\ncgroupDriver: systemd\nfailSwapOn: true\n")

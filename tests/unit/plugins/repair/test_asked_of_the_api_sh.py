@@ -169,7 +169,10 @@ def test_of_what_this_master_does_not_know_nothing_is_made(machine: Machine, lac
 
 def request(name: str, node: str, status: str = "{}") -> str:
     spec = f'{{"request":"QQ==","username":"system:node:{node}"}}'
-    return f'{{"metadata":{{"name":"{name}","creationTimestamp":"2026-01-01T00:00:0{len(name)}Z"}},"spec":{spec},"status":{status}}}'
+    return (
+        f'{{"metadata":{{"name":"{name}","creationTimestamp":"2026-01-01T00:00:0{len(name)}Z"}},"spec":{spec},'
+        f'"status":{status}}}'
+    )
 
 
 def test_only_a_nodes_own_requests_are_read(machine: Machine) -> None:

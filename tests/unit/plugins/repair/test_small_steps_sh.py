@@ -1,4 +1,4 @@
-"""Small repairs as sh, in the three shells: what may be freed, a runtime's config, a fresh snapshot, the limit of settling."""
+"""Tests small repairs in all shells: freeing space, a runtime's config, a fresh snapshot, the limit of settling."""
 
 from __future__ import annotations
 

@@ -1,4 +1,4 @@
-"""How the report gets to the terminal: in colours where Ansible has them, in full with -v, without colours into the log."""
+"""The report is printed in colour if Ansible uses colour, in full with -v, and without colour in the log."""
 
 from __future__ import annotations
 

@@ -1,4 +1,4 @@
-"""How a run ends, report.json, and the report in full: the end in a word, the sentence for rc 2, what could not be determined."""
+"""Tests report.json and the full report: the verdict, the sentence for exit code 2, and what stayed unknown."""
 
 from __future__ import annotations
 
@@ -85,7 +85,8 @@ def test_how_a_run_ends(judgement: Judgement, would: int, done: list[StepReport]
         ),
         (
             judged(WARNING, unknown=VITAL),
-            "Verdict: 1 warning, and not proven healthy: 2 vital checks without a result (2 of 3 nodes inspected, not w1).",
+            "Verdict: 1 warning, and not proven healthy: "
+            "2 vital checks without a result (2 of 3 nodes inspected, not w1).",
         ),
         (
             judged(CRITICAL, WARNING, unknown=VITAL),

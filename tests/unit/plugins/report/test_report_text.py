@@ -1,4 +1,4 @@
-"""The report for a terminal: what many nodes have in common, root causes, and the commands that allow what is refused."""
+"""The terminal report groups nodes, names root causes, and gives the commands that allow refused repairs."""
 
 from __future__ import annotations
 

@@ -104,7 +104,8 @@ def with_requests(cluster: Cluster) -> Cluster:
 def test_more_hosts_cost_the_same_wherever_they_are_added(state: Callable[[Node], Node]) -> None:
     clusters = [with_requests(many(times * HOSTS, times * HOSTS, state)) for times in (1, 2, 3)]
     look(replace(clusters[0]))  # what is read once for each process
-    one, two, three = (lines(lambda each=each: look(each)) for each in clusters)  # type: ignore[misc]  # a default it cannot infer
+    # mypy cannot infer the lambda's default.
+    one, two, three = (lines(lambda each=each: look(each)) for each in clusters)  # type: ignore[misc]
     assert three - two < 1.1 * (two - one)
 
 

@@ -1,4 +1,4 @@
-"""Repairs that only concern their own node: which run at the same time, and how old the layers are that were not read again."""
+"""Tests which node-local repairs run at the same time, and the age of layers that were not read again."""
 
 from __future__ import annotations
 

@@ -110,7 +110,7 @@ def test_what_waiting_is_vain_for(findings: list[Finding], root: str) -> None:
 
 
 def test_what_was_repaired_since_it_was_seen_or_is_due_next_keeps_nobody_from_waiting() -> None:
-    """A worker that was repaired is not looked at again before the controllers' turn: its old finding ended the wait."""
+    """A repaired worker is not inspected again before the controllers' turn. Its old finding must not end the wait."""
     registry.load()
     old, due = finding("kubelet.down"), replace(finding("controllers.unauthorized"), repair="controller_restart")
     assert stuck((old,)) == "kubelet.down@w1"

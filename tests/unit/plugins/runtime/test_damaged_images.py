@@ -127,7 +127,10 @@ def test_only_pause_images_that_do_not_run_are_replaced_as_far_as_a_peer_has_the
 
 @pytest.mark.parametrize(("is_new", "since"), [("true", "1000"), ("false", "4100")])
 def test_an_image_that_only_an_earlier_kubelet_missed_is_not_missing(shell: list[str], is_new: str, since: str) -> None:
-    pretended = f'kr_since() {{ KR_SINCE=1000; }}; kr_is_new() {{ {is_new}; }}; kr_log_end() {{ echo "$4"; }}; kr_pod_errors() {{ cat; }}'
+    pretended = (
+        f'kr_since() {{ KR_SINCE=1000; }}; kr_is_new() {{ {is_new}; }}; kr_log_end() {{ echo "$4"; }}; '
+        f"kr_pod_errors() {{ cat; }}"
+    )
     pretended += "; date() { echo 5000; }"
     assert probe_section(shell, f"{pretended}; kr_out said kr_needs_words").outputs["said"].text.split()[-1] == since
 

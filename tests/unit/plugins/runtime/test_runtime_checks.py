@@ -67,7 +67,10 @@ def test_containers_are_known_from_processes_where_the_daemon_is_dead() -> None:
 
 def test_containers_of_pods_that_the_api_made_are_not_the_nodes_own() -> None:
     uid = "5e663061-8280-4cc1-89c9-000000000000"
-    log = f"kube-scheduler-2_kube-system_kube-scheduler-{IDS[0]} /var/log/pods/kube-system_kube-scheduler-2_{uid}/kube-scheduler/1.log"
+    log = (
+        f"kube-scheduler-2_kube-system_kube-scheduler-{IDS[0]} /var/log/pods/kube-system_kube-scheduler-2_{uid}/"
+        "kube-scheduler/1.log"
+    )
     assert parsed(*BASE, f"val\tlog\t{log}").containers == ()
     rows = f"{IDS[0]} k8s_kube-apiserver_tenant-1_kube-system_{uid}_12 Up 3 minutes\n"
     got = parsed("val\tkind\tdocker", "val\tsocket_there\tyes", out("ask", rows))
@@ -75,7 +78,10 @@ def test_containers_of_pods_that_the_api_made_are_not_the_nodes_own() -> None:
 
 
 def test_containers_of_docker() -> None:
-    rows = f"{IDS[0]} k8s_kube-apiserver_kube-apiserver-o1_kube-system_u_12 Up 3 minutes\n{IDS[1]} k8s_POD_x_kube-system_u_1 Up 1 hour\n"
+    rows = (
+        f"{IDS[0]} k8s_kube-apiserver_kube-apiserver-o1_kube-system_u_12 Up 3 minutes\n"
+        f"{IDS[1]} k8s_POD_x_kube-system_u_1 Up 1 hour\n"
+    )
     got = parsed("val\tkind\tdocker", "val\tsocket_there\tyes", out("ask", rows))
     assert got.containers == (facts.Container("kube-apiserver", IDS[0], True, 0),)
 
@@ -141,7 +147,7 @@ def test_a_disabled_unit_is_the_cause_and_a_masked_one_is_left_alone() -> None:
 
 def lost(**change: object) -> RuntimeFacts:
     config = replace(CONFIG, state="empty", size=0, content="")
-    return replace(FINE, config=config, config_problem="it is empty", **change)  # type: ignore[arg-type]  # fields by name
+    return replace(FINE, config=config, config_problem="it is empty", **change)  # type: ignore[arg-type]  # any field
 
 
 def test_a_lost_configuration_comes_from_peers_that_agree() -> None:
@@ -245,7 +251,7 @@ DOCKER = parsed_runtime(
 
 def shim(state: str, **change: object) -> RuntimeFacts:
     unit = Unit("cri-docker", "loaded", state, "enabled")
-    return replace(DOCKER, shim_unit=unit, shim_runs=state == "active", **change)  # type: ignore[arg-type]  # fields by name
+    return replace(DOCKER, shim_unit=unit, shim_runs=state == "active", **change)  # type: ignore[arg-type]  # any field
 
 
 @pytest.mark.parametrize(
@@ -327,7 +333,8 @@ def test_without_another_node_the_plugin_is_turned_on_in_the_same_file(line: str
 
 
 REFUSAL = (
-    'level=warning msg="failed to load plugin" error="invalid cri image config: `mirrors` cannot be set when `config_path` is provided"'
+    'level=warning msg="failed to load plugin" error="invalid cri image config: '
+    '`mirrors` cannot be set when `config_path` is provided"'
     " id=io.containerd.cri.v1.images type=io.containerd.cri.v1"
 )
 

@@ -55,7 +55,10 @@ def _docker(said: str, node: str = "m1", unit: str = "docker") -> Cluster:
         ),
         (
             FAILED
-            + "Error initializing network controller: conflicts with network 1 (docker0): networks have same bridge name",
+            + (
+                "Error initializing network controller: conflicts with network 1 (docker0): "
+                "networks have same bridge name"
+            ),
             NETWORKS,
         ),
         ("Error (Unable to complete atomic operation, key modified) deleting object [endpoint d9], retrying", NETWORKS),
@@ -65,7 +68,10 @@ def _docker(said: str, node: str = "m1", unit: str = "docker") -> Cluster:
         (FAILED + "error while opening volume store metadata database: timeout", None),  # another dockerd has it
         (
             PANIC
-            + "github.com/containerd/containerd/metadata.a(0x1)\ngithub.com/docker/docker/builder/builder-next.New(0x1)",
+            + (
+                "github.com/containerd/containerd/metadata.a(0x1)\n"
+                "github.com/docker/docker/builder/builder-next.New(0x1)"
+            ),
             "buildkit",
         ),
         ("invalid database", "buildkit"),
@@ -140,7 +146,8 @@ def test_a_docker_that_panics_at_each_start_of_a_container_gets_a_new_database(
         "net/http.(*conn).serve.func1()\ngo.etcd.io/bbolt.(*freelist).free(0x8a)\n"
         "github.com/docker/libnetwork/datastore.(*datastore).PutObjectAtomic(0xc0)\n"
     )
-    script = f"""KR_RUNTIME=docker KR_RUNTIME_UNIT=docker kr_state_of=active kr_text= kr_cfg=/dev/null KR_SAID=NRestarts=0
+    script = f"""KR_RUNTIME=docker KR_RUNTIME_UNIT=docker kr_state_of=active kr_text= kr_cfg=/dev/null \
+KR_SAID=NRestarts=0
         kr_have() {{ :; }}; kr_since() {{ KR_SINCE=900; }}; grep() {{ {"true" if has_containers else "false"}; }}
         kr_runtime_last() {{ kr_crash_words <{tmp_path}/$1; }}
         kr_runtime_panics"""
@@ -341,5 +348,6 @@ def test_a_container_without_its_layer_is_found_although_the_api_shows_its_pod_a
 def test_an_error_about_a_container_that_was_removed_is_dropped(shell: list[str], inspect: str, left: int) -> None:
     said = "Error response from daemon: stat /var/lib/docker/overlay2/e1: no such file"
     script = f"""kr_limit() {{ case $3 in ps) echo c1 ;; *) {inspect} ;; esac; }}
-        kr_text said "$(printf 'a/b sandbox 3 T0 T9 %s\\n' '{said}' 'to create a sandbox: {said}' | kr_still_unreadable)" """
+        kr_text said "$(printf 'a/b sandbox 3 T0 T9 %s\\n' '{said}' 'to create a sandbox: {said}' | \
+kr_still_unreadable)" """
     assert len(probe_section(shell, script).outputs["said"].text.splitlines()) == left

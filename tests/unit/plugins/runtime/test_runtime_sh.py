@@ -23,7 +23,8 @@ SYSTEMD = """systemctl() {
     *)
       echo "$kr_verb $kr_u" >>"@/asked"
       case $kr_verb in
-        start | restart) case $kr_u in *.socket) mv "@/made" "@/cri.sock" 2>/dev/null ;; *) echo active >"@/${kr_u%.service}" ;; esac ;;
+        start | restart) case $kr_u in *.socket) mv "@/made" "@/cri.sock" 2>/dev/null ;; \
+*) echo active >"@/${kr_u%.service}" ;; esac ;;
         stop) echo inactive >"@/${kr_u%.service}" ;;
       esac ;;
   esac
@@ -155,7 +156,8 @@ def test_swap_goes_off_only_where_memory_holds_all_that_lies_in_it(
     shell: list[str], tmp_path: Path, used: tuple[int, int], available: int | str, refused: bool
 ) -> None:
     (tmp_path / "swaps").write_text(
-        f"Filename Type Size Used Priority\n/dev/a partition 900000 {used[0]} -2\n/my\\040swap file 900000 {used[1]} -3\n"
+        f"Filename Type Size Used Priority\n/dev/a partition 900000 {used[0]} -2\n"
+        f"/my\\040swap file 900000 {used[1]} -3\n"
     )
     (tmp_path / "meminfo").write_text(
         f"MemTotal: 1 kB\nMemAvailable: {available} kB\n" if available else "MemTotal: 1 kB\n"

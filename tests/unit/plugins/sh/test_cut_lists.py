@@ -1,7 +1,7 @@
-"""What a real API server answered (tests/capture_lists.py), cut at arbitrary bytes, through the real curl, sh and parsers.
+"""Cuts real API responses (tests/capture_lists.py) at arbitrary bytes, and feeds them to the real curl, sh and parsers.
 
-No cut may add a finding or a repair, or let a check pass that finds something in the whole answer. The broken cluster has
-the faults addon.coredns_deleted, apiserver.extension_auth_garbage, apiserver.webhook_unavailable, and on w1
+No cut may add a finding or a repair, or let a check pass that finds something in the whole answer. The broken cluster
+has the faults addon.coredns_deleted, apiserver.extension_auth_garbage, apiserver.webhook_unavailable, and on w1
 kubelet.serving_requests_pending and kubelet.network_config_empty; its ClusterRole system:kube-dns was deleted.
 """
 

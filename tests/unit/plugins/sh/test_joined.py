@@ -1,6 +1,6 @@
-"""What is really sent to a node is one text of several files: in none of them does a name mean two things, or a program have no limit.
+"""In each script that is joined for a node, no name has two meanings, and no program lacks a time limit.
 
-The texts are derived from the code (the scripts of every kind of step, every pipe(…) of the collection), so that a new one is among them.
+The scripts are derived from the code (every kind of step, every pipe(…) call), so new ones are included.
 """
 
 from __future__ import annotations
@@ -132,7 +132,7 @@ _FUNCTION = re.compile(r"\b([A-Za-z_]\w*)[ \t]*\(\)[ \t]*[{(]")
 
 
 def plain(text: str, parts: bool = True) -> str:
-    """Without comments and without what stands in single quotes (awk has variables of its own); words: but in double ones."""
+    """Strip comments and single-quoted text (awk has its own variables). With parts, keep double-quoted text."""
     kept, at, inside = "", 0, [""]  # where we are: in double quotes, in a bracket, or in neither
     while at < len(text):
         char, before = text[at], text[at - 1 : at]
@@ -280,7 +280,10 @@ def test_nothing_that_is_waited_for_changes_what_the_wait_goes_by() -> None:
 
 
 def test_which_variables_would_be_found() -> None:
-    text = "kr_a() {\n  kr_x=1\n  kr_b\n  echo $kr_x\n}\nkr_b() { kr_x=2; }\nkr_c() {\n  kr_x=1\n  kr_y=$(kr_b)\n  echo $kr_x\n}"
+    text = (
+        "kr_a() {\n  kr_x=1\n  kr_b\n  echo $kr_x\n}\nkr_b() { kr_x=2; }\nkr_c() {\n  kr_x=1\n  kr_y=$(kr_b)\n"
+        "  echo $kr_x\n}"
+    )
     assert clashes(text) == {("kr_a", "kr_x", "kr_b")}
 
 
@@ -299,7 +302,8 @@ def test_what_lib_keeps_for_itself_nobody_else_sets() -> None:
 # --- limits: what can hang has one of its own, beside the step's or the section's as a whole ---
 
 _HANGS = re.compile(
-    r"(?<![\w./$*=-])(journalctl|systemctl|curl|wget|docker|podman|ctr|crictl|openssl s_client|kubeadm|swapoff|mount)(?= )"
+    r"(?<![\w./$*=-])(journalctl|systemctl|curl|wget|docker|podman|ctr|crictl|openssl "
+    r"s_client|kubeadm|swapoff|mount)(?= )"
 )
 _COMMAND = re.compile(r"[;&|(){!]|\b(?:then|do|else|if|elif|while|until|in)\b")
 

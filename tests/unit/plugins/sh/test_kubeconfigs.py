@@ -1,4 +1,4 @@
-"""Kubeconfigs as people write them, under every shell: whose certificate is told and asked with, and that no key and no token leaves."""
+"""For kubeconfigs in any style and shell, the right certificate is reported and used, and no key or token leaves."""
 
 from __future__ import annotations
 
@@ -57,7 +57,7 @@ WRITTEN: dict[str, Callable[[str], str]] = {
 
 @dataclass
 class Logins:
-    """Certificates with their keys, and a kubeconfig of several clusters and users, the current of which is not the first."""
+    """Certificates with keys, and a kubeconfig with several clusters and users whose current one is not the first."""
 
     host: Host
 
@@ -118,7 +118,7 @@ kr_val asked "$(kr_as '@' ca 3 url | tr '\\n' ' ')\""""
 
 
 def look(shell: list[str], folder: Path, text: str, crt: str = "", key: str = "") -> tuple[Section, Cert]:
-    """All that the node says, and what the controller makes of it. crt, key: kube-apiserver's own as kubelets' client."""
+    """Return the node's output and the parsed certificate. crt and key are the apiserver's kubelet client pair."""
     path = folder / "admin.conf"
     path.write_text(text, newline="")
     (folder / "bin").mkdir(exist_ok=True)

@@ -1,4 +1,4 @@
-"""Which processes are the node's own: not by 15 characters of a name, and not what belongs to somebody else's cluster."""
+"""A node's own processes are not confused with others that share 15 characters of a name, or another cluster's."""
 
 from __future__ import annotations
 
@@ -104,7 +104,10 @@ def test_a_node_that_is_a_container_in_a_pod_still_knows_its_kubelet(shell: list
     assert pids(shell, node, "kubelet") == ["1"]
 
 
-DISCOVER = 'KR_UNIT_DIRS={root}/units; kr_discover; kr_val text "$ETCD_TEXT"; kr_val unit "$ETCD_UNIT"; kr_val api "$APISERVER_TEXT"'
+DISCOVER = (
+    'KR_UNIT_DIRS={root}/units; kr_discover; kr_val text "$ETCD_TEXT"; kr_val unit "$ETCD_UNIT"; '
+    'kr_val api "$APISERVER_TEXT"'
+)
 
 
 @pytest.mark.parametrize("installed", [True, False], ids=["distribution's unit", "no unit"])

@@ -1,4 +1,4 @@
-"""The words repairs are written in, under every shell a node may have: what is overwritten is kept, and nothing is half done."""
+"""Tests the repairs' sh library in every shell: overwritten files are backed up, and nothing is left half done."""
 
 from __future__ import annotations
 

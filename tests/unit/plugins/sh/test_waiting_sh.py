@@ -34,13 +34,19 @@ def test_a_program_that_begins_again_and_again_makes_no_progress(shell, tmp_path
 def test_the_factor_scales_waits_and_limits(shell, tmp_path):
     machine = Machine(tmp_path, shell)
     machine.program("timeout", 'echo "@did $*"')
-    words = f'{CLOCK}KR_FACTOR=3\nkr_wait 5 it false\n[ "$(command -v timeout)" != timeout ] || timeout() {{ echo "@did $*"; }}'
+    words = (
+        f'{CLOCK}KR_FACTOR=3\nkr_wait 5 it false\n[ "$(command -v timeout)" != timeout ] || '
+        f'timeout() {{ echo "@did $*"; }}'
+    )
     assert machine.run("journal.sh", f"{words}\nkr_limit 7 a b; exit 0").lines == ["waited 15 s for: it", "21 a b"]
 
 
 def test_a_command_that_moves_data_outlasts_the_time_for_a_stall(shell, tmp_path):
     """Each round is a new process; all of them take three times as long as the command may stall."""
-    slow = f"kr_slow() {{ for _ in $(seq 30); do head -c 100000 /dev/zero >{tmp_path}/f; sleep 0.2; done; echo whole; return 5; }}"
+    slow = (
+        f"kr_slow() {{ for _ in $(seq 30); do head -c 100000 /dev/zero >{tmp_path}/f; sleep 0.2; done; "
+        f"echo whole; return 5; }}"
+    )
     answer = run(shell, tmp_path, f'KR_STALL=2\n{slow}\nkr_x=$(kr_bulk copy 1 kr_slow); kr_note "$? $kr_x"')
     assert answer.lines == ["5 whole"]
 

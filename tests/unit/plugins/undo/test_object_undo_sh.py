@@ -1,4 +1,4 @@
-"""Objects of the API that a repair has created or changed become what they were, unless somebody has changed them since."""
+"""An undo restores the API objects that a repair created or changed, unless somebody has changed them since."""
 
 from __future__ import annotations
 

@@ -70,7 +70,7 @@ def test_a_kubelet_is_started_only_behind_the_hold_of_its_lost_member() -> None:
 @pytest.mark.parametrize("kubelet", [{"running": True}, {"active": "activating"}, {}], ids=["runs", "tries", "stopped"])
 @pytest.mark.parametrize("kind", ["runtime_start", "runtime_config", "service_start"])
 def test_a_container_runtime_starts_only_behind_the_holds_as_a_kubelet_does(kind: str, kubelet: dict[str, Any]) -> None:
-    """--tags runtime, --limit m1, free-disk-space.yml: the kubelet that lives starts etcd as soon as containers can run."""
+    """With --tags runtime, --limit m1 or free-disk-space.yml, a running kubelet starts etcd once containers can run."""
     dead = parsed_runtime(
         socket="/c.sock", socket_there=False, config=FileFact("/c.toml", "empty"), config_problem="empty"
     )

@@ -85,7 +85,7 @@ def test_hold_notes_what_the_member_was_judged_to_be_until_it_is_over(node: Node
     assert not (node.home / "kuberevive-held").exists()
 
 
-# They stand for the two processes that a hold ends; the files say how long each takes to end, and what etcd writes at its end.
+# Stand-ins for the two processes that a hold ends. Files set how long each takes to exit, and etcd's last write.
 ENDING = """
 kr_api_pids() { [ -e {home}/api.ends ] || echo 4194304; }
 kr_etcd_pids() { [ -e {home}/etcd.ends ] || echo 4194304; }

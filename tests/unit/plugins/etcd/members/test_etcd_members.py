@@ -1,4 +1,4 @@
-"""Changes of the member list against an etcd that only pretends: who answered counts, and two runs never change it at once."""
+"""Member list changes against a fake etcd: it matters which member answered, and two runs never overlap."""
 
 from __future__ import annotations
 

@@ -306,7 +306,8 @@ def test_who_is_asked_sees_revision_age_and_loss_of_each_source() -> None:
     assert "before the failure (it lacks all changes after that, up to revision 7200)" in reason
     for told in (
         "m2: database /var/lib/etcd/member/snap/db: revision 7000, written ",
-        "revision 6900, written 2025-12-29 09:20 UTC (4 days ago); it lacks all changes after that, up to revision 7200",
+        "revision 6900, written 2025-12-29 09:20 UTC (4 days ago); it lacks all changes after that, "
+        "up to revision 7200",
         "revision unknown, written 2025-12-17 19:33 UTC (15 days ago); it is unknown what it lacks",
     ):
         assert told in reason
@@ -372,7 +373,7 @@ def test_a_living_cluster_is_restored_where_the_operator_asks_for_it_once() -> N
 
 @pytest.mark.parametrize("replaced", [True, False])
 def test_a_restore_that_was_killed_is_completed_or_taken_back(replaced: bool) -> None:
-    """m2 and m3 had their data and were stopped for it. Whether the cluster continues on m1 is written in m1's new data."""
+    """m2 and m3 had data and were stopped for the restore. m1's new data says whether the cluster continues there."""
     stopped = {**HELD_BACK, "held_state": "restoring", "held_line": "run7 etcd is to be restored from the data on m1"}
     first = facts(
         1,

@@ -63,7 +63,7 @@ def test_a_torn_database_is_recognized_in_what_go_says_of_it(shell: list[str], t
 
 
 def test_who_has_a_port_or_a_lock_is_told(shell: list[str], tmp_path: Path) -> None:
-    """A foreign process with etcd's port, and one that reads its database; whoever only waits for the lock is not it."""
+    """One foreign process has etcd's port, another reads its database. A process waiting for the lock is not named."""
     proc, database = tmp_path / "proc", tmp_path / "db"
     database.write_text("x")
     inode = database.stat().st_ino

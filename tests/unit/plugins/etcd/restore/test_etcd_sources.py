@@ -91,7 +91,7 @@ def test_a_survivor_is_better_than_any_snapshot() -> None:
 def test_check_mode_predicts_that_all_others_are_replaced(
     masters: int, survivors: tuple[int, ...], revision: int
 ) -> None:
-    """Also in a young cluster, whose only member could be taken for one that started without its data, and with a second survivor."""
+    """This also holds with a second survivor, and in a young cluster whose only member may seem to have no data."""
     known = members(masters)
     each = [
         facts(i, **ALONE, status=status(i, revision), members=known) if i in survivors else facts(i, **TORN)

@@ -1,4 +1,4 @@
-"""A restored etcd is undone on all control plane nodes together, or not at all, and never without a word about what would be lost."""
+"""An etcd restore is undone on all control plane nodes or none, and never without saying what would be lost."""
 
 from __future__ import annotations
 
@@ -118,6 +118,6 @@ def test_what_was_written_since_is_only_given_up_by_name(revision: int, named: l
 
 def test_data_that_was_replaced_since_is_no_longer_that_of_the_run() -> None:
     subject = cluster(facts(1), facts(2), facts(3))
-    undo = run_undo.read(Nodes(subject), RUN, ["etcd_quorum_restore"], subject)  # type: ignore[arg-type]  # a test double
+    undo = run_undo.read(Nodes(subject), RUN, ["etcd_quorum_restore"], subject)  # type: ignore[arg-type]  # a fake
     assert undo.etcd == ()
     assert "restore-etcd.yml can restore it" in " ".join(run_undo.kept(undo))

@@ -1,4 +1,4 @@
-"""What is freed on a full disk is a rotated log and nothing else; what a process has open is left alone. In the three shells."""
+"""On a full disk, only real rotated logs are freed, and open files are left alone. Runs in all three shells."""
 
 from __future__ import annotations
 
@@ -92,10 +92,11 @@ def test_an_audit_log_is_evidence_whatever_it_is_called(shell: list[str]) -> Non
 def test_a_search_that_did_not_end_in_time_says_so(
     shell: list[str], search: str, rc: int, unfinished: bool, tmp_path: Path
 ) -> None:
-    """rc 1 is a file that went meanwhile. On a busy machine 300,000 files are not listed within a look's two seconds."""
+    """Exit code 1 means that a file vanished. A busy machine cannot list 300,000 files in a look's two seconds."""
     stand_ins = f"""kr_ladder_roots() {{ echo /var/log; }}
     kr_limit() {{
-      case $* in *"df -P"*) printf 'Filesystem\nx 1 1 1 1%% /\n' ;; *) echo '2000000 1 /var/log/syslog.1'; return {rc} ;; esac
+      case $* in *"df -P"*) printf 'Filesystem\nx 1 1 1 1%% /\n' ;; *) echo '2000000 1 /var/log/syslog.1'; \
+return {rc} ;; esac
     }}
     {search}"""
     ladder_sh = sh_text("reclaimable.sh").replace("/var/spool/postfix/maildrop", str(tmp_path))

@@ -1,4 +1,4 @@
-"""A snapshot restored over a living cluster: nothing is stopped before it is proven, and after a failure every member runs again."""
+"""Restoring over a running cluster stops nothing before the snapshot is proven, and a failure restarts all members."""
 
 from __future__ import annotations
 

@@ -1,7 +1,7 @@
 """The restore of etcd on m1, with every event at every command, from every state that such runs leave behind.
 
-The repair is the real one; its nodes are a model. Invariant: no old member runs, or can start, once m1 has the new data.
-What a later run makes of the notes on the nodes is judged in test_etcd_quorum.py.
+The repair is the real one; its nodes are a model. Invariant: no old member runs, or can start, once m1 has the new
+data. What a later run makes of the notes on the nodes is judged in test_etcd_quorum.py.
 """
 
 from __future__ import annotations
