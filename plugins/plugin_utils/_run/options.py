@@ -1,52 +1,96 @@
-"""Checks the options of a task against the documentation of its module, which is the only list of them.
+"""Checks a task's options with Ansible's validator. The module's documentation is the argument specification.
 
-Ansible's own check (_VALID_ARGS) skips a module without options, and cannot differ between the names of one action.
+The messages are our own, because Ansible's messages quote the value, which may be a secret.
 """
 
 from __future__ import annotations
 
 import importlib
-from collections.abc import Mapping
+from contextlib import suppress
 from difflib import get_close_matches
 from functools import cache
 from typing import Any
 
 import yaml
 from ansible.errors import AnsibleActionFail
+from ansible.module_utils.common.arg_spec import ArgumentSpecValidator
 
 from .former_names import PART_OPTIONS
+from .variables import READERS, listed
 
 __all__ = ["check_options", "documented_options"]
 
 _PLUGINS = "ansible_collections.kuberevive.cluster.plugins"
+_SPEC_KEYS = ("type", "elements", "choices", "required")
+# The types to which text is converted, and their names in a message. Paths stay as given: Ansible would expand $NAME.
+_CONVERTED = {
+    "bool": "true or false",
+    "int": "a whole number",
+    "float": "a number",
+    "list": "a list",
+    "dict": "a dictionary",
+}
 
 
-def check_options(module: str, given: Mapping[str, Any]) -> None:
-    """Fails the task if the module has no such option, or the option no such choice. Call it before anything is done."""
+def check_options(module: str, given: dict[str, Any]) -> None:
+    """Fail the task for an unknown, missing or invalid option, and convert text in `given` to the documented type.
+
+    Call this before anything is done. The action supplies the defaults, and decides what an empty value means.
+    """
+    _check_names(module, given)
+    for name, option in documented_options(module).items():
+        if name in given and not given[name]:
+            continue
+        values = {name: _normalized(option["type"], given[name])} if name in given else {}
+        spec = {key: option[key] for key in _SPEC_KEYS if key in option}
+        result = ArgumentSpecValidator({name: spec}).validate(values)
+        if result.error_messages:
+            problem = f"must be {_expected(option, values[name])}" if values else "is required"
+            raise AnsibleActionFail(f"{module}: the option {name} {problem}")
+        if isinstance(given.get(name), str) and option["type"] in _CONVERTED:
+            given[name] = result.validated_parameters[name]
+
+
+def _check_names(module: str, given: dict[str, Any]) -> None:
+    """Fail the task for a removed or unknown option, and say what to use instead."""
     known = documented_options(module)
     if parts := [name for name in PART_OPTIONS.get(module, ()) if name in given]:
         raise AnsibleActionFail(
-            f"{module} no longer has the option {', '.join(parts)}, because its parts cannot be run alone. Nothing was done."
-            f" Replace the tasks for its parts with one task of kuberevive.cluster.{module} that has only the option step,"
-            " and no delegate_to: it runs the whole repair."
+            f"{module} no longer has the option {', '.join(parts)}, because its parts cannot be run alone. Nothing was"
+            f" done. Replace the tasks for its parts with one task of kuberevive.cluster.{module} that has only the"
+            " option step, and no delegate_to: it runs the whole repair."
         )
     if unknown := sorted(str(name) for name in given if name not in known):
         nearest = get_close_matches(unknown[0], known, n=1)
         hint = f" (did you mean {nearest[0]}?)" if nearest else ""
         options = f"the options are {', '.join(sorted(known))}" if known else "it has no options"
         raise AnsibleActionFail(f"{module} has no option {', '.join(unknown)}{hint}; {options}")
-    for name, value in given.items():
-        choices = known[name].get("choices")
-        values = value if isinstance(value, list | tuple) else [value]
-        if choices and known[name].get("type") == "list" and isinstance(value, str):
-            values = value.replace(",", " ").split()
-        if choices and (wrong := [each for each in values if each and each not in choices]):
-            raise AnsibleActionFail(f"{module}: {name} must be one of {', '.join(choices)}, not {str(wrong[0])!r}")
+
+
+def _normalized(kind: str, value: object) -> object:
+    """Rewrite the spellings that the modules accept and Ansible does not, such as the list "a b" or the int 7.0."""
+    with suppress(ValueError, OverflowError):
+        if kind == "list":
+            return [each for each in listed(value) if each]
+        if kind == "bool":
+            return READERS["bool"](value)
+        if kind == "int":
+            return int(value) if isinstance(value, float) else READERS["count"](value)
+    return value
+
+
+def _expected(option: dict[str, Any], value: object) -> str:
+    """Describe the option's valid values. Quote the given value only if it is a misspelt choice."""
+    if not (choices := option.get("choices")):
+        return _CONVERTED.get(option["type"], "text")
+    words = map(str, value if isinstance(value, list) else [value])
+    misspelt = [word for word in words if word not in choices and get_close_matches(word, choices)]
+    return f"one of {', '.join(choices)}" + (f", not {misspelt[0]!r}" if misspelt else "")
 
 
 @cache
 def documented_options(module: str) -> dict[str, dict[str, Any]]:
-    """By name, with those of its fragments."""
+    """Map the name of each option of the module and its fragments to the option's documentation."""
     own = _load(importlib.import_module(f"{_PLUGINS}.modules.{module}").DOCUMENTATION)
     options = dict(own.get("options") or {})
     for name in own.get("extends_documentation_fragment", ()):
@@ -56,5 +100,5 @@ def documented_options(module: str) -> dict[str, dict[str, Any]]:
 
 
 def _load(text: str) -> Any:
-    """Each task reads it anew, in a process of its own, so the parser in C is worth having."""
+    """Parse YAML with the C parser if possible, because each task parses it again in its own process."""
     return yaml.load(text, getattr(yaml, "CSafeLoader", yaml.SafeLoader))
