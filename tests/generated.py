@@ -37,7 +37,7 @@ from __future__ import annotations
 
 DOCUMENTATION = r"""
 module: {kind}
-short_description: {title}
+{title}
 version_added: {version}
 description:
 {description}
@@ -48,8 +48,26 @@ extends_documentation_fragment:
 """
 
 EXAMPLES = r"""
-- name: {title}
+{name}
   kuberevive.cluster.{kind}:{example}
+  register: repair
+
+- name: Show what was changed, and where the earlier files are
+  ansible.builtin.debug:
+    msg:
+      changes: "{{{{ repair.lines }}}}"
+      saved_in: "{{{{ repair.backup | default('') }}}}"
+  when: repair is changed
+
+- name: Only check whether the node needs this repair
+  kuberevive.cluster.{kind}:{example}
+  check_mode: true
+  register: preview
+
+- name: Fail with the findings if it does
+  ansible.builtin.fail:
+    msg: "{{{{ preview.findings | map(attribute='summary') | join('; ') }}}}"
+  when: preview.findings | length > 0
 """
 
 RETURN = r"""
@@ -149,18 +167,30 @@ def _module(kind: StepKind) -> str:
     return _MODULE.format(
         kind=kind.kind,
         version=public_names.since(f"module {kind.kind}"),
-        title=title.removesuffix("."),
+        title=_folded(title.removesuffix("."), "short_description: ", "  "),
+        name=_folded(title.removesuffix("."), "- name: ", "    "),
         description="\n".join(_item(each, "  ") for each in paragraphs or [title]),
         options="\n".join(_option(kind.kind, name, option) for name, option in options.items()),
-        example="\n    within: 60d" if "within" in options else " {}",
+        example=_example(kind),
     )
+
+
+def _example(kind: StepKind) -> str:
+    """Render the options of the example task, with the consent that the repair's first finding needs."""
+    lines = ["within: 60d"] if "within" in kind.options else []
+    if kind.cases and (consent := kind.cases[0].consent):
+        lines.append(f"allow: [{consent}] # read in docs/safety.md what this consent allows")
+    return "".join(f"\n    {line}" for line in lines)
 
 
 def _item(text: str, indent: str) -> str:
+    return _folded(text, f"{indent}- ", f"{indent}  ")
+
+
+def _folded(text: str, prefix: str, indent: str) -> str:
+    """Render a YAML scalar after `prefix`, in lines of at most 120 columns."""
     quoted = f'"{text}"' if ": " in text or " #" in text else text
-    return textwrap.fill(
-        quoted, 130, initial_indent=f"{indent}- ", subsequent_indent=f"{indent}  ", break_on_hyphens=False
-    )
+    return textwrap.fill(quoted, 120, initial_indent=prefix, subsequent_indent=indent, break_on_hyphens=False)
 
 
 def _option(module: str, name: str, option: registry.Option) -> str:

@@ -10,6 +10,7 @@ from collections.abc import Callable, Iterable
 from functools import cache
 from pathlib import Path
 
+import yaml
 from builders.check_sources import modules
 
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._diagnose import engine
@@ -21,17 +22,20 @@ from ansible_collections.kuberevive.cluster.plugins.plugin_utils.model import LA
 
 __all__ = ["filled", "pages", "undone_when"]
 
-_DOCS = Path(__file__).resolve().parents[1] / "docs"
+_ROOT = Path(__file__).resolve().parents[1]
 _PART = re.compile(r"(<!-- generated: ([^>]+) -->\n)(?:(?!<!-- generated).)*?(<!-- end -->)", re.DOTALL)
 _LETTERS = {"critical": "c", "warning": "w", "info": "i"}
 _UNDO = {"always": "yes", "if_named": "if named", "never": "no", "needless": "not needed"}
 _RESTORE = "etcd_quorum_restore"  # no node can undo it alone, so its kind says "never"; all of them together can
+# The plan of config_revert chooses the phase of the edited component.
+_LATER_PHASES = {"config_revert": ("kubelet", "etcd", "apiserver", "controllers")}
 _ROLLBACK = "kuberevive rollback -i hosts.ini --run RUN"
 
 
 def pages() -> dict[Path, str]:
     """Map each page that has a generated part to its expected content."""
-    texts = {path: path.read_text(encoding="utf-8") for path in sorted(_DOCS.rglob("*.md"))}
+    paths = [*_ROOT.glob("docs/**/*.md"), *_ROOT.glob("roles/*/README.md")]
+    texts = {path: path.read_text(encoding="utf-8") for path in sorted(paths)}
     return {path: filled(text) for path, text in texts.items() if _PART.search(text)}
 
 
@@ -126,6 +130,30 @@ def _repairs(when: str) -> str:
     return f"{count}\n\n{_table(head, [(_title(kind), _why(kind)) for kind in kinds])}"
 
 
+def _role(role: str) -> str:
+    """Render the table of a role's repairs, from the phases that its task files run."""
+    entry_points = {
+        phase: path.stem
+        for path in sorted((_ROOT / "roles" / role / "tasks").glob("*.yml"))
+        for task in yaml.safe_load(path.read_text(encoding="utf-8"))
+        for phase in task.get("vars", {}).get("survey_phases", ())
+    }
+    rows = [
+        (f"`{entry_points[phase]}`", _title(kind), _UNDO[undone_when(kind)])
+        for phase in sorted(entry_points, key=registry.PHASES.index)
+        for _, kind in sorted(registry.KINDS.items())
+        if phase in (kind.phase, *_LATER_PHASES.get(kind.kind, ()))
+    ]
+    return _table(("`tasks_from`", "repair", "[undo](../../docs/undo.md)"), rows)
+
+
+def _entry_points(role: str) -> str:
+    """Render the table of a role's entry points, from its argument specification."""
+    specs = yaml.safe_load((_ROOT / "roles" / role / "meta" / "argument_specs.yml").read_text(encoding="utf-8"))
+    rows = [(f"`{name}`", spec["short_description"]) for name, spec in specs["argument_specs"].items()]
+    return _table(("`tasks_from`", "action"), rows)
+
+
 def _title(kind: StepKind) -> str:
     title = re.sub(r"C\(([^)]+)\)", r"`\1`", title_of(kind.kind))
     return f"`{kind.kind}`: {title}"
@@ -138,7 +166,9 @@ def _table(head: tuple[str, ...], rows: Iterable[tuple[str, ...]]) -> str:
 
 _PARTS: dict[str, Callable[..., str]] = {
     "consents": _consents,
+    "entry_points": _entry_points,
     "findings": _findings,
     "repairs": _repairs,
+    "role": _role,
     "undo": _undo,
 }

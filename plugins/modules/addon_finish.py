@@ -9,9 +9,9 @@ module: addon_finish
 short_description: Finish an interrupted repair of CoreDNS or kube-proxy
 version_added: 1.0.0
 description:
-  - Puts back the objects that M(kuberevive.cluster.addon_restore) had backed up before it ran kubeadm, or replaces the pods of
-    kube-proxy for M(kuberevive.cluster.proxy_server). Somebody may have edited these objects since, so they are backed up again,
-    and this needs the consent C(addon.repair_unfinished). Needs C(kubectl) on the node.
+  - Puts back the objects that M(kuberevive.cluster.addon_restore) had backed up before it ran kubeadm, or replaces the
+    pods of kube-proxy for M(kuberevive.cluster.proxy_server). Somebody may have edited these objects since, so they are
+    backed up again, and this needs the consent C(addon.repair_unfinished). Needs C(kubectl) on the node.
 options:
   allow:
     description:
@@ -24,7 +24,27 @@ extends_documentation_fragment:
 
 EXAMPLES = r"""
 - name: Finish an interrupted repair of CoreDNS or kube-proxy
-  kuberevive.cluster.addon_finish: {}
+  kuberevive.cluster.addon_finish:
+    allow: [addon.repair_unfinished] # read in docs/safety.md what this consent allows
+  register: repair
+
+- name: Show what was changed, and where the earlier files are
+  ansible.builtin.debug:
+    msg:
+      changes: "{{ repair.lines }}"
+      saved_in: "{{ repair.backup | default('') }}"
+  when: repair is changed
+
+- name: Only check whether the node needs this repair
+  kuberevive.cluster.addon_finish:
+    allow: [addon.repair_unfinished] # read in docs/safety.md what this consent allows
+  check_mode: true
+  register: preview
+
+- name: Fail with the findings if it does
+  ansible.builtin.fail:
+    msg: "{{ preview.findings | map(attribute='summary') | join('; ') }}"
+  when: preview.findings | length > 0
 """
 
 RETURN = r"""

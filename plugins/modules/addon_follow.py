@@ -9,14 +9,15 @@ module: addon_follow
 short_description: Let the objects and pods of the cluster follow a new CA or address of its control plane
 version_added: 1.1.0
 description:
-  - Changes the ConfigMaps C(cluster-info), C(kube-proxy) and C(kubeadm-config), which are backed up. After a move, names the
-    other ConfigMaps and workloads that contain the old address. After M(kuberevive.cluster.keys_new), Secrets whose service
-    account token is rejected get a new one, and root's copy of admin.conf is replaced on the control plane nodes.
-  - Replaces the pods of kube-proxy, and after a change of the CA those of CoreDNS. Other pods with a service account of their own
-    need the consent C(addon.replace_pods), for which the report lists them. These are the pods of kube-system and of DaemonSets
-    in the network of their node, and with new keys the pods of all namespaces.
-  - Pods are evicted one by one, within their disruption budgets. Storage drivers, pods with local data, and pods that nothing
-    would create again are only named.
+  - Changes the ConfigMaps C(cluster-info), C(kube-proxy) and C(kubeadm-config), which are backed up. After a move,
+    names the other ConfigMaps and workloads that contain the old address. After M(kuberevive.cluster.keys_new), Secrets
+    whose service account token is rejected get a new one, and root's copy of admin.conf is replaced on the control
+    plane nodes.
+  - Replaces the pods of kube-proxy, and after a change of the CA those of CoreDNS. Other pods with a service account of
+    their own need the consent C(addon.replace_pods), for which the report lists them. These are the pods of kube-system
+    and of DaemonSets in the network of their node, and with new keys the pods of all namespaces.
+  - Pods are evicted one by one, within their disruption budgets. Storage drivers, pods with local data, and pods that
+    nothing would create again are only named.
   - Needs C(kubectl) on the node, and the consent of that change or C(addon.repair_unfinished).
 options:
   allow:
@@ -30,7 +31,25 @@ extends_documentation_fragment:
 
 EXAMPLES = r"""
 - name: Let the objects and pods of the cluster follow a new CA or address of its control plane
-  kuberevive.cluster.addon_follow: {}
+  kuberevive.cluster.addon_follow:
+  register: repair
+
+- name: Show what was changed, and where the earlier files are
+  ansible.builtin.debug:
+    msg:
+      changes: "{{ repair.lines }}"
+      saved_in: "{{ repair.backup | default('') }}"
+  when: repair is changed
+
+- name: Only check whether the node needs this repair
+  kuberevive.cluster.addon_follow:
+  check_mode: true
+  register: preview
+
+- name: Fail with the findings if it does
+  ansible.builtin.fail:
+    msg: "{{ preview.findings | map(attribute='summary') | join('; ') }}"
+  when: preview.findings | length > 0
 """
 
 RETURN = r"""

@@ -9,10 +9,10 @@ module: addon_restore
 short_description: Create a deleted CoreDNS or kube-proxy again
 version_added: 1.0.0
 description:
-  - Runs C(kubeadm init phase addon) with the configuration in C(kubeadm-config), and waits for a ready pod. Its ConfigMap,
-    Service, account and roles keep their content; changes that were made to the deleted Deployment or DaemonSet are lost. Without
-    its ConfigMap, CoreDNS gets the defaults of kubeadm, and kube-proxy is only reported, unless the cluster begins anew
-    (C(etcd.start_empty)).
+  - Runs C(kubeadm init phase addon) with the configuration in C(kubeadm-config), and waits for a ready pod. Its
+    ConfigMap, Service, account and roles keep their content; changes that were made to the deleted Deployment or
+    DaemonSet are lost. Without its ConfigMap, CoreDNS gets the defaults of kubeadm, and kube-proxy is only reported,
+    unless the cluster begins anew (C(etcd.start_empty)).
   - Needs C(kubectl) and the C(kubeadm) of the cluster's minor version on the node, and the consent C(addon.missing) or
     C(etcd.start_empty).
 options:
@@ -27,7 +27,27 @@ extends_documentation_fragment:
 
 EXAMPLES = r"""
 - name: Create a deleted CoreDNS or kube-proxy again
-  kuberevive.cluster.addon_restore: {}
+  kuberevive.cluster.addon_restore:
+    allow: [addon.missing] # read in docs/safety.md what this consent allows
+  register: repair
+
+- name: Show what was changed, and where the earlier files are
+  ansible.builtin.debug:
+    msg:
+      changes: "{{ repair.lines }}"
+      saved_in: "{{ repair.backup | default('') }}"
+  when: repair is changed
+
+- name: Only check whether the node needs this repair
+  kuberevive.cluster.addon_restore:
+    allow: [addon.missing] # read in docs/safety.md what this consent allows
+  check_mode: true
+  register: preview
+
+- name: Fail with the findings if it does
+  ansible.builtin.fail:
+    msg: "{{ preview.findings | map(attribute='summary') | join('; ') }}"
+  when: preview.findings | length > 0
 """
 
 RETURN = r"""

@@ -9,8 +9,8 @@ module: address_follow
 short_description: Let a node use the new address of a control plane node
 version_added: 1.1.0
 description:
-  - Replaces the old one in its kubeconfigs, in C(/etc/hosts) and in C(--etcd-servers), and restarts its kubelet. Containers keep
-    running. Only after M(kuberevive.cluster.address_move) has had consent.
+  - Replaces the old one in its kubeconfigs, in C(/etc/hosts) and in C(--etcd-servers), and restarts its kubelet.
+    Containers keep running. Only after M(kuberevive.cluster.address_move) has had consent.
 options:
   allow:
     description:
@@ -23,7 +23,25 @@ extends_documentation_fragment:
 
 EXAMPLES = r"""
 - name: Let a node use the new address of a control plane node
-  kuberevive.cluster.address_follow: {}
+  kuberevive.cluster.address_follow:
+  register: repair
+
+- name: Show what was changed, and where the earlier files are
+  ansible.builtin.debug:
+    msg:
+      changes: "{{ repair.lines }}"
+      saved_in: "{{ repair.backup | default('') }}"
+  when: repair is changed
+
+- name: Only check whether the node needs this repair
+  kuberevive.cluster.address_follow:
+  check_mode: true
+  register: preview
+
+- name: Fail with the findings if it does
+  ansible.builtin.fail:
+    msg: "{{ preview.findings | map(attribute='summary') | join('; ') }}"
+  when: preview.findings | length > 0
 """
 
 RETURN = r"""

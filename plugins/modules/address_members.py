@@ -9,9 +9,10 @@ module: address_members
 short_description: Give the list of etcd's members the new addresses
 version_added: 1.1.0
 description:
-  - The list can only be changed with a quorum, and the members call each other at the addresses in it. So if there is no quorum,
-    a rule of C(iptables) on each node sends these calls to the new addresses, until the list has them. No member is replaced, and
-    no data is lost. Saves a verified snapshot first. At the end, all members must have the same data.
+  - The list can only be changed with a quorum, and the members call each other at the addresses in it. So if there is
+    no quorum, a rule of C(iptables) on each node sends these calls to the new addresses, until the list has them. No
+    member is replaced, and no data is lost. Saves a verified snapshot first. At the end, all members must have the same
+    data.
 options:
   allow:
     description:
@@ -24,7 +25,25 @@ extends_documentation_fragment:
 
 EXAMPLES = r"""
 - name: Give the list of etcd's members the new addresses
-  kuberevive.cluster.address_members: {}
+  kuberevive.cluster.address_members:
+  register: repair
+
+- name: Show what was changed, and where the earlier files are
+  ansible.builtin.debug:
+    msg:
+      changes: "{{ repair.lines }}"
+      saved_in: "{{ repair.backup | default('') }}"
+  when: repair is changed
+
+- name: Only check whether the node needs this repair
+  kuberevive.cluster.address_members:
+  check_mode: true
+  register: preview
+
+- name: Fail with the findings if it does
+  ansible.builtin.fail:
+    msg: "{{ preview.findings | map(attribute='summary') | join('; ') }}"
+  when: preview.findings | length > 0
 """
 
 RETURN = r"""

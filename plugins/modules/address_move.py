@@ -11,13 +11,14 @@ version_added: 1.0.0
 description:
   - For a node that cannot get its old address back, also the only control plane node, or all of them. Needs the consent
     C(host.address_move=HOST:ADDRESS) or C(host.addresses_move). Its etcd member keeps its ID and its data.
-  - Adds the new address to the certificates that have the old one. Then replaces the address in the kubeconfigs, in the settings
-    of the kubelet, in the static pod manifests, and for the names of the control plane in C(/etc/hosts). The next run continues
-    after an interrupted one.
-  - If the rest of the cluster works without the node, a verified snapshot is saved and the etcd member list is changed first, and
-    the play must work on one host at a time (C(serial)). Otherwise M(kuberevive.cluster.address_follow),
+  - Adds the new address to the certificates that have the old one. Then replaces the address in the kubeconfigs, in the
+    settings of the kubelet, in the static pod manifests, and for the names of the control plane in C(/etc/hosts). The
+    next run continues after an interrupted one.
+  - If the rest of the cluster works without the node, a verified snapshot is saved and the etcd member list is changed
+    first, and the play must work on one host at a time (C(serial)). Otherwise M(kuberevive.cluster.address_follow),
     M(kuberevive.cluster.address_members) and M(kuberevive.cluster.addon_follow) finish the move.
-  - Refused if etcd still answers at the old address, or does not run as a static pod. Load balancers and DNS are not changed.
+  - Refused if etcd still answers at the old address, or does not run as a static pod. Load balancers and DNS are not
+    changed.
 options:
   allow:
     description:
@@ -30,7 +31,25 @@ extends_documentation_fragment:
 
 EXAMPLES = r"""
 - name: Move a node to its new IP address
-  kuberevive.cluster.address_move: {}
+  kuberevive.cluster.address_move:
+  register: repair
+
+- name: Show what was changed, and where the earlier files are
+  ansible.builtin.debug:
+    msg:
+      changes: "{{ repair.lines }}"
+      saved_in: "{{ repair.backup | default('') }}"
+  when: repair is changed
+
+- name: Only check whether the node needs this repair
+  kuberevive.cluster.address_move:
+  check_mode: true
+  register: preview
+
+- name: Fail with the findings if it does
+  ansible.builtin.fail:
+    msg: "{{ preview.findings | map(attribute='summary') | join('; ') }}"
+  when: preview.findings | length > 0
 """
 
 RETURN = r"""

@@ -9,8 +9,8 @@ module: apiserver_etcd_servers
 short_description: Remove a control plane node that will not come back from C(--etcd-servers) of kube-apiserver
 version_added: 1.0.0
 description:
-  - Only for nodes that the consent C(host.gone=HOST) names. The kubelet restarts kube-apiserver, on one node at a time. If the
-    new one is not ready within 180 seconds, the old manifest is restored, and the other nodes are not changed.
+  - Only for nodes that the consent C(host.gone=HOST) names. The kubelet restarts kube-apiserver, on one node at a time.
+    If the new one is not ready within 180 seconds, the old manifest is restored, and the other nodes are not changed.
   - The same list in the C(extraArgs) of C(kubeadm-config) is changed, too, so that the next upgrade keeps the repair.
 options:
   allow:
@@ -24,7 +24,25 @@ extends_documentation_fragment:
 
 EXAMPLES = r"""
 - name: Remove a control plane node that will not come back from C(--etcd-servers) of kube-apiserver
-  kuberevive.cluster.apiserver_etcd_servers: {}
+  kuberevive.cluster.apiserver_etcd_servers:
+  register: repair
+
+- name: Show what was changed, and where the earlier files are
+  ansible.builtin.debug:
+    msg:
+      changes: "{{ repair.lines }}"
+      saved_in: "{{ repair.backup | default('') }}"
+  when: repair is changed
+
+- name: Only check whether the node needs this repair
+  kuberevive.cluster.apiserver_etcd_servers:
+  check_mode: true
+  register: preview
+
+- name: Fail with the findings if it does
+  ansible.builtin.fail:
+    msg: "{{ preview.findings | map(attribute='summary') | join('; ') }}"
+  when: preview.findings | length > 0
 """
 
 RETURN = r"""

@@ -9,16 +9,16 @@ module: apiserver_probes
 short_description: Repair the kubelet's probes of a hardened kube-apiserver
 version_added: 0.1.0
 description:
-  - Since 1.32, an AuthenticationConfiguration allows anonymous requests for C(/livez), C(/readyz) and C(/healthz) only. It is
-    mounted and set with C(--authentication-config), and C(--anonymous-auth) is removed, because both flags cannot be combined. An
-    existing AuthenticationConfiguration is extended.
-  - In older versions, the probes are changed to C(tcpSocket). They no longer detect an API server that hangs, but a probe without
-    credentials cannot do more there. kubeadm's configuration has no probes, so a patch for C(kubeadm --patches) is written next
-    to the manifests.
+  - Since 1.32, an AuthenticationConfiguration allows anonymous requests for C(/livez), C(/readyz) and C(/healthz) only.
+    It is mounted and set with C(--authentication-config), and C(--anonymous-auth) is removed, because both flags cannot
+    be combined. An existing AuthenticationConfiguration is extended.
+  - In older versions, the probes are changed to C(tcpSocket). They no longer detect an API server that hangs, but a
+    probe without credentials cannot do more there. kubeadm's configuration has no probes, so a patch for C(kubeadm
+    --patches) is written next to the manifests.
   - With C(kuberevive_anonymous_auth=true), all anonymous requests are allowed again instead (subject to RBAC).
   - Probes that use the wrong port or scheme are changed to the HTTPS port that kube-apiserver listens on.
-  - The manifest is written outside the directory that the kubelet watches, and then renamed. If the new kube-apiserver is not
-    ready within 180 seconds, the old manifest is restored.
+  - The manifest is written outside the directory that the kubelet watches, and then renamed. If the new kube-apiserver
+    is not ready within 180 seconds, the old manifest is restored.
   - The ClusterConfiguration in C(kubeadm-config) is changed in the same way, so that the next upgrade keeps the repair.
 options:
   anonymous_auth:
@@ -38,7 +38,25 @@ extends_documentation_fragment:
 
 EXAMPLES = r"""
 - name: Repair the kubelet's probes of a hardened kube-apiserver
-  kuberevive.cluster.apiserver_probes: {}
+  kuberevive.cluster.apiserver_probes:
+  register: repair
+
+- name: Show what was changed, and where the earlier files are
+  ansible.builtin.debug:
+    msg:
+      changes: "{{ repair.lines }}"
+      saved_in: "{{ repair.backup | default('') }}"
+  when: repair is changed
+
+- name: Only check whether the node needs this repair
+  kuberevive.cluster.apiserver_probes:
+  check_mode: true
+  register: preview
+
+- name: Fail with the findings if it does
+  ansible.builtin.fail:
+    msg: "{{ preview.findings | map(attribute='summary') | join('; ') }}"
+  when: preview.findings | length > 0
 """
 
 RETURN = r"""

@@ -9,9 +9,11 @@ module: backup
 short_description: Make, list, verify or open an encrypted backup of the cluster
 version_added: 1.1.0
 description:
-  - A backup is one archive with a snapshot of etcd and the keys and configuration of each host, encrypted in the format of age.
+  - A backup is one archive with a snapshot of etcd and the keys and configuration of each host, encrypted in the format
+    of age.
   - Before it is stored, an etcd is started from the snapshot on a node, and the saved keys must decrypt its Secrets.
-  - Except for V(check) and V(list), M(kuberevive.cluster.node_info) must have inspected the nodes in this run. Use C(run_once).
+  - Except for V(check) and V(list), M(kuberevive.cluster.node_info) must have inspected the nodes in this run. Use
+    C(run_once).
 requirements:
   - pyrage
   - boto3, for S3
@@ -33,7 +35,8 @@ options:
     description: The URL of storage with the API of S3 that is not Amazon's.
     type: str
   recipients:
-    description: The public keys (age, ssh-ed25519 or ssh-rsa) that a new backup is encrypted for, or files that contain them.
+    description: The public keys (age, ssh-ed25519 or ssh-rsa) that a new backup is encrypted for, or files that contain
+      them.
     type: list
     elements: str
   key:
@@ -67,10 +70,20 @@ extends_documentation_fragment:
 """
 
 EXAMPLES = r"""
+- name: Inspect every node
+  kuberevive.cluster.node_info:
+
 - name: Make a backup
   kuberevive.cluster.backup:
     location: /srv/backups
     recipients: [/etc/kuberevive/backup.pub]
+  run_once: true
+  register: made
+
+- name: Show where the archive is
+  ansible.builtin.debug:
+    msg: "{{ made.path }}"
+  when: not ansible_check_mode
   run_once: true
 """
 

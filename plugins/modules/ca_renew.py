@@ -9,12 +9,13 @@ module: ca_renew
 short_description: Renew the certificate of a CA that has expired or soon will, with the same key and subject
 version_added: 1.0.0
 description:
-  - "Everything that the CA has signed stays valid, and the old and the new certificate can be used side by side until the old one
-    expires. The ConfigMap C(cluster-info) gets the new one. M(kuberevive.cluster.ca_update) then gives it to all nodes. After the
-    expiry it needs no API server: M(kuberevive.cluster.addon_follow) changes the ConfigMap, and replaces the system pods."
+  - "Everything that the CA has signed stays valid, and the old and the new certificate can be used side by side until
+    the old one expires. The ConfigMap C(cluster-info) gets the new one. M(kuberevive.cluster.ca_update) then gives it
+    to all nodes. After the expiry it needs no API server: M(kuberevive.cluster.addon_follow) changes the ConfigMap, and
+    replaces the system pods."
   - Needs the consent C(pki.ca_renew_same_key). Refused for a CA that another CA has issued, or whose key is on no node.
-  - Kubeconfigs outside the nodes need the new certificate, and pods that use the API must be restarted, before the old one
-    expires.
+  - Kubeconfigs outside the nodes need the new certificate, and pods that use the API must be restarted, before the old
+    one expires.
 options:
   allow:
     description:
@@ -27,7 +28,25 @@ extends_documentation_fragment:
 
 EXAMPLES = r"""
 - name: Renew the certificate of a CA that has expired or soon will, with the same key and subject
-  kuberevive.cluster.ca_renew: {}
+  kuberevive.cluster.ca_renew:
+  register: repair
+
+- name: Show what was changed, and where the earlier files are
+  ansible.builtin.debug:
+    msg:
+      changes: "{{ repair.lines }}"
+      saved_in: "{{ repair.backup | default('') }}"
+  when: repair is changed
+
+- name: Only check whether the node needs this repair
+  kuberevive.cluster.ca_renew:
+  check_mode: true
+  register: preview
+
+- name: Fail with the findings if it does
+  ansible.builtin.fail:
+    msg: "{{ preview.findings | map(attribute='summary') | join('; ') }}"
+  when: preview.findings | length > 0
 """
 
 RETURN = r"""

@@ -9,9 +9,9 @@ module: ca_update
 short_description: Put the current certificate of a CA into the files and kubeconfigs of a node
 version_added: 1.0.0
 description:
-  - Replaces the CA of another cluster, and, with the consent C(pki.ca_renew_same_key), a certificate that expires soon although
-    the CA was renewed. All else in a kubeconfig stays as it is. A worker is only changed if its kubelet has a certificate from
-    the cluster's CA.
+  - Replaces the CA of another cluster, and, with the consent C(pki.ca_renew_same_key), a certificate that expires soon
+    although the CA was renewed. All else in a kubeconfig stays as it is. A worker is only changed if its kubelet has a
+    certificate from the cluster's CA.
   - Later phases restart the components that have loaded the old certificate.
 options:
   allow:
@@ -25,7 +25,25 @@ extends_documentation_fragment:
 
 EXAMPLES = r"""
 - name: Put the current certificate of a CA into the files and kubeconfigs of a node
-  kuberevive.cluster.ca_update: {}
+  kuberevive.cluster.ca_update:
+  register: repair
+
+- name: Show what was changed, and where the earlier files are
+  ansible.builtin.debug:
+    msg:
+      changes: "{{ repair.lines }}"
+      saved_in: "{{ repair.backup | default('') }}"
+  when: repair is changed
+
+- name: Only check whether the node needs this repair
+  kuberevive.cluster.ca_update:
+  check_mode: true
+  register: preview
+
+- name: Fail with the findings if it does
+  ansible.builtin.fail:
+    msg: "{{ preview.findings | map(attribute='summary') | join('; ') }}"
+  when: preview.findings | length > 0
 """
 
 RETURN = r"""

@@ -9,22 +9,25 @@ module: certs_renew
 short_description: Renew and verify the certificates of a control plane node
 version_added: 0.1.0
 description:
-  - Renews the control plane certificates and kubeconfigs of one node with its own kubeadm. If kubeadm cannot renew a file (other
-    directories, no kubeadm, an empty kubeconfig, a key that does not match), openssl signs a new certificate with the CA key.
-  - Needs neither the API server nor etcd. Refused if the clocks of the node and the controller differ by more than 30 seconds.
-  - All files are backed up on the node before they are overwritten. Afterwards, each certificate must match its key, be signed by
-    its CA, be valid long enough and have all its previous alternative names. Otherwise, all old files are restored.
-  - If no certificate is expired or damaged yet, the cluster keeps working during the renewal. Before any change, all reachable
-    API servers must be ready and all etcd voters must answer a linearizable read. Afterwards, the new certificates must be served
-    within 100 seconds, and all components must be healthy again. Otherwise, the old files are restored, and no other control
-    plane node is changed in this run.
-  - For etcd on machines of its own, the key of the CA may be on one host only. The others send it their requests; no key is
-    copied.
-  - A certificate keeps its subject, names and usages, and gets a new key. It is valid for a year, or for as long as it was before
-    if that is longer, but not beyond its CA. Names and addresses that clients use and that a serving certificate lacks are added.
-    Refused if the CA has expired or is missing.
-  - A certificate that another CA signed is only replaced, and names are only added, if all other control plane nodes and kubelets
-    trust the CA of this node.
+  - Renews the control plane certificates and kubeconfigs of one node with its own kubeadm. If kubeadm cannot renew a
+    file (other directories, no kubeadm, an empty kubeconfig, a key that does not match), openssl signs a new
+    certificate with the CA key.
+  - Needs neither the API server nor etcd. Refused if the clocks of the node and the controller differ by more than 30
+    seconds.
+  - All files are backed up on the node before they are overwritten. Afterwards, each certificate must match its key, be
+    signed by its CA, be valid long enough and have all its previous alternative names. Otherwise, all old files are
+    restored.
+  - If no certificate is expired or damaged yet, the cluster keeps working during the renewal. Before any change, all
+    reachable API servers must be ready and all etcd voters must answer a linearizable read. Afterwards, the new
+    certificates must be served within 100 seconds, and all components must be healthy again. Otherwise, the old files
+    are restored, and no other control plane node is changed in this run.
+  - For etcd on machines of its own, the key of the CA may be on one host only. The others send it their requests; no
+    key is copied.
+  - A certificate keeps its subject, names and usages, and gets a new key. It is valid for a year, or for as long as it
+    was before if that is longer, but not beyond its CA. Names and addresses that clients use and that a serving
+    certificate lacks are added. Refused if the CA has expired or is missing.
+  - A certificate that another CA signed is only replaced, and names are only added, if all other control plane nodes
+    and kubelets trust the CA of this node.
 options:
   within:
     description:
@@ -50,6 +53,25 @@ EXAMPLES = r"""
 - name: Renew and verify the certificates of a control plane node
   kuberevive.cluster.certs_renew:
     within: 60d
+  register: repair
+
+- name: Show what was changed, and where the earlier files are
+  ansible.builtin.debug:
+    msg:
+      changes: "{{ repair.lines }}"
+      saved_in: "{{ repair.backup | default('') }}"
+  when: repair is changed
+
+- name: Only check whether the node needs this repair
+  kuberevive.cluster.certs_renew:
+    within: 60d
+  check_mode: true
+  register: preview
+
+- name: Fail with the findings if it does
+  ansible.builtin.fail:
+    msg: "{{ preview.findings | map(attribute='summary') | join('; ') }}"
+  when: preview.findings | length > 0
 """
 
 RETURN = r"""

@@ -9,13 +9,14 @@ module: cluster_nodes
 short_description: Find the nodes of a cluster, and write an inventory of them
 version_added: 1.0.0
 description:
-  - Evaluates what M(kuberevive.cluster.node_info) has read in this run. The nodes are those that an API server lists, or the records of
-    etcd if no API server responds, and the members of etcd.
+  - Evaluates what M(kuberevive.cluster.node_info) has read in this run. The nodes are those that an API server lists,
+    or the records of etcd if no API server responds, and the members of etcd.
   - The names of the inspected hosts in the inventory must be their addresses.
 options:
   path:
     description:
-      - Write an inventory to this file, with the login of this run but without passwords. An existing file is never overwritten.
+      - Write an inventory to this file, with the login of this run but without passwords. An existing file is never
+        overwritten.
       - Without it, only return the nodes that were not inspected yet.
     type: path
 attributes:
@@ -27,10 +28,19 @@ extends_documentation_fragment:
 """
 
 EXAMPLES = r"""
+- name: Inspect every node
+  kuberevive.cluster.node_info:
+
 - name: Find the other nodes
   kuberevive.cluster.cluster_nodes:
   register: found
   run_once: true
+
+- name: Add them to a group for the next play
+  ansible.builtin.add_host:
+    name: "{{ item }}"
+    groups: [discovered]
+  loop: "{{ found.new }}"
 """
 
 RETURN = r"""

@@ -9,11 +9,11 @@ module: component_restart
 short_description: Restart kube-apiserver so that it uses the certificates and keys on disk
 version_added: 0.1.0
 description:
-  - Stops the container with crictl, docker or ctr (TERM, then KILL after 30 seconds); the kubelet starts a new one. A systemd
-    unit is restarted by systemd with the same time limits.
+  - Stops the container with crictl, docker or ctr (TERM, then KILL after 30 seconds); the kubelet starts a new one. A
+    systemd unit is restarted by systemd with the same time limits.
   - Waits until the new kube-apiserver is ready at its own address and its certificate is valid.
-  - Refused if the unit is masked. For a static pod, refused if the kubelet is not running (it would not be started again) or if
-    the node has no client of the container runtime.
+  - Refused if the unit is masked. For a static pod, refused if the kubelet is not running (it would not be started
+    again) or if the node has no client of the container runtime.
 options:
   allow:
     description:
@@ -27,7 +27,25 @@ extends_documentation_fragment:
 
 EXAMPLES = r"""
 - name: Restart kube-apiserver so that it uses the certificates and keys on disk
-  kuberevive.cluster.component_restart: {}
+  kuberevive.cluster.component_restart:
+  register: repair
+
+- name: Show what was changed, and where the earlier files are
+  ansible.builtin.debug:
+    msg:
+      changes: "{{ repair.lines }}"
+      saved_in: "{{ repair.backup | default('') }}"
+  when: repair is changed
+
+- name: Only check whether the node needs this repair
+  kuberevive.cluster.component_restart:
+  check_mode: true
+  register: preview
+
+- name: Fail with the findings if it does
+  ansible.builtin.fail:
+    msg: "{{ preview.findings | map(attribute='summary') | join('; ') }}"
+  when: preview.findings | length > 0
 """
 
 RETURN = r"""

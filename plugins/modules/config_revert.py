@@ -6,16 +6,17 @@ from __future__ import annotations
 
 DOCUMENTATION = r"""
 module: config_revert
-short_description: Take back a bad edit of a manifest, a unit, or the configuration of the kubelet or the container runtime
+short_description: Take back a bad edit of a manifest, a unit, or the configuration of the kubelet or the container
+  runtime
 version_added: 1.1.0
 description:
-  - Needs the consent C(config.revert), which shows the lines that change. Up to three ways are tried, first the one that keeps
-    most of the edit. It corrects the syntax or a spelling, mounts a file, takes back the flag or setting that the component
-    complains about, or returns to a configuration that is known to work.
-  - The files are backed up. If the component does not come up and stay up, they are restored. So they are if the component was
-    running before, and the findings stay for a minute.
-  - What protects the cluster or its data, such as authorization, encryption and the data directory of etcd, is only taken back if
-    a configuration that is known to work says so.
+  - Needs the consent C(config.revert), which shows the lines that change. Up to three ways are tried, first the one
+    that keeps most of the edit. It corrects the syntax or a spelling, mounts a file, takes back the flag or setting
+    that the component complains about, or returns to a configuration that is known to work.
+  - The files are backed up. If the component does not come up and stay up, they are restored. So they are if the
+    component was running before, and the findings stay for a minute.
+  - What protects the cluster or its data, such as authorization, encryption and the data directory of etcd, is only
+    taken back if a configuration that is known to work says so.
 options:
   allow:
     description:
@@ -28,7 +29,25 @@ extends_documentation_fragment:
 
 EXAMPLES = r"""
 - name: Take back a bad edit of a manifest, a unit, or the configuration of the kubelet or the container runtime
-  kuberevive.cluster.config_revert: {}
+  kuberevive.cluster.config_revert:
+  register: repair
+
+- name: Show what was changed, and where the earlier files are
+  ansible.builtin.debug:
+    msg:
+      changes: "{{ repair.lines }}"
+      saved_in: "{{ repair.backup | default('') }}"
+  when: repair is changed
+
+- name: Only check whether the node needs this repair
+  kuberevive.cluster.config_revert:
+  check_mode: true
+  register: preview
+
+- name: Fail with the findings if it does
+  ansible.builtin.fail:
+    msg: "{{ preview.findings | map(attribute='summary') | join('; ') }}"
+  when: preview.findings | length > 0
 """
 
 RETURN = r"""

@@ -9,8 +9,9 @@ module: container_remove
 short_description: Remove exited containers whose sandbox or layer is lost
 version_added: 1.0.0
 description:
-  - If Docker has such a container, an old kubelet exits, or does not start its pod. Only containers of Kubernetes that have
-    exited are removed, as the garbage collection of the kubelet would do. Their logs are moved to the backup directory.
+  - If Docker has such a container, an old kubelet exits, or does not start its pod. Only containers of Kubernetes that
+    have exited are removed, as the garbage collection of the kubelet would do. Their logs are moved to the backup
+    directory.
 options:
   allow:
     description:
@@ -23,7 +24,25 @@ extends_documentation_fragment:
 
 EXAMPLES = r"""
 - name: Remove exited containers whose sandbox or layer is lost
-  kuberevive.cluster.container_remove: {}
+  kuberevive.cluster.container_remove:
+  register: repair
+
+- name: Show what was changed, and where the earlier files are
+  ansible.builtin.debug:
+    msg:
+      changes: "{{ repair.lines }}"
+      saved_in: "{{ repair.backup | default('') }}"
+  when: repair is changed
+
+- name: Only check whether the node needs this repair
+  kuberevive.cluster.container_remove:
+  check_mode: true
+  register: preview
+
+- name: Fail with the findings if it does
+  ansible.builtin.fail:
+    msg: "{{ preview.findings | map(attribute='summary') | join('; ') }}"
+  when: preview.findings | length > 0
 """
 
 RETURN = r"""

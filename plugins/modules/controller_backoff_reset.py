@@ -9,9 +9,10 @@ module: controller_backoff_reset
 short_description: Restart the kubelet to reset the CrashLoopBackOff of controllers
 version_added: 0.1.0
 description:
-  - The kubelet keeps the back-off delay of up to five minutes only in memory. Its restart does not affect running containers.
-  - Only planned if the cause of the crashes of kube-controller-manager or kube-scheduler is repaired; usually, that was an API
-    server that did not answer.
+  - The kubelet keeps the back-off delay of up to five minutes only in memory. Its restart does not affect running
+    containers.
+  - Only planned if the cause of the crashes of kube-controller-manager or kube-scheduler is repaired; usually, that was
+    an API server that did not answer.
 options:
   allow:
     description:
@@ -25,7 +26,25 @@ extends_documentation_fragment:
 
 EXAMPLES = r"""
 - name: Restart the kubelet to reset the CrashLoopBackOff of controllers
-  kuberevive.cluster.controller_backoff_reset: {}
+  kuberevive.cluster.controller_backoff_reset:
+  register: repair
+
+- name: Show what was changed, and where the earlier files are
+  ansible.builtin.debug:
+    msg:
+      changes: "{{ repair.lines }}"
+      saved_in: "{{ repair.backup | default('') }}"
+  when: repair is changed
+
+- name: Only check whether the node needs this repair
+  kuberevive.cluster.controller_backoff_reset:
+  check_mode: true
+  register: preview
+
+- name: Fail with the findings if it does
+  ansible.builtin.fail:
+    msg: "{{ preview.findings | map(attribute='summary') | join('; ') }}"
+  when: preview.findings | length > 0
 """
 
 RETURN = r"""

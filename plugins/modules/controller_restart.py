@@ -9,11 +9,11 @@ module: controller_restart
 short_description: Restart kube-controller-manager and kube-scheduler after their kubeconfigs were renewed
 version_added: 0.1.0
 description:
-  - Both read their kubeconfig only at startup. After a renewal, they keep running with the expired certificate, and the API
-    server rejects them (401) until they are restarted.
-  - Stops the containers with crictl, docker or ctr (TERM, then KILL after 30 seconds); the kubelet starts new ones. Units are
-    restarted by systemd. kube-controller-manager is restarted last, and only if there is another leader or at least 80 % of the
-    reachable nodes send heartbeats, because a new leader evicts the pods of the others.
+  - Both read their kubeconfig only at startup. After a renewal, they keep running with the expired certificate, and the
+    API server rejects them (401) until they are restarted.
+  - Stops the containers with crictl, docker or ctr (TERM, then KILL after 30 seconds); the kubelet starts new ones.
+    Units are restarted by systemd. kube-controller-manager is restarted last, and only if there is another leader or at
+    least 80 % of the reachable nodes send heartbeats, because a new leader evicts the pods of the others.
   - Waits until the new ones are running and the API server accepts them.
 options:
   allow:
@@ -28,7 +28,25 @@ extends_documentation_fragment:
 
 EXAMPLES = r"""
 - name: Restart kube-controller-manager and kube-scheduler after their kubeconfigs were renewed
-  kuberevive.cluster.controller_restart: {}
+  kuberevive.cluster.controller_restart:
+  register: repair
+
+- name: Show what was changed, and where the earlier files are
+  ansible.builtin.debug:
+    msg:
+      changes: "{{ repair.lines }}"
+      saved_in: "{{ repair.backup | default('') }}"
+  when: repair is changed
+
+- name: Only check whether the node needs this repair
+  kuberevive.cluster.controller_restart:
+  check_mode: true
+  register: preview
+
+- name: Fail with the findings if it does
+  ansible.builtin.fail:
+    msg: "{{ preview.findings | map(attribute='summary') | join('; ') }}"
+  when: preview.findings | length > 0
 """
 
 RETURN = r"""

@@ -9,10 +9,10 @@ module: directory_restore
 short_description: Give a control plane node whose /etc/kubernetes was deleted its manifests again
 version_added: 1.2.0
 description:
-  - They come from the backup. Without one, those of etcd and the control plane are made of their mirror pods, which are read from
-    the files of etcd on that node. Other static pods, and fields that kubeadm does not write, are then lost.
-  - Nothing is stopped, and etcd keeps its data. Later phases restore what the manifests name. The keys come from another node, a
-    copy or the backup, or are made anew with the consent C(pki.new_keys).
+  - They come from the backup. Without one, those of etcd and the control plane are made of their mirror pods, which are
+    read from the files of etcd on that node. Other static pods, and fields that kubeadm does not write, are then lost.
+  - Nothing is stopped, and etcd keeps its data. Later phases restore what the manifests name. The keys come from
+    another node, a copy or the backup, or are made anew with the consent C(pki.new_keys).
   - Needs the consent C(kubelet.manifest_generated).
 options:
   allow:
@@ -26,7 +26,25 @@ extends_documentation_fragment:
 
 EXAMPLES = r"""
 - name: Give a control plane node whose /etc/kubernetes was deleted its manifests again
-  kuberevive.cluster.directory_restore: {}
+  kuberevive.cluster.directory_restore:
+  register: repair
+
+- name: Show what was changed, and where the earlier files are
+  ansible.builtin.debug:
+    msg:
+      changes: "{{ repair.lines }}"
+      saved_in: "{{ repair.backup | default('') }}"
+  when: repair is changed
+
+- name: Only check whether the node needs this repair
+  kuberevive.cluster.directory_restore:
+  check_mode: true
+  register: preview
+
+- name: Fail with the findings if it does
+  ansible.builtin.fail:
+    msg: "{{ preview.findings | map(attribute='summary') | join('; ') }}"
+  when: preview.findings | length > 0
 """
 
 RETURN = r"""

@@ -9,12 +9,12 @@ module: disk_space
 short_description: Free space on a full disk
 version_added: 0.1.0
 description:
-  - Removes files that are safe to remove, in a fixed order, until the target is reached - rotated logs, archived journal files,
-    package caches, core dumps, oversized container and system logs, exited containers. If an etcd member is lost, the target
-    includes the room that its replacement needs.
+  - Removes files that are safe to remove, in a fixed order, until the target is reached - rotated logs, archived
+    journal files, package caches, core dumps, oversized container and system logs, exited containers. If an etcd member
+    is lost, the target includes the room that its replacement needs.
   - The result lists every file with its size. Only files are removed, selected by pattern and age, never directories.
-  - Never touches images, volumes, data of pods, the storage of the container runtime or etcd data. If that is not enough, the
-    largest remaining files are listed.
+  - Never touches images, volumes, data of pods, the storage of the container runtime or etcd data. If that is not
+    enough, the largest remaining files are listed.
 options:
   allow:
     description:
@@ -28,7 +28,25 @@ extends_documentation_fragment:
 
 EXAMPLES = r"""
 - name: Free space on a full disk
-  kuberevive.cluster.disk_space: {}
+  kuberevive.cluster.disk_space:
+  register: repair
+
+- name: Show what was changed, and where the earlier files are
+  ansible.builtin.debug:
+    msg:
+      changes: "{{ repair.lines }}"
+      saved_in: "{{ repair.backup | default('') }}"
+  when: repair is changed
+
+- name: Only check whether the node needs this repair
+  kuberevive.cluster.disk_space:
+  check_mode: true
+  register: preview
+
+- name: Fail with the findings if it does
+  ansible.builtin.fail:
+    msg: "{{ preview.findings | map(attribute='summary') | join('; ') }}"
+  when: preview.findings | length > 0
 """
 
 RETURN = r"""

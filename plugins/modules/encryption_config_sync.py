@@ -9,8 +9,8 @@ module: encryption_config_sync
 short_description: Restore the encryption configuration of an API server that decrypts the records in etcd
 version_added: 0.1.0
 description:
-  - Fetches the configuration from the control plane node whose keys decrypt the records, encrypted for a temporary certificate.
-    Backs up the old file, writes the new one with the same mode and owner, and restarts kube-apiserver.
+  - Fetches the configuration from the control plane node whose keys decrypt the records, encrypted for a temporary
+    certificate. Backs up the old file, writes the new one with the same mode and owner, and restarts kube-apiserver.
   - Keys are only kept in the memory of this process, never in a result, an argument or a file on the controller.
 options:
   allow:
@@ -25,7 +25,25 @@ extends_documentation_fragment:
 
 EXAMPLES = r"""
 - name: Restore the encryption configuration of an API server that decrypts the records in etcd
-  kuberevive.cluster.encryption_config_sync: {}
+  kuberevive.cluster.encryption_config_sync:
+  register: repair
+
+- name: Show what was changed, and where the earlier files are
+  ansible.builtin.debug:
+    msg:
+      changes: "{{ repair.lines }}"
+      saved_in: "{{ repair.backup | default('') }}"
+  when: repair is changed
+
+- name: Only check whether the node needs this repair
+  kuberevive.cluster.encryption_config_sync:
+  check_mode: true
+  register: preview
+
+- name: Fail with the findings if it does
+  ansible.builtin.fail:
+    msg: "{{ preview.findings | map(attribute='summary') | join('; ') }}"
+  when: preview.findings | length > 0
 """
 
 RETURN = r"""

@@ -9,8 +9,8 @@ module: encryption_proof
 short_description: Find out which encryption key decrypts which record in etcd
 version_added: 0.1.0
 description:
-  - Fetches the C(EncryptionConfiguration) of each control plane node and every copy next to it, encrypted by the node to a temporary
-    certificate of this run. The keys exist only in the memory of the process that runs the task.
+  - Fetches the C(EncryptionConfiguration) of each control plane node and every copy next to it, encrypted by the node
+    to a temporary certificate of this run. The keys exist only in the memory of the process that runs the task.
   - Then reads the records of every covered resource from etcd, in pages, at one revision, and tries every known key on
     their first block. The first node whose etcd answers is enough.
   - Only fingerprints, counts and names of records are kept, for M(kuberevive.cluster.judge).
@@ -37,15 +37,25 @@ attributes:
     description: Can run in check_mode; it reads only.
     support: full
 notes:
-  - Needs C(openssl) and C(curl) on the control plane nodes, and Python's cryptography 44 or newer and PyNaCl on the controller.
+  - Needs C(openssl) and C(curl) on the control plane nodes, and Python's cryptography 44 or newer and PyNaCl on the
+    controller.
   - Never reports a change, never fails. If there is no proof, the result gives the reason.
 extends_documentation_fragment:
   - kuberevive.cluster.action
 """
 
 EXAMPLES = r"""
+- name: Inspect every node
+  kuberevive.cluster.node_info:
+
 - name: Find out which key decrypts which record
   kuberevive.cluster.encryption_proof:
+  run_once: true
+  register: proof
+
+- name: Show how many records no key decrypts
+  ansible.builtin.debug:
+    msg: "{{ proof.msg }}"
   run_once: true
 """
 

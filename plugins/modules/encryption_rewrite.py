@@ -9,11 +9,11 @@ module: encryption_rewrite
 short_description: Re-encrypt records that API servers wrote with different keys, so that one key decrypts all of them
 version_added: 0.1.0
 description:
-  - First, all control plane nodes get a configuration with all keys. Then kube-apiserver rewrites all records that are not
-    encrypted with the most frequent key. Then all control plane nodes get the configuration with only this key. The API servers
-    are restarted one at a time, each once the one before it is ready.
-  - If the padding of a record is valid with another key of the same name by accident, the record is rewritten directly in etcd,
-    in a transaction that only succeeds if the record is unchanged.
+  - First, all control plane nodes get a configuration with all keys. Then kube-apiserver rewrites all records that are
+    not encrypted with the most frequent key. Then all control plane nodes get the configuration with only this key. The
+    API servers are restarted one at a time, each once the one before it is ready.
+  - If the padding of a record is valid with another key of the same name by accident, the record is rewritten directly
+    in etcd, in a transaction that only succeeds if the record is unchanged.
   - The next run continues after an interrupted one. Keys are only kept in the memory of this process.
 options:
   allow:
@@ -28,7 +28,27 @@ extends_documentation_fragment:
 
 EXAMPLES = r"""
 - name: Re-encrypt records that API servers wrote with different keys, so that one key decrypts all of them
-  kuberevive.cluster.encryption_rewrite: {}
+  kuberevive.cluster.encryption_rewrite:
+    allow: [apiserver.encryption_mixed_keys] # read in docs/safety.md what this consent allows
+  register: repair
+
+- name: Show what was changed, and where the earlier files are
+  ansible.builtin.debug:
+    msg:
+      changes: "{{ repair.lines }}"
+      saved_in: "{{ repair.backup | default('') }}"
+  when: repair is changed
+
+- name: Only check whether the node needs this repair
+  kuberevive.cluster.encryption_rewrite:
+    allow: [apiserver.encryption_mixed_keys] # read in docs/safety.md what this consent allows
+  check_mode: true
+  register: preview
+
+- name: Fail with the findings if it does
+  ansible.builtin.fail:
+    msg: "{{ preview.findings | map(attribute='summary') | join('; ') }}"
+  when: preview.findings | length > 0
 """
 
 RETURN = r"""

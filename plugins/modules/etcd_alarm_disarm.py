@@ -9,9 +9,11 @@ module: etcd_alarm_disarm
 short_description: Disarm the CORRUPT alarm of etcd
 version_added: 1.0.0
 description:
-  - Only if a majority of more than one has the same data, by its hash, and all other members are stopped until they are replaced.
-  - If the data of a member differs from that of a majority, or belongs to another cluster, it is stopped first, with the consent
-    C(etcd.data_corrupt). Afterwards, M(kuberevive.cluster.etcd_member_replace) replaces it. Its data is kept.
+  - Only if a majority of more than one has the same data, by its hash, and all other members are stopped until they are
+    replaced.
+  - If the data of a member differs from that of a majority, or belongs to another cluster, it is stopped first, with
+    the consent C(etcd.data_corrupt). Afterwards, M(kuberevive.cluster.etcd_member_replace) replaces it. Its data is
+    kept.
 options:
   allow:
     description:
@@ -24,7 +26,25 @@ extends_documentation_fragment:
 
 EXAMPLES = r"""
 - name: Disarm the CORRUPT alarm of etcd
-  kuberevive.cluster.etcd_alarm_disarm: {}
+  kuberevive.cluster.etcd_alarm_disarm:
+  register: repair
+
+- name: Show what was changed, and where the earlier files are
+  ansible.builtin.debug:
+    msg:
+      changes: "{{ repair.lines }}"
+      saved_in: "{{ repair.backup | default('') }}"
+  when: repair is changed
+
+- name: Only check whether the node needs this repair
+  kuberevive.cluster.etcd_alarm_disarm:
+  check_mode: true
+  register: preview
+
+- name: Fail with the findings if it does
+  ansible.builtin.fail:
+    msg: "{{ preview.findings | map(attribute='summary') | join('; ') }}"
+  when: preview.findings | length > 0
 """
 
 RETURN = r"""

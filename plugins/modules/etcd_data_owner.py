@@ -9,8 +9,9 @@ module: etcd_data_owner
 short_description: Give the data of an etcd member to the user that etcd runs as
 version_added: 1.0.0
 description:
-  - That is the user that the manifest (C(runAsUser)) or the systemd unit (C(User=)) names. Directories get the mode 0700. The
-    earlier owners and modes are written to C(etcd-owners) in the backup directory. The content is not changed.
+  - That is the user that the manifest (C(runAsUser)) or the systemd unit (C(User=)) names. Directories get the mode
+    0700. The earlier owners and modes are written to C(etcd-owners) in the backup directory. The content is not
+    changed.
   - Restarts the kubelet, because it would wait up to five minutes before it started etcd again.
 options:
   allow:
@@ -24,7 +25,25 @@ extends_documentation_fragment:
 
 EXAMPLES = r"""
 - name: Give the data of an etcd member to the user that etcd runs as
-  kuberevive.cluster.etcd_data_owner: {}
+  kuberevive.cluster.etcd_data_owner:
+  register: repair
+
+- name: Show what was changed, and where the earlier files are
+  ansible.builtin.debug:
+    msg:
+      changes: "{{ repair.lines }}"
+      saved_in: "{{ repair.backup | default('') }}"
+  when: repair is changed
+
+- name: Only check whether the node needs this repair
+  kuberevive.cluster.etcd_data_owner:
+  check_mode: true
+  register: preview
+
+- name: Fail with the findings if it does
+  ansible.builtin.fail:
+    msg: "{{ preview.findings | map(attribute='summary') | join('; ') }}"
+  when: preview.findings | length > 0
 """
 
 RETURN = r"""

@@ -9,12 +9,13 @@ module: etcd_defragment
 short_description: Compact and defragment etcd after its NOSPACE alarm
 version_added: 1.0.0
 description:
-  - Compacts the history up to the current revision, as kube-apiserver does every few minutes. Then defragments one member at a
-    time, the leader last, and disarms the alarm. A member answers no liveness probe meanwhile, so after 20 seconds the kubelet of
-    its node is suspended until it has finished. Members are not defragmented if only a higher quota helps.
-  - At the end, a value is written and deleted. If etcd still rejects writes, its current data fills the quota. With the consent
-    C(etcd.quota_raise), C(--quota-backend-bytes) is doubled in the manifests, up to 8 GiB, one member at a time, and only while
-    all members answer. Without it, the task fails and names the resource that takes the most.
+  - Compacts the history up to the current revision, as kube-apiserver does every few minutes. Then defragments one
+    member at a time, the leader last, and disarms the alarm. A member answers no liveness probe meanwhile, so after 20
+    seconds the kubelet of its node is suspended until it has finished. Members are not defragmented if only a higher
+    quota helps.
+  - At the end, a value is written and deleted. If etcd still rejects writes, its current data fills the quota. With the
+    consent C(etcd.quota_raise), C(--quota-backend-bytes) is doubled in the manifests, up to 8 GiB, one member at a
+    time, and only while all members answer. Without it, the task fails and names the resource that takes the most.
 options:
   allow:
     description:
@@ -27,7 +28,25 @@ extends_documentation_fragment:
 
 EXAMPLES = r"""
 - name: Compact and defragment etcd after its NOSPACE alarm
-  kuberevive.cluster.etcd_defragment: {}
+  kuberevive.cluster.etcd_defragment:
+  register: repair
+
+- name: Show what was changed, and where the earlier files are
+  ansible.builtin.debug:
+    msg:
+      changes: "{{ repair.lines }}"
+      saved_in: "{{ repair.backup | default('') }}"
+  when: repair is changed
+
+- name: Only check whether the node needs this repair
+  kuberevive.cluster.etcd_defragment:
+  check_mode: true
+  register: preview
+
+- name: Fail with the findings if it does
+  ansible.builtin.fail:
+    msg: "{{ preview.findings | map(attribute='summary') | join('; ') }}"
+  when: preview.findings | length > 0
 """
 
 RETURN = r"""

@@ -9,12 +9,12 @@ module: etcd_hold
 short_description: Keep an etcd member from starting before it is replaced
 version_added: 0.1.0
 description:
-  - Stops the kubelet, moves the manifests of etcd and kube-apiserver from the manifests directory to C(kuberevive-held) next to
-    it, stops both processes, and starts the kubelet again if it was running.
-  - A systemd unit gets a drop-in C(90-kuberevive-hold.conf) with a condition that is always false, so that it does not start
-    after a reboot either.
-  - Otherwise, a first member without data would start as a new, empty cluster, and an API server without etcd would keep the
-    kubelet from starting etcd.
+  - Stops the kubelet, moves the manifests of etcd and kube-apiserver from the manifests directory to C(kuberevive-held)
+    next to it, stops both processes, and starts the kubelet again if it was running.
+  - A systemd unit gets a drop-in C(90-kuberevive-hold.conf) with a condition that is always false, so that it does not
+    start after a reboot either.
+  - Otherwise, a first member without data would start as a new, empty cluster, and an API server without etcd would
+    keep the kubelet from starting etcd.
 options:
   allow:
     description:
@@ -28,7 +28,25 @@ extends_documentation_fragment:
 
 EXAMPLES = r"""
 - name: Keep an etcd member from starting before it is replaced
-  kuberevive.cluster.etcd_hold: {}
+  kuberevive.cluster.etcd_hold:
+  register: repair
+
+- name: Show what was changed, and where the earlier files are
+  ansible.builtin.debug:
+    msg:
+      changes: "{{ repair.lines }}"
+      saved_in: "{{ repair.backup | default('') }}"
+  when: repair is changed
+
+- name: Only check whether the node needs this repair
+  kuberevive.cluster.etcd_hold:
+  check_mode: true
+  register: preview
+
+- name: Fail with the findings if it does
+  ansible.builtin.fail:
+    msg: "{{ preview.findings | map(attribute='summary') | join('; ') }}"
+  when: preview.findings | length > 0
 """
 
 RETURN = r"""

@@ -9,13 +9,13 @@ module: etcd_member_replace
 short_description: Replace an etcd member that has lost its data, after verifying the quorum
 version_added: 0.1.0
 description:
-  - Waits until the other members have a quorum, checks that there is enough disk space for the new data, and saves a verified
-    snapshot on a healthy member. Then removes the lost member, adds it again as a learner, starts it with an empty data directory
-    and promotes it to a voting member.
-  - The old C(member) directory is moved away. In the manifest, or in the file that configures the unit, only C(--initial-cluster)
-    and C(--initial-cluster-state) are changed.
-  - At the end, all members must have the same data, and a value must be written and read through the new member. Only then can
-    its API server start again.
+  - Waits until the other members have a quorum, checks that there is enough disk space for the new data, and saves a
+    verified snapshot on a healthy member. Then removes the lost member, adds it again as a learner, starts it with an
+    empty data directory and promotes it to a voting member.
+  - The old C(member) directory is moved away. In the manifest, or in the file that configures the unit, only
+    C(--initial-cluster) and C(--initial-cluster-state) are changed.
+  - At the end, all members must have the same data, and a value must be written and read through the new member. Only
+    then can its API server start again.
   - The next run continues after an interrupted one. Refused if the play works on several hosts at once (C(serial)).
 options:
   allow:
@@ -30,7 +30,25 @@ extends_documentation_fragment:
 
 EXAMPLES = r"""
 - name: Replace an etcd member that has lost its data, after verifying the quorum
-  kuberevive.cluster.etcd_member_replace: {}
+  kuberevive.cluster.etcd_member_replace:
+  register: repair
+
+- name: Show what was changed, and where the earlier files are
+  ansible.builtin.debug:
+    msg:
+      changes: "{{ repair.lines }}"
+      saved_in: "{{ repair.backup | default('') }}"
+  when: repair is changed
+
+- name: Only check whether the node needs this repair
+  kuberevive.cluster.etcd_member_replace:
+  check_mode: true
+  register: preview
+
+- name: Fail with the findings if it does
+  ansible.builtin.fail:
+    msg: "{{ preview.findings | map(attribute='summary') | join('; ') }}"
+  when: preview.findings | length > 0
 """
 
 RETURN = r"""

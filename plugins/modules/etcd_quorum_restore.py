@@ -9,28 +9,30 @@ module: etcd_quorum_restore
 short_description: Restore a lost etcd quorum from one surviving member
 version_added: 1.0.0
 description:
-  - "Stops etcd on all other control plane nodes, and makes the surviving member the only one of its cluster: etcd does that
-    itself (C(--force-new-cluster)), with a copy of the data. The copy replaces the data only after it has answered a linearizable
-    read. Its revision is raised where C(etcdutl) can do that. The previous data is moved to the backup directory."
-  - "Before that, the data of every member is copied with checksums: to its backup directory if that has room; that of the other
-    members to another control plane node if not."
-  - "If no member starts with its data, for example because the write-ahead logs are damaged, new data is made from a database
-    file or a snapshot on a control plane node, with C(etcdutl) or C(etcdctl) from the image of etcd: from the one with the
-    highest revision, or from the snapshot that C(kuberevive_etcd_snapshot) names. A file that turns out to be damaged is not
-    offered again. The backup of the run comes last, with the consent C(backup.restore=TIME)."
-  - Refused before anything is stopped if the server certificate of that member is unusable; if the cluster has a quorum, also if
-    the peer certificate of any member is.
-  - "Of a database that is damaged, or older than its log, a fresh one is made first: of all pages that are whole, and of the
-    committed requests in the log. Objects whose owner or claim is lost are changed so that no controller deletes them, also
-    encrypted ones. Where that is not possible, it needs C(etcd.objects_unprotected). The original files are only read."
-  - If the members belong to different clusters, that of the host in the consent continues. If no data is left at all, the consent
-    C(etcd.start_empty) lets the cluster begin anew.
-  - The same is done if etcd was started without its data, and the cluster is new and empty, and if C(restore-etcd.yml) asks for
-    it.
+  - "Stops etcd on all other control plane nodes, and makes the surviving member the only one of its cluster: etcd does
+    that itself (C(--force-new-cluster)), with a copy of the data. The copy replaces the data only after it has answered
+    a linearizable read. Its revision is raised where C(etcdutl) can do that. The previous data is moved to the backup
+    directory."
+  - "Before that, the data of every member is copied with checksums: to its backup directory if that has room; that of
+    the other members to another control plane node if not."
+  - "If no member starts with its data, for example because the write-ahead logs are damaged, new data is made from a
+    database file or a snapshot on a control plane node, with C(etcdutl) or C(etcdctl) from the image of etcd: from the
+    one with the highest revision, or from the snapshot that C(kuberevive_etcd_snapshot) names. A file that turns out to
+    be damaged is not offered again. The backup of the run comes last, with the consent C(backup.restore=TIME)."
+  - Refused before anything is stopped if the server certificate of that member is unusable; if the cluster has a
+    quorum, also if the peer certificate of any member is.
+  - "Of a database that is damaged, or older than its log, a fresh one is made first: of all pages that are whole, and
+    of the committed requests in the log. Objects whose owner or claim is lost are changed so that no controller deletes
+    them, also encrypted ones. Where that is not possible, it needs C(etcd.objects_unprotected). The original files are
+    only read."
+  - If the members belong to different clusters, that of the host in the consent continues. If no data is left at all,
+    the consent C(etcd.start_empty) lets the cluster begin anew.
+  - The same is done if etcd was started without its data, and the cluster is new and empty, and if C(restore-etcd.yml)
+    asks for it.
   - Afterwards, M(kuberevive.cluster.etcd_member_replace) adds the other members again, one at a time.
-  - Changes that only the other members had stored are lost, so it needs the consent C(etcd.quorum_restore=HOST) with the name of
-    the surviving member, or C(etcd.snapshot_restore=HOST:PATH) with the snapshot. One with another CA or other members also needs
-    C(etcd.snapshot_foreign), and one of which a part is destroyed C(etcd.snapshot_damaged).
+  - Changes that only the other members had stored are lost, so it needs the consent C(etcd.quorum_restore=HOST) with
+    the name of the surviving member, or C(etcd.snapshot_restore=HOST:PATH) with the snapshot. One with another CA or
+    other members also needs C(etcd.snapshot_foreign), and one of which a part is destroyed C(etcd.snapshot_damaged).
 options:
   allow:
     description:
@@ -43,7 +45,25 @@ extends_documentation_fragment:
 
 EXAMPLES = r"""
 - name: Restore a lost etcd quorum from one surviving member
-  kuberevive.cluster.etcd_quorum_restore: {}
+  kuberevive.cluster.etcd_quorum_restore:
+  register: repair
+
+- name: Show what was changed, and where the earlier files are
+  ansible.builtin.debug:
+    msg:
+      changes: "{{ repair.lines }}"
+      saved_in: "{{ repair.backup | default('') }}"
+  when: repair is changed
+
+- name: Only check whether the node needs this repair
+  kuberevive.cluster.etcd_quorum_restore:
+  check_mode: true
+  register: preview
+
+- name: Fail with the findings if it does
+  ansible.builtin.fail:
+    msg: "{{ preview.findings | map(attribute='summary') | join('; ') }}"
+  when: preview.findings | length > 0
 """
 
 RETURN = r"""

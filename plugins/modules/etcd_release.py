@@ -9,9 +9,10 @@ module: etcd_release
 short_description: Let an etcd member start again that was kept from starting
 version_added: 0.1.0
 description:
-  - Moves the unchanged manifests of etcd and kube-apiserver back to the manifests directory. For systemd units, removes the
-    drop-in that keeps them from starting, and starts them.
-  - Only planned if the data of the member is usable after all, for example because its disk was mounted in the meantime.
+  - Moves the unchanged manifests of etcd and kube-apiserver back to the manifests directory. For systemd units, removes
+    the drop-in that keeps them from starting, and starts them.
+  - Only planned if the data of the member is usable after all, for example because its disk was mounted in the
+    meantime.
 options:
   allow:
     description:
@@ -25,7 +26,25 @@ extends_documentation_fragment:
 
 EXAMPLES = r"""
 - name: Let an etcd member start again that was kept from starting
-  kuberevive.cluster.etcd_release: {}
+  kuberevive.cluster.etcd_release:
+  register: repair
+
+- name: Show what was changed, and where the earlier files are
+  ansible.builtin.debug:
+    msg:
+      changes: "{{ repair.lines }}"
+      saved_in: "{{ repair.backup | default('') }}"
+  when: repair is changed
+
+- name: Only check whether the node needs this repair
+  kuberevive.cluster.etcd_release:
+  check_mode: true
+  register: preview
+
+- name: Fail with the findings if it does
+  ansible.builtin.fail:
+    msg: "{{ preview.findings | map(attribute='summary') | join('; ') }}"
+  when: preview.findings | length > 0
 """
 
 RETURN = r"""

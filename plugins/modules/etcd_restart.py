@@ -9,9 +9,10 @@ module: etcd_restart
 short_description: Restart an etcd member whose CA was replaced
 version_added: 1.0.0
 description:
-  - etcd reads its CA only at its start. A member that serves is only stopped if the others have a quorum without it, which
-    linearizable reads confirm immediately before. Waits until it serves again.
-  - One or two members cannot spare any, so they are only restarted with the consent C(pki.ca_renew_same_key) or C(pki.new_keys).
+  - etcd reads its CA only at its start. A member that serves is only stopped if the others have a quorum without it,
+    which linearizable reads confirm immediately before. Waits until it serves again.
+  - One or two members cannot spare any, so they are only restarted with the consent C(pki.ca_renew_same_key) or
+    C(pki.new_keys).
 options:
   allow:
     description:
@@ -24,7 +25,25 @@ extends_documentation_fragment:
 
 EXAMPLES = r"""
 - name: Restart an etcd member whose CA was replaced
-  kuberevive.cluster.etcd_restart: {}
+  kuberevive.cluster.etcd_restart:
+  register: repair
+
+- name: Show what was changed, and where the earlier files are
+  ansible.builtin.debug:
+    msg:
+      changes: "{{ repair.lines }}"
+      saved_in: "{{ repair.backup | default('') }}"
+  when: repair is changed
+
+- name: Only check whether the node needs this repair
+  kuberevive.cluster.etcd_restart:
+  check_mode: true
+  register: preview
+
+- name: Fail with the findings if it does
+  ansible.builtin.fail:
+    msg: "{{ preview.findings | map(attribute='summary') | join('; ') }}"
+  when: preview.findings | length > 0
 """
 
 RETURN = r"""

@@ -10,7 +10,8 @@ short_description: Remove entries without a host from the etcd member list
 version_added: 1.0.0
 description:
   - "Also of a control plane node that the consent C(host.gone=HOST) names: it is unreachable, and will not come back."
-  - Only if nothing answers at their URLs and the other members have a quorum without them. Saves a verified snapshot first.
+  - Only if nothing answers at their URLs and the other members have a quorum without them. Saves a verified snapshot
+    first.
 options:
   allow:
     description:
@@ -23,7 +24,27 @@ extends_documentation_fragment:
 
 EXAMPLES = r"""
 - name: Remove entries without a host from the etcd member list
-  kuberevive.cluster.etcd_stale_remove: {}
+  kuberevive.cluster.etcd_stale_remove:
+    allow: [etcd.member_stale_entry] # read in docs/safety.md what this consent allows
+  register: repair
+
+- name: Show what was changed, and where the earlier files are
+  ansible.builtin.debug:
+    msg:
+      changes: "{{ repair.lines }}"
+      saved_in: "{{ repair.backup | default('') }}"
+  when: repair is changed
+
+- name: Only check whether the node needs this repair
+  kuberevive.cluster.etcd_stale_remove:
+    allow: [etcd.member_stale_entry] # read in docs/safety.md what this consent allows
+  check_mode: true
+  register: preview
+
+- name: Fail with the findings if it does
+  ansible.builtin.fail:
+    msg: "{{ preview.findings | map(attribute='summary') | join('; ') }}"
+  when: preview.findings | length > 0
 """
 
 RETURN = r"""

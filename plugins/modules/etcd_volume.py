@@ -9,8 +9,8 @@ module: etcd_volume
 short_description: Let an etcd that has its data only inside its container return to its volume
 version_added: 1.1.0
 description:
-  - Saves a verified snapshot of what it has, stops it and the API server, and sets C(--data-dir) to the path of its volume. A
-    later phase starts it if the data there is usable; otherwise it offers the best copy that it finds.
+  - Saves a verified snapshot of what it has, stops it and the API server, and sets C(--data-dir) to the path of its
+    volume. A later phase starts it if the data there is usable; otherwise it offers the best copy that it finds.
   - Refused if the running etcd has newer data than the volume, and is not a new, empty cluster. Needs the consent
     C(etcd.data_not_kept).
 options:
@@ -25,7 +25,25 @@ extends_documentation_fragment:
 
 EXAMPLES = r"""
 - name: Let an etcd that has its data only inside its container return to its volume
-  kuberevive.cluster.etcd_volume: {}
+  kuberevive.cluster.etcd_volume:
+  register: repair
+
+- name: Show what was changed, and where the earlier files are
+  ansible.builtin.debug:
+    msg:
+      changes: "{{ repair.lines }}"
+      saved_in: "{{ repair.backup | default('') }}"
+  when: repair is changed
+
+- name: Only check whether the node needs this repair
+  kuberevive.cluster.etcd_volume:
+  check_mode: true
+  register: preview
+
+- name: Fail with the findings if it does
+  ansible.builtin.fail:
+    msg: "{{ preview.findings | map(attribute='summary') | join('; ') }}"
+  when: preview.findings | length > 0
 """
 
 RETURN = r"""

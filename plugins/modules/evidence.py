@@ -9,17 +9,18 @@ module: evidence
 short_description: Collect logs and facts of the nodes, without secrets
 version_added: 1.0.0
 description:
-  - Copies the logs of the last day (kubelet, container runtime, control plane, kernel), disks and processes of a node to the controller,
-    and what M(kuberevive.cluster.node_info) has found on it.
-  - Keys, tokens, passwords and credentials in URLs are replaced on the node. Read the files before you give them to others, because a
-    log can contain secrets of an unusual form.
+  - Copies the logs of the last day (kubelet, container runtime, control plane, kernel), disks and processes of a node
+    to the controller, and what M(kuberevive.cluster.node_info) has found on it.
+  - Keys, tokens, passwords and credentials in URLs are replaced on the node. Read the files before you give them to
+    others, because a log can contain secrets of an unusual form.
 options:
   directory:
     description: Directory on the controller.
     type: path
     required: true
   pack:
-    description: Write one archive of everything that this run has collected there, with an index, instead of collecting.
+    description: Write one archive of everything that this run has collected there, with an index, instead of
+      collecting.
     type: bool
     default: false
 attributes:
@@ -31,9 +32,24 @@ extends_documentation_fragment:
 """
 
 EXAMPLES = r"""
+- name: Inspect every node
+  kuberevive.cluster.node_info:
+
 - name: Collect the logs
   kuberevive.cluster.evidence:
     directory: /srv/incidents
+
+- name: Pack the logs of all nodes
+  kuberevive.cluster.evidence:
+    directory: /srv/incidents
+    pack: true
+  run_once: true
+  register: packed
+
+- name: Show the archive to attach to the ticket
+  ansible.builtin.debug:
+    msg: "{{ packed.path }}"
+  run_once: true
 """
 
 RETURN = r"""

@@ -12,7 +12,8 @@ description:
   - Names every node, and every part of one, that could not be inspected.
 options:
   report_dir:
-    description: Directory on the controller to write C(certificates.json) and C(certificates.csv) into; none by default.
+    description: Directory on the controller to write C(certificates.json) and C(certificates.csv) into; none by
+      default.
     type: path
   quiet:
     description:
@@ -36,6 +37,12 @@ EXAMPLES = r"""
   kuberevive.cluster.expiry_calendar:
     report_dir: /var/lib/calendar
   run_once: true
+  register: calendar
+
+- name: Fail if the certificates of a node could not be read
+  ansible.builtin.fail:
+    msg: "{{ calendar.could_not_tell | join(', ') }}"
+  when: calendar.could_not_tell | length > 0
 """
 
 RETURN = r"""

@@ -9,8 +9,8 @@ module: firewall_open
 short_description: Open the ports of Kubernetes on a node for the nodes of the cluster
 version_added: 1.0.0
 description:
-  - Adds rules that accept connections from the nodes and their load balancer to the ports of etcd, kube-apiserver and the
-    kubelet, with firewalld, ufw, iptables or nftables, whichever is in charge, now and after a reboot.
+  - Adds rules that accept connections from the nodes and their load balancer to the ports of etcd, kube-apiserver and
+    the kubelet, with firewalld, ufw, iptables or nftables, whichever is in charge, now and after a reboot.
   - With nftables, the rules come first in each chain that refuses connections. They are added again after a reboot if
     nftables.service loads the file that creates the chain; otherwise the result says so.
   - Nothing is removed, flushed or turned off. If none of them closes ports on this node, no consent is asked for.
@@ -26,7 +26,27 @@ extends_documentation_fragment:
 
 EXAMPLES = r"""
 - name: Open the ports of Kubernetes on a node for the nodes of the cluster
-  kuberevive.cluster.firewall_open: {}
+  kuberevive.cluster.firewall_open:
+    allow: [network.open_ports] # read in docs/safety.md what this consent allows
+  register: repair
+
+- name: Show what was changed, and where the earlier files are
+  ansible.builtin.debug:
+    msg:
+      changes: "{{ repair.lines }}"
+      saved_in: "{{ repair.backup | default('') }}"
+  when: repair is changed
+
+- name: Only check whether the node needs this repair
+  kuberevive.cluster.firewall_open:
+    allow: [network.open_ports] # read in docs/safety.md what this consent allows
+  check_mode: true
+  register: preview
+
+- name: Fail with the findings if it does
+  ansible.builtin.fail:
+    msg: "{{ preview.findings | map(attribute='summary') | join('; ') }}"
+  when: preview.findings | length > 0
 """
 
 RETURN = r"""

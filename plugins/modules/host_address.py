@@ -9,10 +9,10 @@ module: host_address
 short_description: Give a node its old IP address back until the next boot
 version_added: 1.0.0
 description:
-  - Adds the address that etcd, kube-apiserver or the kubelet are configured with to the interface that has another address of the
-    same network. The new address stays. Needs the consent C(host.address_changed).
-  - Refused if another node has the address, or if anything answers there, asked from this node and from the other control plane
-    nodes.
+  - Adds the address that etcd, kube-apiserver or the kubelet are configured with to the interface that has another
+    address of the same network. The new address stays. Needs the consent C(host.address_changed).
+  - Refused if another node has the address, or if anything answers there, asked from this node and from the other
+    control plane nodes.
   - The configuration of the network is not changed. Add the address there, or reserve it on the DHCP server.
 options:
   allow:
@@ -26,7 +26,25 @@ extends_documentation_fragment:
 
 EXAMPLES = r"""
 - name: Give a node its old IP address back until the next boot
-  kuberevive.cluster.host_address: {}
+  kuberevive.cluster.host_address:
+  register: repair
+
+- name: Show what was changed, and where the earlier files are
+  ansible.builtin.debug:
+    msg:
+      changes: "{{ repair.lines }}"
+      saved_in: "{{ repair.backup | default('') }}"
+  when: repair is changed
+
+- name: Only check whether the node needs this repair
+  kuberevive.cluster.host_address:
+  check_mode: true
+  register: preview
+
+- name: Fail with the findings if it does
+  ansible.builtin.fail:
+    msg: "{{ preview.findings | map(attribute='summary') | join('; ') }}"
+  when: preview.findings | length > 0
 """
 
 RETURN = r"""

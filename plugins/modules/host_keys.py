@@ -10,8 +10,8 @@ short_description: Accept the SSH host key that a node currently presents
 version_added: 1.0.0
 description:
   - Writes the host keys of the node to a file of their own, and returns the options with which SSH uses it.
-  - A node that the operator's C(~/.ssh/known_hosts) already has keeps its key from there. If the node then presents a different key,
-    the login is refused.
+  - A node that the operator's C(~/.ssh/known_hosts) already has keeps its key from there. If the node then presents a
+    different key, the login is refused.
 options:
   path:
     description: The file on the controller. Keys are added to it.
@@ -30,6 +30,10 @@ EXAMPLES = r"""
   kuberevive.cluster.host_keys:
     path: inventory/my.known_hosts
   register: keys
+
+- name: Log in with that host key from now on
+  ansible.builtin.set_fact:
+    ansible_ssh_common_args: "{{ keys.ssh_common_args }}"
 """
 
 RETURN = r"""

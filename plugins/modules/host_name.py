@@ -9,7 +9,8 @@ module: host_name
 short_description: Restore the host name under which a node joined the cluster
 version_added: 1.0.0
 description:
-  - Uses the name in the kubelet's client certificate, now and after a reboot. Refused if another host may have this name.
+  - Uses the name in the kubelet's client certificate, now and after a reboot. Refused if another host may have this
+    name.
   - Stops the kubelet first, and starts it again if it was running; otherwise, use M(kuberevive.cluster.kubelet_start).
 options:
   allow:
@@ -23,7 +24,25 @@ extends_documentation_fragment:
 
 EXAMPLES = r"""
 - name: Restore the host name under which a node joined the cluster
-  kuberevive.cluster.host_name: {}
+  kuberevive.cluster.host_name:
+  register: repair
+
+- name: Show what was changed, and where the earlier files are
+  ansible.builtin.debug:
+    msg:
+      changes: "{{ repair.lines }}"
+      saved_in: "{{ repair.backup | default('') }}"
+  when: repair is changed
+
+- name: Only check whether the node needs this repair
+  kuberevive.cluster.host_name:
+  check_mode: true
+  register: preview
+
+- name: Fail with the findings if it does
+  ansible.builtin.fail:
+    msg: "{{ preview.findings | map(attribute='summary') | join('; ') }}"
+  when: preview.findings | length > 0
 """
 
 RETURN = r"""

@@ -9,8 +9,8 @@ module: hosts_entry
 short_description: Add the API server's name to /etc/hosts
 version_added: 1.0.0
 description:
-  - Uses the address that the other nodes have there. Refused if none of them has one, or if they differ. If each control plane
-    node uses its own API server by that name, as with sealos, so does this one.
+  - Uses the address that the other nodes have there. Refused if none of them has one, or if they differ. If each
+    control plane node uses its own API server by that name, as with sealos, so does this one.
   - If cloud-init writes C(/etc/hosts) again at every boot, the result says so.
 options:
   allow:
@@ -24,7 +24,25 @@ extends_documentation_fragment:
 
 EXAMPLES = r"""
 - name: Add the API server's name to /etc/hosts
-  kuberevive.cluster.hosts_entry: {}
+  kuberevive.cluster.hosts_entry:
+  register: repair
+
+- name: Show what was changed, and where the earlier files are
+  ansible.builtin.debug:
+    msg:
+      changes: "{{ repair.lines }}"
+      saved_in: "{{ repair.backup | default('') }}"
+  when: repair is changed
+
+- name: Only check whether the node needs this repair
+  kuberevive.cluster.hosts_entry:
+  check_mode: true
+  register: preview
+
+- name: Fail with the findings if it does
+  ansible.builtin.fail:
+    msg: "{{ preview.findings | map(attribute='summary') | join('; ') }}"
+  when: preview.findings | length > 0
 """
 
 RETURN = r"""

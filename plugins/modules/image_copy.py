@@ -9,15 +9,16 @@ module: image_copy
 short_description: Copy missing or damaged images of the control plane from another node
 version_added: 1.0.0
 description:
-  - "Exports an image that the kubelet cannot pull from the container runtime of another node, and imports and pins it under the
-    same name. The other images of the static pods and of kube-system follow if missing: the kubelet only names them once it has
-    the pause image. Then a pause container must run."
-  - Images are never renamed. A damaged one is removed, with the files of its exited containers, when a copy with the same ID is
-    on the node; not while a container of it is running. A damaged layer that other images share is not replaced.
+  - "Exports an image that the kubelet cannot pull from the container runtime of another node, and imports and pins it
+    under the same name. The other images of the static pods and of kube-system follow if missing: the kubelet only
+    names them once it has the pause image. Then a pause container must run."
+  - Images are never renamed. A damaged one is removed, with the files of its exited containers, when a copy with the
+    same ID is on the node; not while a container of it is running. A damaged layer that other images share is not
+    replaced.
   - If containerd cannot import it because of snapshot directories that its database has forgotten, these are moved to
     C(kuberevive-RUN) in its directory.
-  - After an interrupted pull, a kubelet with C(KubeletEnsureSecretPulledImages) gives the image to no pod. Its record of that
-    pull is moved to the run directory, unless it names credentials.
+  - After an interrupted pull, a kubelet with C(KubeletEnsureSecretPulledImages) gives the image to no pod. Its record
+    of that pull is moved to the run directory, unless it names credentials.
   - Restarts the kubelet, because it would wait up to five minutes before it tried again.
 options:
   allow:
@@ -31,7 +32,25 @@ extends_documentation_fragment:
 
 EXAMPLES = r"""
 - name: Copy missing or damaged images of the control plane from another node
-  kuberevive.cluster.image_copy: {}
+  kuberevive.cluster.image_copy:
+  register: repair
+
+- name: Show what was changed, and where the earlier files are
+  ansible.builtin.debug:
+    msg:
+      changes: "{{ repair.lines }}"
+      saved_in: "{{ repair.backup | default('') }}"
+  when: repair is changed
+
+- name: Only check whether the node needs this repair
+  kuberevive.cluster.image_copy:
+  check_mode: true
+  register: preview
+
+- name: Fail with the findings if it does
+  ansible.builtin.fail:
+    msg: "{{ preview.findings | map(attribute='summary') | join('; ') }}"
+  when: preview.findings | length > 0
 """
 
 RETURN = r"""

@@ -9,8 +9,8 @@ module: ip_forward
 short_description: Turn on IPv4 forwarding, also after a reboot
 version_added: 1.0.0
 description:
-  - Sets C(net.ipv4.ip_forward) to 1 now, and in C(/etc/sysctl.d/zz-kuberevive.conf), which is read after all other files there.
-    Files that set it to 0 are listed and not changed.
+  - Sets C(net.ipv4.ip_forward) to 1 now, and in C(/etc/sysctl.d/zz-kuberevive.conf), which is read after all other
+    files there. Files that set it to 0 are listed and not changed.
 options:
   allow:
     description:
@@ -23,7 +23,25 @@ extends_documentation_fragment:
 
 EXAMPLES = r"""
 - name: Turn on IPv4 forwarding, also after a reboot
-  kuberevive.cluster.ip_forward: {}
+  kuberevive.cluster.ip_forward:
+  register: repair
+
+- name: Show what was changed, and where the earlier files are
+  ansible.builtin.debug:
+    msg:
+      changes: "{{ repair.lines }}"
+      saved_in: "{{ repair.backup | default('') }}"
+  when: repair is changed
+
+- name: Only check whether the node needs this repair
+  kuberevive.cluster.ip_forward:
+  check_mode: true
+  register: preview
+
+- name: Fail with the findings if it does
+  ansible.builtin.fail:
+    msg: "{{ preview.findings | map(attribute='summary') | join('; ') }}"
+  when: preview.findings | length > 0
 """
 
 RETURN = r"""

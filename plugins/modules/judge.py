@@ -18,8 +18,8 @@ options:
     elements: str
   show:
     description:
-      - What to print. V(plan) is the problems and the planned repairs, V(diagnosis) the same with the command that repairs them, V(end)
-        what was done and what is left.
+      - What to print. V(plan) is the problems and the planned repairs, V(diagnosis) the same with the command that
+        repairs them, V(end) what was done and what is left.
       - V(findings) is an alias of V(diagnosis).
     type: str
     choices: [nothing, plan, diagnosis, end, findings]
@@ -35,11 +35,19 @@ author: The Kuberevive engineers (@kuberevive)
 """
 
 EXAMPLES = r"""
+- name: Inspect every node
+  kuberevive.cluster.node_info:
+
 - name: Evaluate the results
   kuberevive.cluster.judge:
     show: plan
   run_once: true
   register: judgement
+
+- name: Stop before maintenance unless the cluster is healthy
+  ansible.builtin.fail:
+    msg: "{{ judgement.ending }}"
+  when: judgement.state != 'healthy'
 """
 
 RETURN = r"""

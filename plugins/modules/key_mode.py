@@ -9,12 +9,12 @@ module: key_mode
 short_description: Take private keys from users who do not need them
 version_added: 1.0.0
 description:
-  - "Sets the mode of private keys that only the control plane uses to 0600 if every user of the node can read them: those of its
-    CAs, of service accounts' tokens, of kube-apiserver and etcd as servers, and the kubeconfigs of kube-controller-manager and
-    kube-scheduler. A group other than that of root keeps its right to read, as a control plane that does not run as root needs
-    it."
-  - Refused for a key that a running process could not read any more, or whose component is not running, and for the keys of
-    clients and C(admin.conf), which monitoring, backups or users may have been given on purpose.
+  - "Sets the mode of private keys that only the control plane uses to 0600 if every user of the node can read them:
+    those of its CAs, of service accounts' tokens, of kube-apiserver and etcd as servers, and the kubeconfigs of
+    kube-controller-manager and kube-scheduler. A group other than that of root keeps its right to read, as a control
+    plane that does not run as root needs it."
+  - Refused for a key that a running process could not read any more, or whose component is not running, and for the
+    keys of clients and C(admin.conf), which monitoring, backups or users may have been given on purpose.
 options:
   allow:
     description:
@@ -27,7 +27,25 @@ extends_documentation_fragment:
 
 EXAMPLES = r"""
 - name: Take private keys from users who do not need them
-  kuberevive.cluster.key_mode: {}
+  kuberevive.cluster.key_mode:
+  register: repair
+
+- name: Show what was changed, and where the earlier files are
+  ansible.builtin.debug:
+    msg:
+      changes: "{{ repair.lines }}"
+      saved_in: "{{ repair.backup | default('') }}"
+  when: repair is changed
+
+- name: Only check whether the node needs this repair
+  kuberevive.cluster.key_mode:
+  check_mode: true
+  register: preview
+
+- name: Fail with the findings if it does
+  ansible.builtin.fail:
+    msg: "{{ preview.findings | map(attribute='summary') | join('; ') }}"
+  when: preview.findings | length > 0
 """
 
 RETURN = r"""

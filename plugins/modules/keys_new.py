@@ -9,12 +9,13 @@ module: keys_new
 short_description: Move the cluster to new CAs and service account keys
 version_added: 1.1.0
 description:
-  - For keys that were made anew on all control plane nodes, or that are lost everywhere. A lost one is generated in the memory of
-    the control machine, and given to all control plane nodes. What is left of the earlier files is backed up.
-  - Later phases give all nodes of the inventory the CA, issue certificates for the components and the kubelets, and renew the
-    tokens of pods. M(kuberevive.cluster.addon_follow) ends the move. Until then, a mark on the node lets each run continue it.
-  - Needs the consent C(pki.new_keys). Refused with C(--limit), and if the keys of a control plane node could not be read.
-    Kubeconfigs and tokens outside the nodes stop working.
+  - For keys that were made anew on all control plane nodes, or that are lost everywhere. A lost one is generated in the
+    memory of the control machine, and given to all control plane nodes. What is left of the earlier files is backed up.
+  - Later phases give all nodes of the inventory the CA, issue certificates for the components and the kubelets, and
+    renew the tokens of pods. M(kuberevive.cluster.addon_follow) ends the move. Until then, a mark on the node lets each
+    run continue it.
+  - Needs the consent C(pki.new_keys). Refused with C(--limit), and if the keys of a control plane node could not be
+    read. Kubeconfigs and tokens outside the nodes stop working.
 options:
   allow:
     description:
@@ -27,7 +28,25 @@ extends_documentation_fragment:
 
 EXAMPLES = r"""
 - name: Move the cluster to new CAs and service account keys
-  kuberevive.cluster.keys_new: {}
+  kuberevive.cluster.keys_new:
+  register: repair
+
+- name: Show what was changed, and where the earlier files are
+  ansible.builtin.debug:
+    msg:
+      changes: "{{ repair.lines }}"
+      saved_in: "{{ repair.backup | default('') }}"
+  when: repair is changed
+
+- name: Only check whether the node needs this repair
+  kuberevive.cluster.keys_new:
+  check_mode: true
+  register: preview
+
+- name: Fail with the findings if it does
+  ansible.builtin.fail:
+    msg: "{{ preview.findings | map(attribute='summary') | join('; ') }}"
+  when: preview.findings | length > 0
 """
 
 RETURN = r"""

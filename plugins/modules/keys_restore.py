@@ -9,15 +9,17 @@ module: keys_restore
 short_description: Restore the CAs and service account keys of the cluster on a control plane node
 version_added: 1.0.0
 description:
-  - Copies a missing, damaged or wrong certificate or key from another control plane node. It is encrypted on the way, and only
-    written if it has the public key that was judged to be right. A node that has no CA key, and needs none, does not get one.
-  - Without another node, sa.pub is derived from sa.key, and ca.crt is taken from a kubeconfig if it matches ca.key. Then the
-    control plane nodes are searched for a copy of the key. The backup of the run comes last. Keys that were replaced on all
-    control plane nodes are only put back with the consent C(pki.old_keys).
-  - If the nodes have different keys, the right one must be proven by what it has signed. Otherwise, if several nodes have the
-    same wrong key, if a control plane node was not inspected, or if the node may belong to another cluster, the consent
-    C(pki.keys_from=HOST) must name a node with the right ones. Refused during a rotation.
-  - Later phases renew the certificates that a wrong CA has signed, and restart the components that have loaded a wrong key.
+  - Copies a missing, damaged or wrong certificate or key from another control plane node. It is encrypted on the way,
+    and only written if it has the public key that was judged to be right. A node that has no CA key, and needs none,
+    does not get one.
+  - Without another node, sa.pub is derived from sa.key, and ca.crt is taken from a kubeconfig if it matches ca.key.
+    Then the control plane nodes are searched for a copy of the key. The backup of the run comes last. Keys that were
+    replaced on all control plane nodes are only put back with the consent C(pki.old_keys).
+  - If the nodes have different keys, the right one must be proven by what it has signed. Otherwise, if several nodes
+    have the same wrong key, if a control plane node was not inspected, or if the node may belong to another cluster,
+    the consent C(pki.keys_from=HOST) must name a node with the right ones. Refused during a rotation.
+  - Later phases renew the certificates that a wrong CA has signed, and restart the components that have loaded a wrong
+    key.
 options:
   allow:
     description:
@@ -30,7 +32,25 @@ extends_documentation_fragment:
 
 EXAMPLES = r"""
 - name: Restore the CAs and service account keys of the cluster on a control plane node
-  kuberevive.cluster.keys_restore: {}
+  kuberevive.cluster.keys_restore:
+  register: repair
+
+- name: Show what was changed, and where the earlier files are
+  ansible.builtin.debug:
+    msg:
+      changes: "{{ repair.lines }}"
+      saved_in: "{{ repair.backup | default('') }}"
+  when: repair is changed
+
+- name: Only check whether the node needs this repair
+  kuberevive.cluster.keys_restore:
+  check_mode: true
+  register: preview
+
+- name: Fail with the findings if it does
+  ansible.builtin.fail:
+    msg: "{{ preview.findings | map(attribute='summary') | join('; ') }}"
+  when: preview.findings | length > 0
 """
 
 RETURN = r"""

@@ -9,11 +9,11 @@ module: kubeadm_config
 short_description: Reconstruct the ConfigMap kubeadm-config from the running control plane
 version_added: 0.1.0
 description:
-  - Derives the ClusterConfiguration from the manifests, the serving certificate and the kubeconfig of this control plane node.
-    Then lets kubeadm generate manifests from it in a private directory, adds the settings that they lack, and generates them
-    again.
-  - Only if these manifests have the same flags, mounts and images as the running ones, the configuration is saved with C(kubeadm
-    init phase upload-config kubeadm). Settings that it cannot contain, such as changed probes, are listed.
+  - Derives the ClusterConfiguration from the manifests, the serving certificate and the kubeconfig of this control
+    plane node. Then lets kubeadm generate manifests from it in a private directory, adds the settings that they lack,
+    and generates them again.
+  - Only if these manifests have the same flags, mounts and images as the running ones, the configuration is saved with
+    C(kubeadm init phase upload-config kubeadm). Settings that it cannot contain, such as changed probes, are listed.
   - An existing ConfigMap is not changed.
 options:
   allow:
@@ -28,7 +28,25 @@ extends_documentation_fragment:
 
 EXAMPLES = r"""
 - name: Reconstruct the ConfigMap kubeadm-config from the running control plane
-  kuberevive.cluster.kubeadm_config: {}
+  kuberevive.cluster.kubeadm_config:
+  register: repair
+
+- name: Show what was changed, and where the earlier files are
+  ansible.builtin.debug:
+    msg:
+      changes: "{{ repair.lines }}"
+      saved_in: "{{ repair.backup | default('') }}"
+  when: repair is changed
+
+- name: Only check whether the node needs this repair
+  kuberevive.cluster.kubeadm_config:
+  check_mode: true
+  register: preview
+
+- name: Fail with the findings if it does
+  ansible.builtin.fail:
+    msg: "{{ preview.findings | map(attribute='summary') | join('; ') }}"
+  when: preview.findings | length > 0
 """
 
 RETURN = r"""

@@ -9,8 +9,10 @@ module: kubeconfig_fetch
 short_description: Copy an administrator's kubeconfig to the controller
 version_added: 1.0.0
 description:
-  - Reads C(admin.conf) of the first control plane node that has one. It is encrypted on the node, and never part of a result.
-  - As the server, it uses the first API server that responds to the controller with a valid certificate, the one in C(admin.conf) first.
+  - Reads C(admin.conf) of the first control plane node that has one. It is encrypted on the node, and never part of a
+    result.
+  - As the server, it uses the first API server that responds to the controller with a valid certificate, the one in
+    C(admin.conf) first.
   - M(kuberevive.cluster.node_info) must have inspected the nodes in this run.
 options:
   path:
@@ -26,9 +28,21 @@ extends_documentation_fragment:
 """
 
 EXAMPLES = r"""
+- name: Inspect every node
+  kuberevive.cluster.node_info:
+
 - name: Fetch the kubeconfig
   kuberevive.cluster.kubeconfig_fetch:
     path: ~/.kube/production
+  run_once: true
+  register: fetched
+
+- name: List the nodes with it
+  ansible.builtin.command:
+    argv: [kubectl, --kubeconfig, "{{ fetched.path }}", get, nodes]
+  delegate_to: localhost
+  become: false
+  changed_when: false
   run_once: true
 """
 

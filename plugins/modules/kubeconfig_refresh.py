@@ -9,11 +9,13 @@ module: kubeconfig_refresh
 short_description: Update the client certificate in old copies of admin.conf
 version_added: 0.1.0
 description:
-  - Replaces the client certificate and key in copies of admin.conf in home directories, which are never renewed otherwise.
-  - Only if the old certificate has the subject of admin.conf, was signed by the CA of this cluster and has not changed since it
-    was inspected. Other users, clusters and contexts in the file are kept; its mode becomes 0600. An empty copy that belongs to
-    root is replaced with admin.conf.
-  - A copy that another user can write is only updated with the consent C(pki.user_kubeconfig), and with the rights of that user.
+  - Replaces the client certificate and key in copies of admin.conf in home directories, which are never renewed
+    otherwise.
+  - Only if the old certificate has the subject of admin.conf, was signed by the CA of this cluster and has not changed
+    since it was inspected. Other users, clusters and contexts in the file are kept; its mode becomes 0600. An empty
+    copy that belongs to root is replaced with admin.conf.
+  - A copy that another user can write is only updated with the consent C(pki.user_kubeconfig), and with the rights of
+    that user.
   - Refused if admin.conf itself is not valid. The old file is backed up on the node.
 options:
   allow:
@@ -28,7 +30,25 @@ extends_documentation_fragment:
 
 EXAMPLES = r"""
 - name: Update the client certificate in old copies of admin.conf
-  kuberevive.cluster.kubeconfig_refresh: {}
+  kuberevive.cluster.kubeconfig_refresh:
+  register: repair
+
+- name: Show what was changed, and where the earlier files are
+  ansible.builtin.debug:
+    msg:
+      changes: "{{ repair.lines }}"
+      saved_in: "{{ repair.backup | default('') }}"
+  when: repair is changed
+
+- name: Only check whether the node needs this repair
+  kuberevive.cluster.kubeconfig_refresh:
+  check_mode: true
+  register: preview
+
+- name: Fail with the findings if it does
+  ansible.builtin.fail:
+    msg: "{{ preview.findings | map(attribute='summary') | join('; ') }}"
+  when: preview.findings | length > 0
 """
 
 RETURN = r"""

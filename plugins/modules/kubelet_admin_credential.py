@@ -9,8 +9,8 @@ module: kubelet_admin_credential
 short_description: Move cluster-admin credentials out of the kubelet's files
 version_added: 0.1.0
 description:
-  - Moves certificates of C(system:masters) or C(kubeadm:cluster-admins) and their keys from the kubelet's certificate directory
-    to the backup directory of the run on that node.
+  - Moves certificates of C(system:masters) or C(kubeadm:cluster-admins) and their keys from the kubelet's certificate
+    directory to the backup directory of the run on that node.
   - They are listed in the result. Treat them as leaked.
 options:
   allow:
@@ -25,7 +25,25 @@ extends_documentation_fragment:
 
 EXAMPLES = r"""
 - name: Move cluster-admin credentials out of the kubelet's files
-  kuberevive.cluster.kubelet_admin_credential: {}
+  kuberevive.cluster.kubelet_admin_credential:
+  register: repair
+
+- name: Show what was changed, and where the earlier files are
+  ansible.builtin.debug:
+    msg:
+      changes: "{{ repair.lines }}"
+      saved_in: "{{ repair.backup | default('') }}"
+  when: repair is changed
+
+- name: Only check whether the node needs this repair
+  kuberevive.cluster.kubelet_admin_credential:
+  check_mode: true
+  register: preview
+
+- name: Fail with the findings if it does
+  ansible.builtin.fail:
+    msg: "{{ preview.findings | map(attribute='summary') | join('; ') }}"
+  when: preview.findings | length > 0
 """
 
 RETURN = r"""

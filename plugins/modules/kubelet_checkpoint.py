@@ -9,8 +9,8 @@ module: kubelet_checkpoint
 short_description: Move damaged state files of the kubelet away
 version_added: 0.1.0
 description:
-  - The kubelet does not start with these files, and recreates them by itself. If they may contain the devices, CPUs or memory of
-    running pods, this needs the consent C(kubelet.checkpoint_broken).
+  - The kubelet does not start with these files, and recreates them by itself. If they may contain the devices, CPUs or
+    memory of running pods, this needs the consent C(kubelet.checkpoint_broken).
   - The files are moved to the backup directory of the run on that node.
 options:
   allow:
@@ -25,7 +25,25 @@ extends_documentation_fragment:
 
 EXAMPLES = r"""
 - name: Move damaged state files of the kubelet away
-  kuberevive.cluster.kubelet_checkpoint: {}
+  kuberevive.cluster.kubelet_checkpoint:
+  register: repair
+
+- name: Show what was changed, and where the earlier files are
+  ansible.builtin.debug:
+    msg:
+      changes: "{{ repair.lines }}"
+      saved_in: "{{ repair.backup | default('') }}"
+  when: repair is changed
+
+- name: Only check whether the node needs this repair
+  kuberevive.cluster.kubelet_checkpoint:
+  check_mode: true
+  register: preview
+
+- name: Fail with the findings if it does
+  ansible.builtin.fail:
+    msg: "{{ preview.findings | map(attribute='summary') | join('; ') }}"
+  when: preview.findings | length > 0
 """
 
 RETURN = r"""

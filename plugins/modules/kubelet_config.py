@@ -9,10 +9,11 @@ module: kubelet_config
 short_description: Restore the kubelet's configuration file from another node
 version_added: 0.1.0
 description:
-  - Copies a missing, empty, damaged or cut off configuration file from a node with the same kubelet version, preferably one with
-    the same role.
-  - A file is not copied if it has settings that are specific to its host, or names a file that this node lacks. One that was
-    edited by hand is corrected by M(kuberevive.cluster.config_revert), or else replaced with the consent C(config.revert).
+  - Copies a missing, empty, damaged or cut off configuration file from a node with the same kubelet version, preferably
+    one with the same role.
+  - A file is not copied if it has settings that are specific to its host, or names a file that this node lacks. One
+    that was edited by hand is corrected by M(kuberevive.cluster.config_revert), or else replaced with the consent
+    C(config.revert).
   - Stops the kubelet before the file is changed, and starts it again if it was running; otherwise, use
     M(kuberevive.cluster.kubelet_start).
 options:
@@ -28,7 +29,25 @@ extends_documentation_fragment:
 
 EXAMPLES = r"""
 - name: Restore the kubelet's configuration file from another node
-  kuberevive.cluster.kubelet_config: {}
+  kuberevive.cluster.kubelet_config:
+  register: repair
+
+- name: Show what was changed, and where the earlier files are
+  ansible.builtin.debug:
+    msg:
+      changes: "{{ repair.lines }}"
+      saved_in: "{{ repair.backup | default('') }}"
+  when: repair is changed
+
+- name: Only check whether the node needs this repair
+  kuberevive.cluster.kubelet_config:
+  check_mode: true
+  register: preview
+
+- name: Fail with the findings if it does
+  ansible.builtin.fail:
+    msg: "{{ preview.findings | map(attribute='summary') | join('; ') }}"
+  when: preview.findings | length > 0
 """
 
 RETURN = r"""

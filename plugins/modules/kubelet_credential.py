@@ -9,8 +9,8 @@ module: kubelet_credential
 short_description: Issue a new client certificate for a kubelet
 version_added: 0.1.0
 description:
-  - The node generates a key, which never leaves it, and a CSR. A control plane node with the CA key signs the CSR if it is only
-    for that node. The node verifies the certificate and configures the kubelet to use it.
+  - The node generates a key, which never leaves it, and a CSR. A control plane node with the CA key signs the CSR if it
+    is only for that node. The node verifies the certificate and configures the kubelet to use it.
   - If the node has an older certificate that is still valid, that one is used.
 options:
   allow:
@@ -25,7 +25,25 @@ extends_documentation_fragment:
 
 EXAMPLES = r"""
 - name: Issue a new client certificate for a kubelet
-  kuberevive.cluster.kubelet_credential: {}
+  kuberevive.cluster.kubelet_credential:
+  register: repair
+
+- name: Show what was changed, and where the earlier files are
+  ansible.builtin.debug:
+    msg:
+      changes: "{{ repair.lines }}"
+      saved_in: "{{ repair.backup | default('') }}"
+  when: repair is changed
+
+- name: Only check whether the node needs this repair
+  kuberevive.cluster.kubelet_credential:
+  check_mode: true
+  register: preview
+
+- name: Fail with the findings if it does
+  ansible.builtin.fail:
+    msg: "{{ preview.findings | map(attribute='summary') | join('; ') }}"
+  when: preview.findings | length > 0
 """
 
 RETURN = r"""

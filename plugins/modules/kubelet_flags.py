@@ -9,9 +9,9 @@ module: kubelet_flags
 short_description: Remove flags that a kubelet does not have any more
 version_added: 1.0.0
 description:
-  - After an upgrade, a kubelet does not start with a flag that was removed. Those that had no effect any more, for example
-    C(--network-plugin) or C(--pod-infra-container-image), are removed from the environment files of its unit. Others are only
-    reported.
+  - After an upgrade, a kubelet does not start with a flag that was removed. Those that had no effect any more, for
+    example C(--network-plugin) or C(--pod-infra-container-image), are removed from the environment files of its unit.
+    Others are only reported.
   - M(kuberevive.cluster.kubelet_start) starts the kubelet afterwards.
 options:
   allow:
@@ -25,7 +25,25 @@ extends_documentation_fragment:
 
 EXAMPLES = r"""
 - name: Remove flags that a kubelet does not have any more
-  kuberevive.cluster.kubelet_flags: {}
+  kuberevive.cluster.kubelet_flags:
+  register: repair
+
+- name: Show what was changed, and where the earlier files are
+  ansible.builtin.debug:
+    msg:
+      changes: "{{ repair.lines }}"
+      saved_in: "{{ repair.backup | default('') }}"
+  when: repair is changed
+
+- name: Only check whether the node needs this repair
+  kuberevive.cluster.kubelet_flags:
+  check_mode: true
+  register: preview
+
+- name: Fail with the findings if it does
+  ansible.builtin.fail:
+    msg: "{{ preview.findings | map(attribute='summary') | join('; ') }}"
+  when: preview.findings | length > 0
 """
 
 RETURN = r"""

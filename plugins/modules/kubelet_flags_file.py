@@ -9,9 +9,9 @@ module: kubelet_flags_file
 short_description: Recreate the kubelet's kubeadm-flags.env from those of other nodes
 version_added: 1.0.0
 description:
-  - Only if these have the same version and container runtime, only have flags that kubeadm writes, and differ in nothing but
-    their names and addresses. A flag that only this node had is lost. If its certificate has another name than the machine,
-    C(--hostname-override) is set to that.
+  - Only if these have the same version and container runtime, only have flags that kubeadm writes, and differ in
+    nothing but their names and addresses. A flag that only this node had is lost. If its certificate has another name
+    than the machine, C(--hostname-override) is set to that.
   - Stops the kubelet before the file is changed, and starts it again if it was running; otherwise, use
     M(kuberevive.cluster.kubelet_start).
 options:
@@ -26,7 +26,25 @@ extends_documentation_fragment:
 
 EXAMPLES = r"""
 - name: Recreate the kubelet's kubeadm-flags.env from those of other nodes
-  kuberevive.cluster.kubelet_flags_file: {}
+  kuberevive.cluster.kubelet_flags_file:
+  register: repair
+
+- name: Show what was changed, and where the earlier files are
+  ansible.builtin.debug:
+    msg:
+      changes: "{{ repair.lines }}"
+      saved_in: "{{ repair.backup | default('') }}"
+  when: repair is changed
+
+- name: Only check whether the node needs this repair
+  kuberevive.cluster.kubelet_flags_file:
+  check_mode: true
+  register: preview
+
+- name: Fail with the findings if it does
+  ansible.builtin.fail:
+    msg: "{{ preview.findings | map(attribute='summary') | join('; ') }}"
+  when: preview.findings | length > 0
 """
 
 RETURN = r"""

@@ -9,8 +9,8 @@ module: kubelet_kubeconfig
 short_description: Recreate the kubelet's kubeconfig
 version_added: 0.1.0
 description:
-  - Recreates a missing, empty or damaged kubelet.conf from public data - the server and CA from the kubeconfig of another node,
-    and the path of the node's own certificate.
+  - Recreates a missing, empty or damaged kubelet.conf from public data - the server and CA from the kubeconfig of
+    another node, and the path of the node's own certificate.
   - Refused if the other node has a different CA. A file that was edited by hand is only replaced with the consent
     C(config.revert).
   - Stops the kubelet before the file is changed, and starts it again if it was running; otherwise, use
@@ -28,7 +28,25 @@ extends_documentation_fragment:
 
 EXAMPLES = r"""
 - name: Recreate the kubelet's kubeconfig
-  kuberevive.cluster.kubelet_kubeconfig: {}
+  kuberevive.cluster.kubelet_kubeconfig:
+  register: repair
+
+- name: Show what was changed, and where the earlier files are
+  ansible.builtin.debug:
+    msg:
+      changes: "{{ repair.lines }}"
+      saved_in: "{{ repair.backup | default('') }}"
+  when: repair is changed
+
+- name: Only check whether the node needs this repair
+  kuberevive.cluster.kubelet_kubeconfig:
+  check_mode: true
+  register: preview
+
+- name: Fail with the findings if it does
+  ansible.builtin.fail:
+    msg: "{{ preview.findings | map(attribute='summary') | join('; ') }}"
+  when: preview.findings | length > 0
 """
 
 RETURN = r"""

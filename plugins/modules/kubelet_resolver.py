@@ -9,7 +9,8 @@ module: kubelet_resolver
 short_description: Let the kubelet give the name servers of /etc/resolv.conf to pods
 version_added: 1.0.0
 description:
-  - Changes C(resolvConf) in the kubelet's configuration file if the file that it names does not exist, and restarts the kubelet.
+  - Changes C(resolvConf) in the kubelet's configuration file if the file that it names does not exist, and restarts the
+    kubelet.
   - If systemd-resolved is only stopped, it is started instead (M(kuberevive.cluster.service_start)).
 options:
   allow:
@@ -23,7 +24,25 @@ extends_documentation_fragment:
 
 EXAMPLES = r"""
 - name: Let the kubelet give the name servers of /etc/resolv.conf to pods
-  kuberevive.cluster.kubelet_resolver: {}
+  kuberevive.cluster.kubelet_resolver:
+  register: repair
+
+- name: Show what was changed, and where the earlier files are
+  ansible.builtin.debug:
+    msg:
+      changes: "{{ repair.lines }}"
+      saved_in: "{{ repair.backup | default('') }}"
+  when: repair is changed
+
+- name: Only check whether the node needs this repair
+  kuberevive.cluster.kubelet_resolver:
+  check_mode: true
+  register: preview
+
+- name: Fail with the findings if it does
+  ansible.builtin.fail:
+    msg: "{{ preview.findings | map(attribute='summary') | join('; ') }}"
+  when: preview.findings | length > 0
 """
 
 RETURN = r"""

@@ -9,12 +9,13 @@ module: kubelet_serving
 short_description: Let a kubelet create a new self-signed serving certificate
 version_added: 0.1.0
 description:
-  - The kubelet creates this certificate at its first start, valid for one year, and does not renew it while the file exists.
-  - Backs up C(kubelet.crt) and C(kubelet.key), stops the kubelet, moves the files away and starts it again. Then verifies with a
-    TLS handshake that the kubelet serves the new certificate and that it is valid long enough. Otherwise, the old files are
-    restored and the kubelet is restarted.
-  - If the kubelet is not running, the files are only moved away; M(kuberevive.cluster.kubelet_start) starts it. Pods are not
-    affected.
+  - The kubelet creates this certificate at its first start, valid for one year, and does not renew it while the file
+    exists.
+  - Backs up C(kubelet.crt) and C(kubelet.key), stops the kubelet, moves the files away and starts it again. Then
+    verifies with a TLS handshake that the kubelet serves the new certificate and that it is valid long enough.
+    Otherwise, the old files are restored and the kubelet is restarted.
+  - If the kubelet is not running, the files are only moved away; M(kuberevive.cluster.kubelet_start) starts it. Pods
+    are not affected.
 options:
   allow:
     description:
@@ -28,7 +29,25 @@ extends_documentation_fragment:
 
 EXAMPLES = r"""
 - name: Let a kubelet create a new self-signed serving certificate
-  kuberevive.cluster.kubelet_serving: {}
+  kuberevive.cluster.kubelet_serving:
+  register: repair
+
+- name: Show what was changed, and where the earlier files are
+  ansible.builtin.debug:
+    msg:
+      changes: "{{ repair.lines }}"
+      saved_in: "{{ repair.backup | default('') }}"
+  when: repair is changed
+
+- name: Only check whether the node needs this repair
+  kuberevive.cluster.kubelet_serving:
+  check_mode: true
+  register: preview
+
+- name: Fail with the findings if it does
+  ansible.builtin.fail:
+    msg: "{{ preview.findings | map(attribute='summary') | join('; ') }}"
+  when: preview.findings | length > 0
 """
 
 RETURN = r"""

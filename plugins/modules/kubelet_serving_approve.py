@@ -9,8 +9,8 @@ module: kubelet_serving_approve
 short_description: Approve a kubelet's CSR for a serving certificate
 version_added: 0.1.0
 description:
-  - Approves the newest CSR of this node if all its names and addresses belong to the node, and verifies with a TLS handshake that
-    the kubelet serves the new certificate.
+  - Approves the newest CSR of this node if all its names and addresses belong to the node, and verifies with a TLS
+    handshake that the kubelet serves the new certificate.
   - If the kubelet has no pending CSR, it is restarted to create one.
 options:
   allow:
@@ -25,7 +25,25 @@ extends_documentation_fragment:
 
 EXAMPLES = r"""
 - name: Approve a kubelet's CSR for a serving certificate
-  kuberevive.cluster.kubelet_serving_approve: {}
+  kuberevive.cluster.kubelet_serving_approve:
+  register: repair
+
+- name: Show what was changed, and where the earlier files are
+  ansible.builtin.debug:
+    msg:
+      changes: "{{ repair.lines }}"
+      saved_in: "{{ repair.backup | default('') }}"
+  when: repair is changed
+
+- name: Only check whether the node needs this repair
+  kuberevive.cluster.kubelet_serving_approve:
+  check_mode: true
+  register: preview
+
+- name: Fail with the findings if it does
+  ansible.builtin.fail:
+    msg: "{{ preview.findings | map(attribute='summary') | join('; ') }}"
+  when: preview.findings | length > 0
 """
 
 RETURN = r"""

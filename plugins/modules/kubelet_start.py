@@ -10,8 +10,8 @@ short_description: Enable and start the kubelet
 version_added: 0.1.0
 description:
   - Enables and starts the unit, and waits up to 60 seconds until the kubelet is healthy, or has exited three times.
-  - If etcd is down on a control plane node and kube-apiserver is still running, kube-apiserver is stopped first, because it would
-    keep the kubelet from starting etcd.
+  - If etcd is down on a control plane node and kube-apiserver is still running, kube-apiserver is stopped first,
+    because it would keep the kubelet from starting etcd.
   - Refused if the unit is masked, or if the kubelet would start etcd without its data as a new cluster.
 options:
   allow:
@@ -26,7 +26,25 @@ extends_documentation_fragment:
 
 EXAMPLES = r"""
 - name: Enable and start the kubelet
-  kuberevive.cluster.kubelet_start: {}
+  kuberevive.cluster.kubelet_start:
+  register: repair
+
+- name: Show what was changed, and where the earlier files are
+  ansible.builtin.debug:
+    msg:
+      changes: "{{ repair.lines }}"
+      saved_in: "{{ repair.backup | default('') }}"
+  when: repair is changed
+
+- name: Only check whether the node needs this repair
+  kuberevive.cluster.kubelet_start:
+  check_mode: true
+  register: preview
+
+- name: Fail with the findings if it does
+  ansible.builtin.fail:
+    msg: "{{ preview.findings | map(attribute='summary') | join('; ') }}"
+  when: preview.findings | length > 0
 """
 
 RETURN = r"""

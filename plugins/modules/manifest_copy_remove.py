@@ -9,13 +9,13 @@ module: manifest_copy_remove
 short_description: Move copies of the manifests of the control plane out of the manifests directory
 version_added: 1.0.0
 description:
-  - The kubelet reads every file in that directory whose name does not start with a dot. Of two files for one pod, it runs the
-    last one in alphabetical order, which is usually the backup.
-  - The copies are moved to the backup directory, one component and one node at a time, and moved back if the component does not
-    work with its manifest. For etcd, the others must have a quorum without this member, and both files must name the same data
-    and image.
-  - "If the component runs from the copy, this needs the consent C(kubelet.manifest_shadowed): changes that were made long ago
-    take effect."
+  - The kubelet reads every file in that directory whose name does not start with a dot. Of two files for one pod, it
+    runs the last one in alphabetical order, which is usually the backup.
+  - The copies are moved to the backup directory, one component and one node at a time, and moved back if the component
+    does not work with its manifest. For etcd, the others must have a quorum without this member, and both files must
+    name the same data and image.
+  - "If the component runs from the copy, this needs the consent C(kubelet.manifest_shadowed): changes that were made
+    long ago take effect."
 options:
   allow:
     description:
@@ -28,7 +28,25 @@ extends_documentation_fragment:
 
 EXAMPLES = r"""
 - name: Move copies of the manifests of the control plane out of the manifests directory
-  kuberevive.cluster.manifest_copy_remove: {}
+  kuberevive.cluster.manifest_copy_remove:
+  register: repair
+
+- name: Show what was changed, and where the earlier files are
+  ansible.builtin.debug:
+    msg:
+      changes: "{{ repair.lines }}"
+      saved_in: "{{ repair.backup | default('') }}"
+  when: repair is changed
+
+- name: Only check whether the node needs this repair
+  kuberevive.cluster.manifest_copy_remove:
+  check_mode: true
+  register: preview
+
+- name: Fail with the findings if it does
+  ansible.builtin.fail:
+    msg: "{{ preview.findings | map(attribute='summary') | join('; ') }}"
+  when: preview.findings | length > 0
 """
 
 RETURN = r"""

@@ -9,18 +9,18 @@ module: manifest_restore
 short_description: Recreate static pod manifests of the control plane
 version_added: 1.0.0
 description:
-  - Copies a missing, empty or damaged manifest from another control plane node of the same version, with the address and the name
-    of this one. Refused if these nodes differ in its flags, or if it names other addresses of theirs. Refused for etcd if its
-    data directory has no write-ahead log or its member is not in the cluster any more, and for a manifest with variables that may
-    contain a secret. One that was edited by hand is corrected by M(kuberevive.cluster.config_revert), or else replaced with the
-    consent C(config.revert).
-  - "On the only control plane node, it is the newest backup with the same version and address: the one that the run was given,
-    one of an earlier run, or of C(kubeadm upgrade). Without one, kubeadm generates it from C(kubeadm-config); that of etcd from
-    its defaults, if its image and data are the newest on the node. Later changes are lost, and the backup of a run has the fault
-    that the run repaired. So this needs the consent C(kubelet.manifest_generated). Refused if Secrets are encrypted and the
-    manifest would not decrypt them."
-  - A manifest that is missing may have been moved away on purpose, which is how a static pod is stopped. So this needs the
-    consent C(kubelet.manifest_missing).
+  - Copies a missing, empty or damaged manifest from another control plane node of the same version, with the address
+    and the name of this one. Refused if these nodes differ in its flags, or if it names other addresses of theirs.
+    Refused for etcd if its data directory has no write-ahead log or its member is not in the cluster any more, and for
+    a manifest with variables that may contain a secret. One that was edited by hand is corrected by
+    M(kuberevive.cluster.config_revert), or else replaced with the consent C(config.revert).
+  - "On the only control plane node, it is the newest backup with the same version and address: the one that the run was
+    given, one of an earlier run, or of C(kubeadm upgrade). Without one, kubeadm generates it from C(kubeadm-config);
+    that of etcd from its defaults, if its image and data are the newest on the node. Later changes are lost, and the
+    backup of a run has the fault that the run repaired. So this needs the consent C(kubelet.manifest_generated).
+    Refused if Secrets are encrypted and the manifest would not decrypt them."
+  - A manifest that is missing may have been moved away on purpose, which is how a static pod is stopped. So this needs
+    the consent C(kubelet.manifest_missing).
 options:
   allow:
     description:
@@ -33,7 +33,25 @@ extends_documentation_fragment:
 
 EXAMPLES = r"""
 - name: Recreate static pod manifests of the control plane
-  kuberevive.cluster.manifest_restore: {}
+  kuberevive.cluster.manifest_restore:
+  register: repair
+
+- name: Show what was changed, and where the earlier files are
+  ansible.builtin.debug:
+    msg:
+      changes: "{{ repair.lines }}"
+      saved_in: "{{ repair.backup | default('') }}"
+  when: repair is changed
+
+- name: Only check whether the node needs this repair
+  kuberevive.cluster.manifest_restore:
+  check_mode: true
+  register: preview
+
+- name: Fail with the findings if it does
+  ansible.builtin.fail:
+    msg: "{{ preview.findings | map(attribute='summary') | join('; ') }}"
+  when: preview.findings | length > 0
 """
 
 RETURN = r"""

@@ -9,9 +9,11 @@ module: named_file
 short_description: Copy a missing or damaged configuration file from the other control plane nodes
 version_added: 1.0.0
 description:
-  - For example the audit policy, or the ca.crt of a worker. Refused unless all other control plane nodes have the same file. A
-    file that may contain a password, a token or a key needs the consent C(kubelet.copy_secret_file), and is encrypted on the way.
-  - Restarts the kubelet if the component does not run, because the kubelet would wait for minutes before it tried again.
+  - For example the audit policy, or the ca.crt of a worker. Refused unless all other control plane nodes have the same
+    file. A file that may contain a password, a token or a key needs the consent C(kubelet.copy_secret_file), and is
+    encrypted on the way.
+  - Restarts the kubelet if the component does not run, because the kubelet would wait for minutes before it tried
+    again.
 options:
   allow:
     description:
@@ -24,7 +26,25 @@ extends_documentation_fragment:
 
 EXAMPLES = r"""
 - name: Copy a missing or damaged configuration file from the other control plane nodes
-  kuberevive.cluster.named_file: {}
+  kuberevive.cluster.named_file:
+  register: repair
+
+- name: Show what was changed, and where the earlier files are
+  ansible.builtin.debug:
+    msg:
+      changes: "{{ repair.lines }}"
+      saved_in: "{{ repair.backup | default('') }}"
+  when: repair is changed
+
+- name: Only check whether the node needs this repair
+  kuberevive.cluster.named_file:
+  check_mode: true
+  register: preview
+
+- name: Fail with the findings if it does
+  ansible.builtin.fail:
+    msg: "{{ preview.findings | map(attribute='summary') | join('; ') }}"
+  when: preview.findings | length > 0
 """
 
 RETURN = r"""

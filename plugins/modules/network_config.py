@@ -9,8 +9,8 @@ module: network_config
 short_description: Reconstruct the configuration of the network plugin from other nodes
 version_added: 1.0.0
 description:
-  - "Only if it uses reference plugins of the CNI project, and the files of all other nodes differ in nothing but one IPv4 range.
-    The node keeps its own range: the one with the address that host-local last gave to a pod there."
+  - "Only if it uses reference plugins of the CNI project, and the files of all other nodes differ in nothing but one
+    IPv4 range. The node keeps its own range: the one with the address that host-local last gave to a pod there."
   - A file that was edited by hand is only replaced with the consent C(config.revert).
 options:
   allow:
@@ -24,7 +24,25 @@ extends_documentation_fragment:
 
 EXAMPLES = r"""
 - name: Reconstruct the configuration of the network plugin from other nodes
-  kuberevive.cluster.network_config: {}
+  kuberevive.cluster.network_config:
+  register: repair
+
+- name: Show what was changed, and where the earlier files are
+  ansible.builtin.debug:
+    msg:
+      changes: "{{ repair.lines }}"
+      saved_in: "{{ repair.backup | default('') }}"
+  when: repair is changed
+
+- name: Only check whether the node needs this repair
+  kuberevive.cluster.network_config:
+  check_mode: true
+  register: preview
+
+- name: Fail with the findings if it does
+  ansible.builtin.fail:
+    msg: "{{ preview.findings | map(attribute='summary') | join('; ') }}"
+  when: preview.findings | length > 0
 """
 
 RETURN = r"""

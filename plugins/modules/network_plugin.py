@@ -9,8 +9,9 @@ module: network_plugin
 short_description: Copy missing programs of the network plugin from another node
 version_added: 1.0.0
 description:
-  - Only reference plugins of the CNI project, from a node with the same processor, and only if all nodes that are asked have the
-    same version. What Calico, Cilium or Flannel install themselves is left to M(kuberevive.cluster.network_pod).
+  - Only reference plugins of the CNI project, from a node with the same processor, and only if all nodes that are asked
+    have the same version. What Calico, Cilium or Flannel install themselves is left to
+    M(kuberevive.cluster.network_pod).
 options:
   allow:
     description:
@@ -23,7 +24,25 @@ extends_documentation_fragment:
 
 EXAMPLES = r"""
 - name: Copy missing programs of the network plugin from another node
-  kuberevive.cluster.network_plugin: {}
+  kuberevive.cluster.network_plugin:
+  register: repair
+
+- name: Show what was changed, and where the earlier files are
+  ansible.builtin.debug:
+    msg:
+      changes: "{{ repair.lines }}"
+      saved_in: "{{ repair.backup | default('') }}"
+  when: repair is changed
+
+- name: Only check whether the node needs this repair
+  kuberevive.cluster.network_plugin:
+  check_mode: true
+  register: preview
+
+- name: Fail with the findings if it does
+  ansible.builtin.fail:
+    msg: "{{ preview.findings | map(attribute='summary') | join('; ') }}"
+  when: preview.findings | length > 0
 """
 
 RETURN = r"""

@@ -6,12 +6,14 @@ from __future__ import annotations
 
 DOCUMENTATION = r"""
 module: network_pod
-short_description: Replace the pod of the network plugin on a node, so that it installs its configuration and programs again
+short_description: Replace the pod of the network plugin on a node, so that it installs its configuration and programs
+  again
 version_added: 1.0.0
 description:
-  - Evicts the pods of DaemonSets that run in the network of the node and mount its C(/etc/cni/net.d), one at a time, and waits
-    for each new pod to be ready. If that fails on one node, the others are not changed. The earlier configuration is backed up.
-    Disruption budgets are kept. A pod with an C(emptyDir), as that of Cilium, is only named.
+  - Evicts the pods of DaemonSets that run in the network of the node and mount its C(/etc/cni/net.d), one at a time,
+    and waits for each new pod to be ready. If that fails on one node, the others are not changed. The earlier
+    configuration is backed up. Disruption budgets are kept. A pod with an C(emptyDir), as that of Cilium, is only
+    named.
   - Needs C(kubectl) on a control plane node, and the consent C(network.delete_pod).
 options:
   allow:
@@ -25,7 +27,27 @@ extends_documentation_fragment:
 
 EXAMPLES = r"""
 - name: Replace the pod of the network plugin on a node, so that it installs its configuration and programs again
-  kuberevive.cluster.network_pod: {}
+  kuberevive.cluster.network_pod:
+    allow: [network.delete_pod] # read in docs/safety.md what this consent allows
+  register: repair
+
+- name: Show what was changed, and where the earlier files are
+  ansible.builtin.debug:
+    msg:
+      changes: "{{ repair.lines }}"
+      saved_in: "{{ repair.backup | default('') }}"
+  when: repair is changed
+
+- name: Only check whether the node needs this repair
+  kuberevive.cluster.network_pod:
+    allow: [network.delete_pod] # read in docs/safety.md what this consent allows
+  check_mode: true
+  register: preview
+
+- name: Fail with the findings if it does
+  ansible.builtin.fail:
+    msg: "{{ preview.findings | map(attribute='summary') | join('; ') }}"
+  when: preview.findings | length > 0
 """
 
 RETURN = r"""

@@ -9,11 +9,11 @@ module: node_delete
 short_description: Delete the Node object of a node that will not come back
 version_added: 1.0.0
 description:
-  - Its pods are then started on other nodes, and its volumes are detached after a few minutes. The object is kept as a file in
-    the backup directory. The C(ClusterStatus) of kubeadm (up to 1.21) also loses the node, because C(kubeadm join) would query
-    its etcd.
-  - Needs the consents C(host.gone=HOST) and C(node.gone=HOST). Refused if the node is reachable, or if its kubelet renews its
-    lease.
+  - Its pods are then started on other nodes, and its volumes are detached after a few minutes. The object is kept as a
+    file in the backup directory. The C(ClusterStatus) of kubeadm (up to 1.21) also loses the node, because C(kubeadm
+    join) would query its etcd.
+  - Needs the consents C(host.gone=HOST) and C(node.gone=HOST). Refused if the node is reachable, or if its kubelet
+    renews its lease.
 options:
   allow:
     description:
@@ -26,7 +26,25 @@ extends_documentation_fragment:
 
 EXAMPLES = r"""
 - name: Delete the Node object of a node that will not come back
-  kuberevive.cluster.node_delete: {}
+  kuberevive.cluster.node_delete:
+  register: repair
+
+- name: Show what was changed, and where the earlier files are
+  ansible.builtin.debug:
+    msg:
+      changes: "{{ repair.lines }}"
+      saved_in: "{{ repair.backup | default('') }}"
+  when: repair is changed
+
+- name: Only check whether the node needs this repair
+  kuberevive.cluster.node_delete:
+  check_mode: true
+  register: preview
+
+- name: Fail with the findings if it does
+  ansible.builtin.fail:
+    msg: "{{ preview.findings | map(attribute='summary') | join('; ') }}"
+  when: preview.findings | length > 0
 """
 
 RETURN = r"""

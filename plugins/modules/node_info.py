@@ -23,14 +23,16 @@ options:
     type: str
   control_plane:
     description:
-      - Also inspect the control plane nodes on which the task does not run, because of C(--limit), C(serial) or the hosts of the play.
+      - Also inspect the control plane nodes on which the task does not run, because of C(--limit), C(serial) or the
+        hosts of the play.
       - M(kuberevive.cluster.judge) needs all of them to count the quorum of etcd.
     type: bool
     default: false
     version_added: 1.0.0
   max_age:
     description:
-      - Seconds for which this run's last inspection of the node is reused. The layers that a step may have changed are read again.
+      - Seconds for which this run's last inspection of the node is reused. The layers that a step may have changed are
+        read again.
       - An unreachable node is tried again, except in check mode, or if the consent C(host.gone=HOST) names it.
       - V(0) always inspects the node.
     type: float
@@ -45,6 +47,12 @@ author: The Kuberevive engineers (@kuberevive)
 EXAMPLES = r"""
 - name: Inspect every node
   kuberevive.cluster.node_info:
+  register: node
+
+- name: Leave out the nodes that do not answer
+  ansible.builtin.fail:
+    msg: "{{ node.why }}"
+  when: not node.reachable
 """
 
 RETURN = r"""

@@ -9,14 +9,15 @@ module: node_rebuild
 short_description: Give a machine that was reset or installed again the files of a node
 version_added: 1.1.0
 description:
-  - "The files come from a working node of the same role, with the names and addresses of this one: units, manifests, and the
-    files that they name, such as the encryption configuration and the audit policy. Each certificate that names that node is
-    issued again, with a new key. A worker gets no key of a CA or of an administrator. Without such a node, the machine gets its
-    own files from the backup, and must have the same host name as then, and the same address unless the run has the consent to
-    move it."
-  - Refused before anything is written if a program is missing or of another minor version, or if etcd or kube-apiserver still
-    runs there. Its etcd member and the API server beside it are kept from starting. Later phases renew expired certificates,
-    start the kubelet, and replace the member or restore etcd. The Node object stays, with its labels and taints.
+  - "The files come from a working node of the same role, with the names and addresses of this one: units, manifests,
+    and the files that they name, such as the encryption configuration and the audit policy. Each certificate that names
+    that node is issued again, with a new key. A worker gets no key of a CA or of an administrator. Without such a node,
+    the machine gets its own files from the backup, and must have the same host name as then, and the same address
+    unless the run has the consent to move it."
+  - Refused before anything is written if a program is missing or of another minor version, or if etcd or kube-apiserver
+    still runs there. Its etcd member and the API server beside it are kept from starting. Later phases renew expired
+    certificates, start the kubelet, and replace the member or restore etcd. The Node object stays, with its labels and
+    taints.
   - Needs the consent C(node.rebuild=HOST), or C(backup.restore=TIME) for the machines of the control plane.
 options:
   allow:
@@ -30,7 +31,25 @@ extends_documentation_fragment:
 
 EXAMPLES = r"""
 - name: Give a machine that was reset or installed again the files of a node
-  kuberevive.cluster.node_rebuild: {}
+  kuberevive.cluster.node_rebuild:
+  register: repair
+
+- name: Show what was changed, and where the earlier files are
+  ansible.builtin.debug:
+    msg:
+      changes: "{{ repair.lines }}"
+      saved_in: "{{ repair.backup | default('') }}"
+  when: repair is changed
+
+- name: Only check whether the node needs this repair
+  kuberevive.cluster.node_rebuild:
+  check_mode: true
+  register: preview
+
+- name: Fail with the findings if it does
+  ansible.builtin.fail:
+    msg: "{{ preview.findings | map(attribute='summary') | join('; ') }}"
+  when: preview.findings | length > 0
 """
 
 RETURN = r"""

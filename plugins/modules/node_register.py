@@ -9,8 +9,9 @@ module: node_register
 short_description: Register a node again whose Node object was deleted
 version_added: 1.0.0
 description:
-  - Restarts the kubelet, which creates the Node object only when it starts. C(kubeadm) gives a control plane node its label and
-    taint back (without workers, the label only). Other labels, taints and annotations that were added later are lost.
+  - Restarts the kubelet, which creates the Node object only when it starts. C(kubeadm) gives a control plane node its
+    label and taint back (without workers, the label only). Other labels, taints and annotations that were added later
+    are lost.
   - Refused unless an API server says, directly before, that no Node has that name.
 options:
   allow:
@@ -24,7 +25,25 @@ extends_documentation_fragment:
 
 EXAMPLES = r"""
 - name: Register a node again whose Node object was deleted
-  kuberevive.cluster.node_register: {}
+  kuberevive.cluster.node_register:
+  register: repair
+
+- name: Show what was changed, and where the earlier files are
+  ansible.builtin.debug:
+    msg:
+      changes: "{{ repair.lines }}"
+      saved_in: "{{ repair.backup | default('') }}"
+  when: repair is changed
+
+- name: Only check whether the node needs this repair
+  kuberevive.cluster.node_register:
+  check_mode: true
+  register: preview
+
+- name: Fail with the findings if it does
+  ansible.builtin.fail:
+    msg: "{{ preview.findings | map(attribute='summary') | join('; ') }}"
+  when: preview.findings | length > 0
 """
 
 RETURN = r"""

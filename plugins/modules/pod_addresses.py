@@ -9,9 +9,9 @@ module: pod_addresses
 short_description: Free IP addresses of pods that no longer exist
 version_added: 1.0.0
 description:
-  - The plugin host-local keeps a file for each address that it gave to a pod. After a power loss, those of the ended pods stay.
-    Files whose container is unknown to the container runtime are moved to the backup directory, if they are older than ten
-    minutes.
+  - The plugin host-local keeps a file for each address that it gave to a pod. After a power loss, those of the ended
+    pods stay. Files whose container is unknown to the container runtime are moved to the backup directory, if they are
+    older than ten minutes.
 options:
   allow:
     description:
@@ -24,7 +24,25 @@ extends_documentation_fragment:
 
 EXAMPLES = r"""
 - name: Free IP addresses of pods that no longer exist
-  kuberevive.cluster.pod_addresses: {}
+  kuberevive.cluster.pod_addresses:
+  register: repair
+
+- name: Show what was changed, and where the earlier files are
+  ansible.builtin.debug:
+    msg:
+      changes: "{{ repair.lines }}"
+      saved_in: "{{ repair.backup | default('') }}"
+  when: repair is changed
+
+- name: Only check whether the node needs this repair
+  kuberevive.cluster.pod_addresses:
+  check_mode: true
+  register: preview
+
+- name: Fail with the findings if it does
+  ansible.builtin.fail:
+    msg: "{{ preview.findings | map(attribute='summary') | join('; ') }}"
+  when: preview.findings | length > 0
 """
 
 RETURN = r"""

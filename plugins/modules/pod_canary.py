@@ -9,9 +9,12 @@ module: pod_canary
 short_description: Verify that a new pod starts on a node, and reaches a Service and DNS
 version_added: 1.0.0
 description:
-  - Creates a pod in C(kube-system) with the pause image that the node already has, waits up to 150 seconds until it runs, and deletes it.
-  - From the network namespace of the pod, connects to the Service C(kubernetes) and, if there is one for DNS, resolves its name.
-  - The task does not fail. M(kuberevive.cluster.judge) reports C(node.canary_failed) or C(node.pod_network_broken) from then on.
+  - Creates a pod in C(kube-system) with the pause image that the node already has, waits up to 150 seconds until it
+    runs, and deletes it.
+  - From the network namespace of the pod, connects to the Service C(kubernetes) and, if there is one for DNS, resolves
+    its name.
+  - The task does not fail. M(kuberevive.cluster.judge) reports C(node.canary_failed) or C(node.pod_network_broken) from
+    then on.
 options:
   if_repaired:
     description: Skip the node unless this run has repaired something on it.
@@ -31,8 +34,19 @@ extends_documentation_fragment:
 """
 
 EXAMPLES = r"""
+- name: Inspect every node
+  kuberevive.cluster.node_info:
+
 - name: Run a canary pod on every node
   kuberevive.cluster.pod_canary:
+  register: canary
+
+- name: Fail unless the pod ran and its network works
+  ansible.builtin.fail:
+    msg: "{{ problem }}"
+  when: canary is not skipped and problem | length > 0
+  vars:
+    problem: "{{ canary.untried or canary.not_started or canary.unreached }}"
 """
 
 RETURN = r"""

@@ -9,8 +9,8 @@ module: pod_tokens
 short_description: Renew the tokens of pods that a wrong service account key has signed
 version_added: 1.0.0
 description:
-  - Restarts the kubelet, which then requests new tokens, and waits until it has written them. Containers keep running. Clients
-    built on client-go read the new token within a minute; others may need a restart.
+  - Restarts the kubelet, which then requests new tokens, and waits until it has written them. Containers keep running.
+    Clients built on client-go read the new token within a minute; others may need a restart.
 options:
   allow:
     description:
@@ -23,7 +23,25 @@ extends_documentation_fragment:
 
 EXAMPLES = r"""
 - name: Renew the tokens of pods that a wrong service account key has signed
-  kuberevive.cluster.pod_tokens: {}
+  kuberevive.cluster.pod_tokens:
+  register: repair
+
+- name: Show what was changed, and where the earlier files are
+  ansible.builtin.debug:
+    msg:
+      changes: "{{ repair.lines }}"
+      saved_in: "{{ repair.backup | default('') }}"
+  when: repair is changed
+
+- name: Only check whether the node needs this repair
+  kuberevive.cluster.pod_tokens:
+  check_mode: true
+  register: preview
+
+- name: Fail with the findings if it does
+  ansible.builtin.fail:
+    msg: "{{ preview.findings | map(attribute='summary') | join('; ') }}"
+  when: preview.findings | length > 0
 """
 
 RETURN = r"""

@@ -30,6 +30,13 @@ author: The Kuberevive engineers (@kuberevive)
 EXAMPLES = r"""
 - name: Check the inventory
   kuberevive.cluster.preflight:
+    allow: "{{ kuberevive_allow | default([]) }}"
+  run_once: true
+  register: checked
+
+- name: Show the consents as they were understood
+  ansible.builtin.debug:
+    msg: "{{ checked.allow }}"
   run_once: true
 """
 

@@ -9,8 +9,8 @@ module: proxy_server
 short_description: Let kube-proxy use the API server that the kubelets use
 version_added: 1.0.0
 description:
-  - Changes the server in the ConfigMap C(kube-proxy), which is backed up, and replaces its pods one by one. Needs C(kubectl) on
-    the node, and the consent C(addon.proxy_server_unreachable).
+  - Changes the server in the ConfigMap C(kube-proxy), which is backed up, and replaces its pods one by one. Needs
+    C(kubectl) on the node, and the consent C(addon.proxy_server_unreachable).
 options:
   allow:
     description:
@@ -23,7 +23,27 @@ extends_documentation_fragment:
 
 EXAMPLES = r"""
 - name: Let kube-proxy use the API server that the kubelets use
-  kuberevive.cluster.proxy_server: {}
+  kuberevive.cluster.proxy_server:
+    allow: [addon.proxy_server_unreachable] # read in docs/safety.md what this consent allows
+  register: repair
+
+- name: Show what was changed, and where the earlier files are
+  ansible.builtin.debug:
+    msg:
+      changes: "{{ repair.lines }}"
+      saved_in: "{{ repair.backup | default('') }}"
+  when: repair is changed
+
+- name: Only check whether the node needs this repair
+  kuberevive.cluster.proxy_server:
+    allow: [addon.proxy_server_unreachable] # read in docs/safety.md what this consent allows
+  check_mode: true
+  register: preview
+
+- name: Fail with the findings if it does
+  ansible.builtin.fail:
+    msg: "{{ preview.findings | map(attribute='summary') | join('; ') }}"
+  when: preview.findings | length > 0
 """
 
 RETURN = r"""

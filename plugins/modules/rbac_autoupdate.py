@@ -9,8 +9,8 @@ module: rbac_autoupdate
 short_description: Enable autoupdate for incomplete bootstrap roles and bindings
 version_added: 0.1.0
 description:
-  - kube-apiserver does not change objects with the annotation C(rbac.authorization.kubernetes.io/autoupdate=false). Somebody set
-    it on purpose, so this needs the consent C(rbac.autoupdate_off).
+  - kube-apiserver does not change objects with the annotation C(rbac.authorization.kubernetes.io/autoupdate=false).
+    Somebody set it on purpose, so this needs the consent C(rbac.autoupdate_off).
   - Sets the annotation to C(true) and restarts one kube-apiserver as M(kuberevive.cluster.rbac_bootstrap) does.
 options:
   allow:
@@ -25,7 +25,27 @@ extends_documentation_fragment:
 
 EXAMPLES = r"""
 - name: Enable autoupdate for incomplete bootstrap roles and bindings
-  kuberevive.cluster.rbac_autoupdate: {}
+  kuberevive.cluster.rbac_autoupdate:
+    allow: [rbac.autoupdate_off] # read in docs/safety.md what this consent allows
+  register: repair
+
+- name: Show what was changed, and where the earlier files are
+  ansible.builtin.debug:
+    msg:
+      changes: "{{ repair.lines }}"
+      saved_in: "{{ repair.backup | default('') }}"
+  when: repair is changed
+
+- name: Only check whether the node needs this repair
+  kuberevive.cluster.rbac_autoupdate:
+    allow: [rbac.autoupdate_off] # read in docs/safety.md what this consent allows
+  check_mode: true
+  register: preview
+
+- name: Fail with the findings if it does
+  ansible.builtin.fail:
+    msg: "{{ preview.findings | map(attribute='summary') | join('; ') }}"
+  when: preview.findings | length > 0
 """
 
 RETURN = r"""

@@ -9,10 +9,10 @@ module: rbac_bootstrap
 short_description: Restart one kube-apiserver, which recreates the bootstrap roles and bindings
 version_added: 0.1.0
 description:
-  - When it starts, kube-apiserver recreates the roles and bindings of its version and adds missing rules and subjects. It removes
-    nothing.
-  - Stops one kube-apiserver (TERM, then KILL after 30 seconds) and waits until the new one is ready, which includes these
-    objects.
+  - When it starts, kube-apiserver recreates the roles and bindings of its version and adds missing rules and subjects.
+    It removes nothing.
+  - Stops one kube-apiserver (TERM, then KILL after 30 seconds) and waits until the new one is ready, which includes
+    these objects.
   - Uses a control plane node whose kube-apiserver is not ready anyway, else one without a leading controller.
 options:
   allow:
@@ -27,7 +27,25 @@ extends_documentation_fragment:
 
 EXAMPLES = r"""
 - name: Restart one kube-apiserver, which recreates the bootstrap roles and bindings
-  kuberevive.cluster.rbac_bootstrap: {}
+  kuberevive.cluster.rbac_bootstrap:
+  register: repair
+
+- name: Show what was changed, and where the earlier files are
+  ansible.builtin.debug:
+    msg:
+      changes: "{{ repair.lines }}"
+      saved_in: "{{ repair.backup | default('') }}"
+  when: repair is changed
+
+- name: Only check whether the node needs this repair
+  kuberevive.cluster.rbac_bootstrap:
+  check_mode: true
+  register: preview
+
+- name: Fail with the findings if it does
+  ansible.builtin.fail:
+    msg: "{{ preview.findings | map(attribute='summary') | join('; ') }}"
+  when: preview.findings | length > 0
 """
 
 RETURN = r"""

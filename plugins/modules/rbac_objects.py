@@ -12,8 +12,8 @@ description:
   - Recreates the missing roles, bindings and ConfigMaps that kubeadm creates in a new cluster of the same version.
     C(cluster-info) is created from admin.conf and the CA of this node, the ConfigMap of the kubelet from its kubelet
     configuration. Existing objects are not changed.
-  - Uses the first kubeconfig of the node with full rights, else a certificate of the group system:masters that is only kept in
-    memory.
+  - Uses the first kubeconfig of the node with full rights, else a certificate of the group system:masters that is only
+    kept in memory.
 options:
   allow:
     description:
@@ -27,7 +27,25 @@ extends_documentation_fragment:
 
 EXAMPLES = r"""
 - name: Recreate missing objects of kubeadm
-  kuberevive.cluster.rbac_objects: {}
+  kuberevive.cluster.rbac_objects:
+  register: repair
+
+- name: Show what was changed, and where the earlier files are
+  ansible.builtin.debug:
+    msg:
+      changes: "{{ repair.lines }}"
+      saved_in: "{{ repair.backup | default('') }}"
+  when: repair is changed
+
+- name: Only check whether the node needs this repair
+  kuberevive.cluster.rbac_objects:
+  check_mode: true
+  register: preview
+
+- name: Fail with the findings if it does
+  ansible.builtin.fail:
+    msg: "{{ preview.findings | map(attribute='summary') | join('; ') }}"
+  when: preview.findings | length > 0
 """
 
 RETURN = r"""

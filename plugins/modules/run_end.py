@@ -9,13 +9,14 @@ module: run_end
 short_description: Release the cluster lock and remove old backups
 version_added: 1.0.0
 description:
-  - The first repair of a run locks the cluster on all control plane nodes that can be reached, so that no other run changes it at the
-    same time. This module releases the lock. Without it, the lock expires within minutes, and a run on the same machine ignores it as soon
-    as this run has ended.
-  - On nodes that the run changed, and on all control plane nodes if it changed one, the backups of old runs are removed, until they take at
-    most 2 GiB and a tenth of the disk. This run, data that was moved away and encryption keys are kept, and so is the newest snapshot of
-    etcd for 90 days.
-  - All backups of the runs that C(backup.remove=RUN) names in C(kuberevive_allow) are removed, unless a process uses them.
+  - The first repair of a run locks the cluster on all control plane nodes that can be reached, so that no other run
+    changes it at the same time. This module releases the lock. Without it, the lock expires within minutes, and a run
+    on the same machine ignores it as soon as this run has ended.
+  - On nodes that the run changed, and on all control plane nodes if it changed one, the backups of old runs are
+    removed, until they take at most 2 GiB and a tenth of the disk. This run, data that was moved away and encryption
+    keys are kept, and so is the newest snapshot of etcd for 90 days.
+  - All backups of the runs that C(backup.remove=RUN) names in C(kuberevive_allow) are removed, unless a process uses
+    them.
 options:
   keep:
     description: Maximum number of runs whose backups are kept; V(0) keeps all.
@@ -40,6 +41,11 @@ EXAMPLES = r"""
 - name: End the repairs
   kuberevive.cluster.run_end:
     keep: 10
+  register: ended
+
+- name: Show which backups were removed or kept
+  ansible.builtin.debug:
+    msg: "{{ ended.lines }}"
 """
 
 RETURN = r"""

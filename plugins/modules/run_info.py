@@ -14,7 +14,8 @@ options:
   show:
     description:
       - What to print. V(node) is a table of the runs of this node.
-      - V(all) asks no node, and prints one table of what earlier tasks have read on the hosts of the play. Use it with C(run_once).
+      - V(all) asks no node, and prints one table of what earlier tasks have read on the hosts of the play. Use it with
+        C(run_once).
     type: str
     choices: [node, nothing, all]
     default: node
@@ -33,12 +34,17 @@ EXAMPLES = r"""
 - name: List the runs that changed the node
   kuberevive.cluster.run_info:
   register: info
+
+- name: Show the id of the latest run
+  ansible.builtin.debug:
+    msg: "{{ info.runs[-1].run }}"
+  when: info.runs | length > 0
 """
 
 RETURN = r"""
 runs:
-  description: The runs, by the time of their start. For each, C(run) is its id, C(kib) the size of its backups, C(repairs) is a list
-    of what it did, and C(undo) says of each of these whether it can be undone.
+  description: The runs, by the time of their start. For each, C(run) is its id, C(kib) the size of its backups,
+    C(repairs) is a list of what it did, and C(undo) says of each of these whether it can be undone.
   returned: unless O(show=all)
   type: list
   elements: dict

@@ -9,11 +9,11 @@ module: runtime_config
 short_description: Restore the configuration of the container runtime from another node
 version_added: 0.1.0
 description:
-  - Replaces an empty or invalid configuration with that of the nodes with the same container runtime and, if there are any, the
-    same role. Refused if theirs differ. Restarts the runtime if it uses the invalid one. A CRI plugin that is turned off is
-    turned on in the same file, if that has other settings or no other node has one.
-  - A file that was edited by hand is corrected by M(kuberevive.cluster.config_revert), or else replaced with the consent
-    C(config.revert).
+  - Replaces an empty or invalid configuration with that of the nodes with the same container runtime and, if there are
+    any, the same role. Refused if theirs differ. Restarts the runtime if it uses the invalid one. A CRI plugin that is
+    turned off is turned on in the same file, if that has other settings or no other node has one.
+  - A file that was edited by hand is corrected by M(kuberevive.cluster.config_revert), or else replaced with the
+    consent C(config.revert).
   - Refused if the file names a program or a file that the other node has and this node lacks.
   - The old file is backed up on the node.
   - A configuration with credentials is never copied to other nodes; the step is refused.
@@ -30,7 +30,25 @@ extends_documentation_fragment:
 
 EXAMPLES = r"""
 - name: Restore the configuration of the container runtime from another node
-  kuberevive.cluster.runtime_config: {}
+  kuberevive.cluster.runtime_config:
+  register: repair
+
+- name: Show what was changed, and where the earlier files are
+  ansible.builtin.debug:
+    msg:
+      changes: "{{ repair.lines }}"
+      saved_in: "{{ repair.backup | default('') }}"
+  when: repair is changed
+
+- name: Only check whether the node needs this repair
+  kuberevive.cluster.runtime_config:
+  check_mode: true
+  register: preview
+
+- name: Fail with the findings if it does
+  ansible.builtin.fail:
+    msg: "{{ preview.findings | map(attribute='summary') | join('; ') }}"
+  when: preview.findings | length > 0
 """
 
 RETURN = r"""

@@ -9,14 +9,15 @@ module: runtime_database
 short_description: Start containerd or Docker without a corrupted database
 version_added: 1.0.0
 description:
-  - "Of containerd, all its data is moved to a subdirectory. Of Docker, only the file that it cannot read: its database of
-    networks or of volumes, its list of images, or its build cache. Then the images of kube-system that are lost are copied from
-    another node, and a pause container must run."
-  - If only the unpacked layers of containerd are lost, it exports the images of its containers first, and imports them again.
-  - With containerd alone, the kubelet creates all pods of the node again, and their addresses are freed. What containers had
-    written outside of volumes is lost.
-  - Refused while containers of the node are running, because the runtime would no longer know them. If no other node of the same
-    role has the images, or if there are containers that are not those of Kubernetes, this needs the consent
+  - "Of containerd, all its data is moved to a subdirectory. Of Docker, only the file that it cannot read: its database
+    of networks or of volumes, its list of images, or its build cache. Then the images of kube-system that are lost are
+    copied from another node, and a pause container must run."
+  - If only the unpacked layers of containerd are lost, it exports the images of its containers first, and imports them
+    again.
+  - With containerd alone, the kubelet creates all pods of the node again, and their addresses are freed. What
+    containers had written outside of volumes is lost.
+  - Refused while containers of the node are running, because the runtime would no longer know them. If no other node of
+    the same role has the images, or if there are containers that are not those of Kubernetes, this needs the consent
     C(runtime.database_corrupted).
 options:
   allow:
@@ -30,7 +31,25 @@ extends_documentation_fragment:
 
 EXAMPLES = r"""
 - name: Start containerd or Docker without a corrupted database
-  kuberevive.cluster.runtime_database: {}
+  kuberevive.cluster.runtime_database:
+  register: repair
+
+- name: Show what was changed, and where the earlier files are
+  ansible.builtin.debug:
+    msg:
+      changes: "{{ repair.lines }}"
+      saved_in: "{{ repair.backup | default('') }}"
+  when: repair is changed
+
+- name: Only check whether the node needs this repair
+  kuberevive.cluster.runtime_database:
+  check_mode: true
+  register: preview
+
+- name: Fail with the findings if it does
+  ansible.builtin.fail:
+    msg: "{{ preview.findings | map(attribute='summary') | join('; ') }}"
+  when: preview.findings | length > 0
 """
 
 RETURN = r"""

@@ -9,12 +9,13 @@ module: service_start
 short_description: Enable and start disabled services
 version_added: 0.1.0
 description:
-  - Enables disabled units, resets start limits, and starts the time service, the load balancer of the API servers (only if its
-    address does not answer), systemd-resolved (only if the kubelet needs its file) and the container runtime, in this order.
-  - The kubelet is only enabled. It is started later in a run, once its requirements are repaired. It stays disabled while a
-    reboot would let it start an etcd member that has lost its data.
-  - Control plane components that are systemd units are enabled and started without waiting for them, except if etcd would start
-    without its data.
+  - Enables disabled units, resets start limits, and starts the time service, the load balancer of the API servers (only
+    if its address does not answer), systemd-resolved (only if the kubelet needs its file) and the container runtime, in
+    this order.
+  - The kubelet is only enabled. It is started later in a run, once its requirements are repaired. It stays disabled
+    while a reboot would let it start an etcd member that has lost its data.
+  - Control plane components that are systemd units are enabled and started without waiting for them, except if etcd
+    would start without its data.
   - Masked units are not changed.
 options:
   allow:
@@ -29,7 +30,25 @@ extends_documentation_fragment:
 
 EXAMPLES = r"""
 - name: Enable and start disabled services
-  kuberevive.cluster.service_start: {}
+  kuberevive.cluster.service_start:
+  register: repair
+
+- name: Show what was changed, and where the earlier files are
+  ansible.builtin.debug:
+    msg:
+      changes: "{{ repair.lines }}"
+      saved_in: "{{ repair.backup | default('') }}"
+  when: repair is changed
+
+- name: Only check whether the node needs this repair
+  kuberevive.cluster.service_start:
+  check_mode: true
+  register: preview
+
+- name: Fail with the findings if it does
+  ansible.builtin.fail:
+    msg: "{{ preview.findings | map(attribute='summary') | join('; ') }}"
+  when: preview.findings | length > 0
 """
 
 RETURN = r"""

@@ -9,12 +9,12 @@ module: settle
 short_description: Wait until the repaired components are healthy, and verify them
 version_added: 0.1.0
 description:
-  - On every node, waits until its kubelet is healthy. On control plane nodes, also until the local kube-apiserver is ready (at its
-    own address, with its certificate verified), until the leases of kube-controller-manager, kube-scheduler and of every
-    reachable node are renewed, and until those nodes are Ready.
+  - On every node, waits until its kubelet is healthy. On control plane nodes, also until the local kube-apiserver is
+    ready (at its own address, with its certificate verified), until the leases of kube-controller-manager,
+    kube-scheduler and of every reachable node are renewed, and until those nodes are Ready.
   - A control plane node without an admin kubeconfig can only wait for its kubelet and its kube-apiserver.
-  - On timeout, the result lists what is still pending. The task does not fail, because the final inspection evaluates the
-    end state.
+  - On timeout, the result lists what is still pending. The task does not fail, because the final inspection evaluates
+    the end state.
 options:
   seconds:
     description: How long to wait at most. With V(0), the conditions are checked once.
@@ -28,11 +28,11 @@ options:
     default: true
   canary:
     description:
-      - Afterwards write, read and delete a ConfigMap C(kuberevive-canary-<node>) in C(kube-system) through each control plane node's own
-        kube-apiserver. With O(leaders), one node also checks that a controller processes a Deployment with no replicas. If that
-        fails, M(kuberevive.cluster.judge) reports C(apiserver.canary_failed) from then on.
-      - If an admission webhook, a policy or a quota rejects the ConfigMap, a Lease is written instead; if that is rejected as
-        well, the write is unverified, which is not a finding.
+      - Afterwards write, read and delete a ConfigMap C(kuberevive-canary-<node>) in C(kube-system) through each control
+        plane node's own kube-apiserver. With O(leaders), one node also checks that a controller processes a Deployment
+        with no replicas. If that fails, M(kuberevive.cluster.judge) reports C(apiserver.canary_failed) from then on.
+      - If an admission webhook, a policy or a quota rejects the ConfigMap, a Lease is written instead; if that is
+        rejected as well, the write is unverified, which is not a finding.
     type: bool
     default: false
   stuck:
@@ -47,17 +47,27 @@ attributes:
     description: Can run in check_mode; it waits for nothing then, since nothing was changed.
     support: full
 notes:
-  - Needs no Python and no temporary file on the node, but C(curl) and, on control plane nodes, an admin kubeconfig next to the manifests.
+  - Needs no Python and no temporary file on the node, but C(curl) and, on control plane nodes, an admin kubeconfig next
+    to the manifests.
   - Never reports a change.
 extends_documentation_fragment:
   - kuberevive.cluster.action
 """
 
 EXAMPLES = r"""
+- name: Inspect every node
+  kuberevive.cluster.node_info:
+
 - name: Wait until the repaired components are healthy, and verify them
   kuberevive.cluster.settle:
     seconds: 240
     canary: true
+  register: waited
+
+- name: Fail with what is still not healthy
+  ansible.builtin.fail:
+    msg: "{{ waited.waits }}"
+  when: not waited.settled
 """
 
 RETURN = r"""

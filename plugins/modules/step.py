@@ -17,9 +17,25 @@ extends_documentation_fragment:
 """
 
 EXAMPLES = r"""
+- name: Inspect every node
+  kuberevive.cluster.node_info:
+
+- name: Plan the repairs of the hosts
+  kuberevive.cluster.judge:
+    phases: [host]
+  run_once: true
+  register: judgement
+
 - name: Run the first step that is planned for this node
   kuberevive.cluster.step:
     step: "{{ judgement.steps[inventory_hostname] | first }}"
+  when: inventory_hostname in judgement.steps
+  register: repair
+
+- name: Show what was changed
+  ansible.builtin.debug:
+    msg: "{{ repair.lines }}"
+  when: repair is changed
 """
 
 RETURN = r"""

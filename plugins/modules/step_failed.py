@@ -11,7 +11,8 @@ description:
   - Reads C(ansible_failed_task) and C(ansible_failed_result), which a rescue has.
 options:
   step:
-    description: The step that failed, for its kind, title and codes. By default, the action and the name of the failed task are reported.
+    description: The step that failed, for its kind, title and codes. By default, the action and the name of the failed
+      task are reported.
     type: dict
   result:
     description: The result of the failed task; C(ansible_failed_result) by default.
@@ -24,8 +25,18 @@ author: The Kuberevive engineers (@kuberevive)
 """
 
 EXAMPLES = r"""
-- name: Record the failure and continue on the other nodes
-  kuberevive.cluster.step_failed:
+- name: Repair the node, and continue after a failure
+  block:
+    - name: Disable swap
+      kuberevive.cluster.swap_off:
+  rescue:
+    - name: Record the failure and continue on the other nodes
+      kuberevive.cluster.step_failed:
+      register: failure
+
+    - name: Show why the repair failed
+      ansible.builtin.debug:
+        msg: "{{ failure.msg }}"
 """
 
 RETURN = r"""

@@ -9,8 +9,8 @@ module: swap_off
 short_description: Disable swap, also after a reboot
 version_added: 0.1.0
 description:
-  - Disables the swap areas of this node, comments out their lines in C(/etc/fstab) and masks the C(.swap) units that would enable
-    them again.
+  - Disables the swap areas of this node, comments out their lines in C(/etc/fstab) and masks the C(.swap) units that
+    would enable them again.
   - Refused if the available memory is not enough for the swapped pages.
   - Only planned if the kubelet does not start with swap (C(failSwapOn), its default), never if it is healthy with it.
 options:
@@ -26,7 +26,25 @@ extends_documentation_fragment:
 
 EXAMPLES = r"""
 - name: Disable swap, also after a reboot
-  kuberevive.cluster.swap_off: {}
+  kuberevive.cluster.swap_off:
+  register: repair
+
+- name: Show what was changed, and where the earlier files are
+  ansible.builtin.debug:
+    msg:
+      changes: "{{ repair.lines }}"
+      saved_in: "{{ repair.backup | default('') }}"
+  when: repair is changed
+
+- name: Only check whether the node needs this repair
+  kuberevive.cluster.swap_off:
+  check_mode: true
+  register: preview
+
+- name: Fail with the findings if it does
+  ansible.builtin.fail:
+    msg: "{{ preview.findings | map(attribute='summary') | join('; ') }}"
+  when: preview.findings | length > 0
 """
 
 RETURN = r"""

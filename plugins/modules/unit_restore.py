@@ -9,10 +9,11 @@ module: unit_restore
 short_description: Copy a damaged file of the unit of the kubelet or the container runtime from the other nodes
 version_added: 1.0.0
 description:
-  - Refused unless all nodes that are asked have the same file. A file in /etc only comes from nodes of the same role, gets the
-    name and addresses of this node, and needs the consent C(kubelet.copy_secret_file).
-  - What no other node has comes from the backup of the run, and so do the settings of etcd, which is held until its data was
-    judged. A kubelet that was started without its flags is stopped; M(kuberevive.cluster.kubelet_start) starts it again.
+  - Refused unless all nodes that are asked have the same file. A file in /etc only comes from nodes of the same role,
+    gets the name and addresses of this node, and needs the consent C(kubelet.copy_secret_file).
+  - What no other node has comes from the backup of the run, and so do the settings of etcd, which is held until its
+    data was judged. A kubelet that was started without its flags is stopped; M(kuberevive.cluster.kubelet_start) starts
+    it again.
 options:
   allow:
     description:
@@ -25,7 +26,25 @@ extends_documentation_fragment:
 
 EXAMPLES = r"""
 - name: Copy a damaged file of the unit of the kubelet or the container runtime from the other nodes
-  kuberevive.cluster.unit_restore: {}
+  kuberevive.cluster.unit_restore:
+  register: repair
+
+- name: Show what was changed, and where the earlier files are
+  ansible.builtin.debug:
+    msg:
+      changes: "{{ repair.lines }}"
+      saved_in: "{{ repair.backup | default('') }}"
+  when: repair is changed
+
+- name: Only check whether the node needs this repair
+  kuberevive.cluster.unit_restore:
+  check_mode: true
+  register: preview
+
+- name: Fail with the findings if it does
+  ansible.builtin.fail:
+    msg: "{{ preview.findings | map(attribute='summary') | join('; ') }}"
+  when: preview.findings | length > 0
 """
 
 RETURN = r"""

@@ -9,10 +9,10 @@ module: upgrade_undo
 short_description: Restore the manifests from before an interrupted upgrade
 version_added: 1.0.0
 description:
-  - Only for components whose new image is not on the node, so that the new version has never run there. That does not follow if
-    other images of the control plane are missing as well. The manifests come from the newest C(tmp/kubeadm-backup-manifests-*)
-    that has the version of the other components. etcd is only changed if the upgrade has got no further, and all other members
-    have the old version.
+  - Only for components whose new image is not on the node, so that the new version has never run there. That does not
+    follow if other images of the control plane are missing as well. The manifests come from the newest
+    C(tmp/kubeadm-backup-manifests-*) that has the version of the other components. etcd is only changed if the upgrade
+    has got no further, and all other members have the old version.
   - Needs the consent C(kubelet.upgrade_undo).
 options:
   allow:
@@ -26,7 +26,25 @@ extends_documentation_fragment:
 
 EXAMPLES = r"""
 - name: Restore the manifests from before an interrupted upgrade
-  kuberevive.cluster.upgrade_undo: {}
+  kuberevive.cluster.upgrade_undo:
+  register: repair
+
+- name: Show what was changed, and where the earlier files are
+  ansible.builtin.debug:
+    msg:
+      changes: "{{ repair.lines }}"
+      saved_in: "{{ repair.backup | default('') }}"
+  when: repair is changed
+
+- name: Only check whether the node needs this repair
+  kuberevive.cluster.upgrade_undo:
+  check_mode: true
+  register: preview
+
+- name: Fail with the findings if it does
+  ansible.builtin.fail:
+    msg: "{{ preview.findings | map(attribute='summary') | join('; ') }}"
+  when: preview.findings | length > 0
 """
 
 RETURN = r"""

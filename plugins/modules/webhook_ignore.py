@@ -9,8 +9,8 @@ module: webhook_ignore
 short_description: Ignore admission webhooks that do not answer
 version_added: 1.0.0
 description:
-  - Sets C(failurePolicy) to C(Ignore) for webhooks whose service has no ready pod. Nothing is deleted. The configuration gets an
-    annotation with their names, by which M(kuberevive.cluster.webhook_restore) finds them again.
+  - Sets C(failurePolicy) to C(Ignore) for webhooks whose service has no ready pod. Nothing is deleted. The
+    configuration gets an annotation with their names, by which M(kuberevive.cluster.webhook_restore) finds them again.
   - Needs the consent C(apiserver.webhook_ignore), because objects are accepted meanwhile that the webhook would reject.
 options:
   allow:
@@ -24,7 +24,27 @@ extends_documentation_fragment:
 
 EXAMPLES = r"""
 - name: Ignore admission webhooks that do not answer
-  kuberevive.cluster.webhook_ignore: {}
+  kuberevive.cluster.webhook_ignore:
+    allow: [apiserver.webhook_ignore] # read in docs/safety.md what this consent allows
+  register: repair
+
+- name: Show what was changed, and where the earlier files are
+  ansible.builtin.debug:
+    msg:
+      changes: "{{ repair.lines }}"
+      saved_in: "{{ repair.backup | default('') }}"
+  when: repair is changed
+
+- name: Only check whether the node needs this repair
+  kuberevive.cluster.webhook_ignore:
+    allow: [apiserver.webhook_ignore] # read in docs/safety.md what this consent allows
+  check_mode: true
+  register: preview
+
+- name: Fail with the findings if it does
+  ansible.builtin.fail:
+    msg: "{{ preview.findings | map(attribute='summary') | join('; ') }}"
+  when: preview.findings | length > 0
 """
 
 RETURN = r"""

@@ -9,6 +9,7 @@ from types import SimpleNamespace
 from typing import Any
 
 import pytest
+import yaml
 from ansible.errors import AnsibleActionFail
 
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._run.former_names import PART_OPTIONS
@@ -55,8 +56,62 @@ def test_a_task_for_one_part_does_not_run_the_whole_repair(module: str, option: 
         ("encryption_proof", {"do": "key"}, "do must be one of keys, records, not 'key'"),
         ("node_info", {"sections": ["host", "ectd"]}, "not 'ectd'"),
         ("node_info", {"sections": "host,ectd"}, "not 'ectd'"),
+        ("evidence", {}, "the option directory is required"),
+        ("evidence", {"directory": "/x", "pack": "perhaps"}, "the option pack must be true or false"),
+        ("settle", {"seconds": "soon"}, "the option seconds must be a whole number"),
+        ("step", {"step": ["swap_off"]}, "the option step must be a dictionary"),
     ],
 )
 def test_the_error_says_what_is_right(module: str, given: dict[str, Any], sentence: str) -> None:
     with pytest.raises(AnsibleActionFail, match=re.escape(sentence)):
         check_options(module, given)
+
+
+@pytest.mark.parametrize(
+    ("module", "option"),
+    [("settle", "seconds"), ("settle", "canary"), ("judge", "show"), ("node_info", "sections"), ("step", "step")],
+)
+@pytest.mark.parametrize("value", ["hunter2", ["hunter2"]])
+def test_the_error_does_not_quote_a_secret(module, option, value):
+    with pytest.raises(AnsibleActionFail) as raised:
+        check_options(module, {option: value})
+    assert "hunter2" not in str(raised.value)
+
+
+@pytest.mark.parametrize(
+    ("module", "given", "converted"),
+    [
+        ("evidence", {"directory": "~/$HOME", "pack": "false"}, {"pack": False}),
+        ("node_info", {"sections": "host, pki etcd"}, {"sections": ["host", "pki", "etcd"]}),
+        ("node_info", {"sections": ("host", ""), "max_age": "10"}, {"max_age": 10}),
+        ("judge", {"show": "", "report_dir": None, "phases": []}, {}),
+        ("kubeconfig_fetch", {"path": ""}, {}),
+        ("settle", {"seconds": 2.5, "leaders": "1.0"}, {"leaders": True}),
+        ("backup", {"location": "s3://b", "keep_days": "7.0", "keep_weeks": None}, {"keep_days": 7}),
+        ("certs_renew", {"within": 60, "allow": "[a, b=m1:/x y]"}, {"allow": ["a", "b=m1:/x y"]}),
+    ],
+)
+def test_released_spellings_are_accepted_and_only_text_is_converted(module, given, converted):
+    args = dict(given)
+    check_options(module, args)
+    assert args == given | converted
+
+
+def tasks_in(tasks):
+    for task in tasks:
+        yield task
+        yield from tasks_in([*task.get("block", ()), *task.get("rescue", ())])
+
+
+@pytest.mark.parametrize("module", MODULES)
+def test_the_examples_have_valid_options_and_use_documented_results(module):
+    docs = importlib.import_module(f"ansible_collections.kuberevive.cluster.plugins.modules.{module}")
+    name, used = f"kuberevive.cluster.{module}", set()
+    for task in tasks_in(yaml.safe_load(docs.EXAMPLES)):
+        if name in task:
+            check_options(
+                module, {key: "" if "{{" in str(value) else value for key, value in (task[name] or {}).items()}
+            )
+            used.update(re.findall(rf"\b{task.get('register')}\.(\w+)", docs.EXAMPLES))
+    assert used
+    assert used <= set(yaml.safe_load(docs.RETURN))
