@@ -292,6 +292,7 @@ class StepBase(ActionBase):
             except AnsibleConnectionFailure as error:  # take may be talking to another host
                 raise _OtherLost(at, str(error)) from None
 
+        self._keep_lock(self.LIMIT)  # a salvage reads a large database several times
         text = unguarded(script, self._assignments(script, args), str(args.get("runtime") or ""))
         with self._action(at) as action:
             ask(action, text, scaled(_MARGIN), take=lambda output: take(named(output)))

@@ -19,7 +19,7 @@ def script_paths() -> dict[str, Path]:
 
 def script_path(name: str) -> Path:
     """Return the path of the sh file with that name, in whichever folder the file is."""
-    return script_paths()[name]
+    return script_paths().get(name) or _TOP / name
 
 
 @cache

@@ -165,6 +165,7 @@ def read_bytes(work: Work, path: str, host: str, secret: bool = False) -> bytes:
     answer = work.pipe(
         _SCRIPT, {"do": "piece", "path": path, "number": 0, "count": 1, "password": password}, 60, at=host
     )
+    completed(work, answer)
     data = base64.b64decode(answer.values.get("piece", ""))
     return _decrypted(data, password) if secret and data.startswith(b"Salted__") else data
 

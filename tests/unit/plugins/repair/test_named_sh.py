@@ -4,14 +4,15 @@ import base64
 from importlib import import_module
 
 import pytest
+from ansible.errors import AnsibleError
 from builders.small_steps import Machine
 from builders.work import Work, planned
 
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._diagnose.edits.named import named_in
-from ansible_collections.kuberevive.cluster.plugins.plugin_utils._remote import repairs
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._repair import registry
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._repair.edits.config_revert_apply import _possible
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._repair.edits.line_changes import hunks
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._repair.transfer.node_files import read
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._repair.work import StepRefused
 
 POD = """kind: Pod
@@ -75,7 +76,7 @@ def test_a_copy_is_refused_if_only_the_peer_has_the_program(shell, tmp_path, kin
 
     args = {"path": "/c", "content": text, "mode": "644", "unit": "containerd", "peer": "w1", "peers": ["w1"]}
     args |= {"paths": ["/c"], "cut": [], "secret": [], "useless": False, "restart": False}
-    parts = import_module(f"{repairs.__name__}.{kind}").apply(Work(answers), planned(kind, args))
+    parts = import_module(registry.modules("apply")[kind]).apply(Work(answers), planned(kind, args))
     if having == ("w1",):
         with pytest.raises(StepRefused, match="/c of w1 names gpu-runtime, which this node does not have"):
             list(parts)
@@ -104,3 +105,8 @@ def test_the_configuration_of_a_kubelet_waits_for_its_files(shell, tmp_path):
     assert not path.exists()
     named.touch()
     assert machine.run(registry.KINDS["kubelet_config"].scripts, **args).changed
+
+
+def test_a_file_that_could_not_be_read_is_not_empty():
+    with pytest.raises(AnsibleError, match="the disk hangs"):
+        read(Work(lambda *_: "@failed the disk hangs\n"), "/etc/a", "m2")

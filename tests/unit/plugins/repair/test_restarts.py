@@ -4,6 +4,7 @@ from __future__ import annotations
 
 import re
 from dataclasses import replace
+from importlib.util import find_spec
 from pathlib import Path
 from types import SimpleNamespace
 
@@ -16,7 +17,6 @@ from ansible_collections.kuberevive.cluster.plugins.plugin_utils._diagnose.edits
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._diagnose.start_needs import is_running, lacks
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._inspect.pods.pod_needs import NamedFile
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._inspect.records import FileFact
-from ansible_collections.kuberevive.cluster.plugins.plugin_utils._remote import repairs
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._repair import registry
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._repair.restarts import RESTARTS, secured
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._repair.work import StepRefused
@@ -139,7 +139,7 @@ def test_every_repair_whose_scripts_stop_something_is_guarded():
     registry.load()
     stopping = set()
     for name, kind in registry.KINDS.items():
-        named = kind.scripts or Path(repairs.__file__).with_name(f"{name}.py").read_text()
+        named = kind.scripts or Path(find_spec(registry.modules("apply")[name]).origin).read_text()
         paths = [script_path(each) for each in re.findall(r"\w+\.sh\b", named)]
         if any(STOPS.search(read_script(path)) for path in paths if path.parent.name == "_scripts"):
             stopping.add(name)
