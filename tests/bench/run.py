@@ -47,7 +47,8 @@ LAB = "bench"
 # The sections named, all where none is.
 _PROBE = (
     "import sys; "
-    "from ansible_collections.kuberevive.cluster.plugins.plugin_utils._look.probe_script import LIMITS, assemble; "
+    "from ansible_collections.kuberevive.cluster.plugins.plugin_utils._inspect.probe_script "
+    "import LIMITS, assemble; "
     "print(assemble(sys.argv[1:] or LIMITS))"
 )
 

@@ -186,7 +186,7 @@ def test_a_repair_knows_findings_and_their_meaning_but_no_check():
     assert [name for name in used if name.endswith("_checks") or name == "_diagnose.engine"] == []
 
 
-def test_checks_and_plans_need_no_ansible():
+def test_all_checks_and_plans_are_loaded_without_ansible():
     code = f"import sys, {engine.__name__} as e, {registry.__name__} as r; e.load(); r.load(); print(*sys.modules)"
     loaded = subprocess.check_output([sys.executable, "-c", code], cwd=ROOT / "collections", text=True).split()
     assert "ansible" not in loaded
@@ -204,7 +204,7 @@ def test_no_import_leads_back_to_its_file():
 
 
 def test_no_two_sh_files_have_the_same_name():
-    assert sorted(script_paths().values()) == sorted(PLUGIN_UTILS.rglob("*.sh"))
+    assert sorted(path.resolve() for path in script_paths().values()) == sorted(PLUGIN_UTILS.rglob("*.sh"))
 
 
 @pytest.mark.parametrize("top", [PLUGIN_UTILS, ROOT / "tests" / "unit"], ids=lambda path: path.name)

@@ -5,10 +5,9 @@ from __future__ import annotations
 from collections.abc import Iterator
 from functools import partial
 
-from ansible.module_utils.parsing.convert_bool import boolean
-
 from ..._inspect.etcd.etcd import EtcdFacts
 from ..._inspect.etcd.etcd_content import NEARLY_FULL
+from ..._inspect.text.scalars import boolean
 from ...model import Cluster, Node, facts_of
 from ..engine import CouldNotTell, Found, NotApplicable, Ok, Verdict, check
 from ..nodes.backups import restore_consent
@@ -225,7 +224,7 @@ def restore_asked(node: Node, cluster: Cluster) -> Verdict:
     Repair: `etcd_quorum_restore`, with consent: all later changes are lost. The snapshot of another cluster also needs
     `etcd.snapshot_foreign`.
     """
-    if not boolean(cluster.settings.get("kuberevive_etcd_restore") or False, strict=False):
+    if not boolean(str(cluster.settings.get("kuberevive_etcd_restore")).strip().lower()):
         return NotApplicable("it was not requested")
     known = [n.etcd for n in cluster.etcd_hosts if n.etcd is not None]
     is_named = cluster.settings.get("kuberevive_etcd_snapshot") or any(facts.snapshot_named for facts in known)

@@ -37,6 +37,7 @@ YES_OR_NO = {
     "Controller.elects": "a flag",
     "Controller.renewed": "only where a run says so; else the certificate's own dates are asked",
     "Controller.listening": f"/proc/net/tcp needs no tool, and {_REPORTED}",
+    "Entry.is_named": "decided when a backup is made, and asked of no node",
     "EncryptionFacts.reloads": "a flag",
     "Candidate.union": _FILE,
     "EtcdFacts.db_damaged": "noted by the run that found it",

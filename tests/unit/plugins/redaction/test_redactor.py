@@ -46,7 +46,8 @@ READERS = {
 }
 
 
-@pytest.fixture(params=["mawk", "gawk", "busybox"])
+# The set-up does not install gawk, which would become the awk of all other tests.
+@pytest.fixture(params=["mawk", "busybox", *(["gawk"] if shutil.which("gawk") else [])])
 def awk(request, tmp_path):
     """Return a directory for PATH with that awk."""
     if not (program := shutil.which(request.param)):

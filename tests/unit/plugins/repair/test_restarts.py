@@ -137,11 +137,13 @@ UNGUARDED = {
 
 def test_every_repair_whose_scripts_stop_something_is_guarded():
     registry.load()
-    stopping = set()
+    stopping, libraries = set(), ("kubelet_lib.sh", "runtime_lib.sh", "etcd_hold.sh")
     for name, kind in registry.KINDS.items():
         named = kind.scripts or Path(find_spec(registry.modules("apply")[name]).origin).read_text()
         paths = [script_path(each) for each in re.findall(r"\w+\.sh\b", named)]
-        if any(STOPS.search(read_script(path)) for path in paths if path.parent.name == "_scripts"):
+        if any(
+            STOPS.search(read_script(path)) for path in paths if "_repair" in path.parts and path.name not in libraries
+        ):
             stopping.add(name)
     assert stopping - RESTARTS.keys() == UNGUARDED.keys()
     assert RESTARTS.keys() <= registry.KINDS.keys()
