@@ -35,6 +35,7 @@ nav:
       - backup.md
       - limits.md
       - catalogue.md
+      - site-checks.md
       - comparison.md
       - faq.md
   - Plays of each playbook: playbooks/

@@ -18,8 +18,10 @@ from ansible.utils.display import Display
 
 from ..plugin_utils._actions.precheck import obstacles, with_obstacles
 from ..plugin_utils._actions.second_look import second_look
+from ..plugin_utils._actions.site_look import run_site_checks
 from ..plugin_utils._actions.step_base import StepBase
 from ..plugin_utils._diagnose.controllers.leases import leaders
+from ..plugin_utils._diagnose.site.site_findings import with_site_results
 from ..plugin_utils._repair import registry
 from ..plugin_utils._repair.etcd.restore.salvage import examine_sources
 from ..plugin_utils._repair.pki.trust.key_search import search_keys
@@ -29,7 +31,7 @@ from ..plugin_utils._repair.visits import order
 from ..plugin_utils._report import report
 from ..plugin_utils._report.colours import colour_of
 from ..plugin_utils._report.own_kubeconfig import expired_kubeconfigs
-from ..plugin_utils._report.page.page import as_html, as_markdown, page_of
+from ..plugin_utils._report.page.page import Page, as_html, as_markdown, page_of
 from ..plugin_utils._report.progress import event
 from ..plugin_utils._report.report_text import as_text
 from ..plugin_utils._report.terminal import Paint, Tone, width
@@ -61,19 +63,17 @@ class ActionModule(ActionBase):
         """Judge the stored facts, print and save the report, and return the planned steps with a summary."""
         check_options("judge", self._task.args)
         result: dict[str, Any] = super().run(tmp, task_vars)
-        variables = task_vars or {}
-        args = self._task.args
+        args, variables = self._task.args, task_vars or {}
         store = RunStore.of_this_run()
-        groups = groups_of(variables)
         inside = set(variables.get("ansible_play_hosts_all") or [])
+        groups = groups_of(variables)
         settings = settings_of(self._templar, variables)
         judgement, cluster = judge_and_plan(store, groups, settings, bool(self._task.check_mode), inside)
         if self._looks_closer(variables, cluster, judgement):
             judgement, cluster = judge_and_plan(store, groups, settings, bool(self._task.check_mode), inside)
         phases = [str(p) for p in args.get("phases") or []]
         steps = [s for s in judgement.steps if s.host in inside and (not phases or s.phase in phases)]
-        show = str(args.get("show") or "nothing")
-        show = "diagnosis" if show == "findings" else show  # its name in 0.1.0
+        show = _shown(args)
         done = list(store.steps())
         again = rerun.of_options(context.CLIARGS)
         small = _small(judgement, cluster, steps)  # the steps that are run never come from a forecast
@@ -87,13 +87,15 @@ class ActionModule(ActionBase):
             judgement = _foretold(judgement, cluster, inside)
         if show != "nothing":
             judgement = self._without_vain_questions(judgement, cluster, store, variables)
+            if show in ("diagnosis", "end") and (site := run_site_checks(self, variables, observed[1])):
+                judgement = with_site_results(judgement, site)
+                observed = with_site_results(observed[0], site), observed[1]
+                small |= {**_counts(judgement), "unknown": _unknown(judgement)}
             more = {"inside": inside, "done": done, "again": again, "told": store.note(_TOLD)}
             self._show(judgement, cluster, show=show, is_last=show != "plan", **more)
             store.put_note(_TOLD, Told.of(judgement) if show == "plan" else None)
         if show in ("diagnosis", "end"):
-            for sentence in expired_kubeconfigs(cluster, os.environ):
-                for line in event("", "", sentence, tone="warning"):
-                    Display().display(line.text, color=colour_of(line.tone))
+            _warn_of_expired_kubeconfigs(cluster)
         saved = ""
         would = len(done) if self._task.check_mode else 0
         if args.get("report_dir"):
@@ -116,8 +118,7 @@ class ActionModule(ActionBase):
                         observed=observed,
                         logs=logs if (directory / logs).exists() else "",
                     )
-                    report.put(directory, "report.html", as_html(shown))
-                    report.put(directory, "report.md", as_markdown(shown))
+                    _save_page(directory, shown)
             except OSError as error:  # no reason not to repair the cluster
                 Display().warning(f"no report could be written into {directory}: {error}")
         state, ending = report.end(judgement, would, done, repairs=show == "end")
@@ -195,6 +196,23 @@ def _foretold(judgement: Judgement, cluster: Cluster, inside: set[str]) -> Judge
         return judgement
 
 
+def _warn_of_expired_kubeconfigs(cluster: Cluster) -> None:
+    for sentence in expired_kubeconfigs(cluster, os.environ):
+        for line in event("", "", sentence, tone="warning"):
+            Display().display(line.text, color=colour_of(line.tone))
+
+
+def _shown(args: dict[str, Any]) -> str:
+    """Return the option show. In 0.1.0, "diagnosis" was called "findings"."""
+    show = str(args.get("show") or "nothing")
+    return "diagnosis" if show == "findings" else show
+
+
+def _save_page(directory: Path, page: Page) -> None:
+    report.put(directory, "report.html", as_html(page))
+    report.put(directory, "report.md", as_markdown(page))
+
+
 def _painted(text: str, tone: Tone) -> str:
     colour = colour_of(tone)
     painted: str = stringc(text, colour) if colour else text
@@ -213,7 +231,7 @@ def _small(judgement: Judgement, cluster: Cluster, steps: list[Step]) -> dict[st
         "order": order(judgement, leaders(cluster), {n.name for n in cluster.workers if not cluster.is_etcd_host(n)}),
         **_counts(judgement),
         "refused": [to_plain(r) for r in judgement.refusals],
-        "unknown": [{"code": o.code, "host": o.host, "why": o.why, "vital": bool(o.vital)} for o in judgement.unknown],
+        "unknown": _unknown(judgement),
         "settling": sum(f.settling for f in judgement.findings),
         "keep_logs_of": _log_sources(judgement, cluster),
         "not_reached": [f.host for f in judgement.findings if f.code == "host.unreachable"],
@@ -230,6 +248,10 @@ def _waiting(judgement: Judgement, cluster: Cluster, done: list[StepReport], pha
         "awaits_restore": settling.awaits_restore(judgement),
         "awaits_api": settling.awaits_api(judgement, cluster),
     }
+
+
+def _unknown(judgement: Judgement) -> list[dict[str, Any]]:
+    return [{"code": o.code, "host": o.host, "why": o.why, "vital": bool(o.vital)} for o in judgement.unknown]
 
 
 def _counts(judgement: Judgement) -> dict[str, Any]:

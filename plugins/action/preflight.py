@@ -12,6 +12,7 @@ from ansible.plugins.action import ActionBase
 from ansible.release import __version__ as core_version
 from ansible.utils.display import Display
 
+from ..plugin_utils._actions.site_look import load_site_checks
 from ..plugin_utils._report.colours import colour_of
 from ..plugin_utils._report.interrupted import left_behind
 from ..plugin_utils._run.groups import groups_of, hosts_of, unknown_groups
@@ -20,7 +21,7 @@ from ..plugin_utils._run.preflight import OF_THE_RUN, outside, problems, unorder
 from ..plugin_utils._run.variables import VARIABLES, misspelt, setting, typed
 
 # A path may be a template of what only its own host or a later task knows.
-_CHECKED = tuple(name for name, kind in VARIABLES.items() if kind != "text")
+_CHECKED = tuple(name for name, kind in VARIABLES.items() if kind not in ("text", "checks"))
 
 
 class ActionModule(ActionBase):
@@ -37,8 +38,8 @@ class ActionModule(ActionBase):
         groups, hosts = groups_of(variables), variables.get("hostvars", {})
         own: dict[str, dict[str, Any]] = {}
         names = set(variables)
-        for host in hosts_of(groups):
-            given = hosts[host]
+        of_hosts = {host: hosts[host] for host in hosts_of(groups)}
+        for host, given in of_hosts.items():
             own[host] = {name: given[name] for name in (*OF_THE_RUN, *_CHECKED) if name in given}
             names.update(given)
         # Play variables are not in hostvars.
@@ -51,6 +52,7 @@ class ActionModule(ActionBase):
             found = problems(groups, allow, core_version, own)
             found += outside(groups, inside, limit) if not found else []
             found += unordered(str(C.DEFAULT_STRATEGY))
+            found += load_site_checks(self._templar, variables, of_hosts)
             for line in left_behind():
                 Display().display(line.text, color=colour_of(line.tone))
         for sentence in misspelt(map(str, names)):

@@ -36,7 +36,12 @@ DISCOVERY = 15
 _MORE = {"pki": ("identity",), "etcd": ("etcd_files", "etcd_content")}
 
 
-def assemble(sections: Iterable[str], overrides: Mapping[str, str] | None = None, factor: int = 1) -> str:
+def assemble(
+    sections: Iterable[str],
+    overrides: Mapping[str, str] | None = None,
+    factor: int = 1,
+    site: Mapping[str, tuple[str, int]] | None = None,
+) -> str:
     """Return the probe's sh script for these sections.
 
     overrides: discovery names (PKI, MANIFESTS, …) that the operator set by hand, and these:
@@ -47,12 +52,17 @@ def assemble(sections: Iterable[str], overrides: Mapping[str, str] | None = None
     CLUSTER: set where another node reads what concerns the whole cluster: roles, nodes, their leases, signing requests.
     NODE: the name of the node whose mirror pods are wanted.
     factor: scales all time limits.
+    site: further sections by name, each with its call of a function of site.sh and its time limit.
     """
     limits = LIMITS | SECOND
     names = [s for s in limits if s in set(sections)]
+    layers = [file for name in names for file in (*_MORE.get(name, ()), name)] + (["site"] if site else [])
     head = [f"KR_SET_{key}={shlex.quote(value)}" for key, value in sorted((overrides or {}).items()) if value]
     head.append(f"KR_DISCOVERY={DISCOVERY * factor} KR_FACTOR={factor}")
     head.append(f"KR_EDGE={secrets.token_hex(8)}")  # begins every mark of the answer: see records.py
+    for name, (call, seconds) in (site or {}).items():
+        head.append(f"kr_section_{name}() {{ {call}; }}")
+        names.append(name)
+        limits[name] = seconds
     head.append("KR_SECTIONS=" + shlex.quote(" ".join(f"{name}:{limits[name] * factor}" for name in names)))
-    layers = (file for name in names for file in (*_MORE.get(name, ()), name))
     return "\n".join([*head, *(read_script(script_path(f"{name}.sh")) for name in (*_FIRST, *layers, "main"))])

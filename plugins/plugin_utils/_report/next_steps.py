@@ -9,6 +9,7 @@ from .._diagnose.log_lines import tidy
 from .._diagnose.node_gates import is_blank
 from .._diagnose.nodes.backups import backup_hint, last_backup
 from .._diagnose.pki.certificates import age
+from .._diagnose.site.site_findings import SiteFinding
 from .._repair.consents import names_in
 from .._repair.step_report import StepReport
 from .._run import rerun
@@ -146,6 +147,8 @@ def _for_problem(
 ) -> NextStep:
     root = tree[0]
     what = f"{root.code} on {hosts}"
+    if isinstance(root, SiteFinding):
+        return NextStep(f"Solve this by hand: {what}: {root.advice.rstrip('.')}. Then run:", tuple(again))
     if consent := _consent(tree, stopped):
         return _asking(what, consent, cluster, again)
     no = stopped.get((root.code, root.host))

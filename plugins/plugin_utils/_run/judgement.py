@@ -13,6 +13,7 @@ from .._diagnose.causes import raised, without
 from .._diagnose.engine import causes, judge
 from .._diagnose.node_gates import expected_down
 from .._inspect.controllers.controllers import after_renewal
+from .._inspect.site.definitions import is_checks_variable
 from .._repair import registry
 from .._repair.plan import plan
 from .._repair.predict import predict, would_be_repaired
@@ -68,7 +69,7 @@ def foreseen(cluster: Cluster, step: Step) -> tuple[list[Finding], list[Finding]
 
 def settings_of(templar: Any, variables: Mapping[str, Any]) -> dict[str, Any]:
     """Return the operator's kuberevive_* variables as plain values."""
-    names = [n for n in variables if n.startswith("kuberevive_")]
+    names = [n for n in variables if n.startswith("kuberevive_") and not is_checks_variable(n)]
     return {name: to_plain(setting(templar, variables, name)) for name in names}
 
 

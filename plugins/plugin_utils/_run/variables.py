@@ -11,6 +11,7 @@ from collections.abc import Callable, Collection, Iterable, Mapping
 from contextlib import suppress
 from typing import Any
 
+from .._inspect.site.definitions import is_checks_variable
 from .._transport.time_factor import TIME_FACTOR, factor_of
 
 __all__ = ["READERS", "VARIABLES", "listed", "misspelt", "nearest", "setting", "typed", "wrong"]
@@ -26,6 +27,8 @@ VARIABLES = {
         "seconds": "max_clock_skew settle_seconds",
         "count": "backup_keep_days backup_keep_weeks keep_runs",
         "factor": "time_factor",
+        # This kind has no reader: load_site_checks validates the definitions.
+        "checks": "checks",
         "text": "backup backup_endpoint backup_key break_lock etcd_snapshot fresh_snapshot inventory known_hosts "
         "kubeconfig kubelet_config kubelet_kubeconfig manifests_dir pki_dir report_dir run runtime_socket",
     }.items()
@@ -94,7 +97,7 @@ READERS: dict[str, Callable[[object], Any]] = {
 def typed(name: str, value: object) -> Any:
     """Convert a value to its variable's type. An invalid value is returned unchanged: the preflight reports it."""
     with suppress(ValueError):
-        if name in VARIABLES and value is not None:
+        if VARIABLES.get(name) in READERS and value is not None:
             return READERS[VARIABLES[name]](value)
     return value
 
@@ -107,7 +110,7 @@ def setting(templar: Any, variables: Mapping[str, Any], name: str) -> Any:
 def wrong(name: str, value: object) -> str:
     """Return why the value is invalid for this variable, or ""."""
     try:
-        if name in VARIABLES and (value is not None or name == TIME_FACTOR):
+        if VARIABLES.get(name) in READERS and (value is not None or name == TIME_FACTOR):
             READERS[VARIABLES[name]](value)
     except ValueError as error:
         return str(error) if name == TIME_FACTOR else f"{name} must be {error}, not {value!r}"
@@ -124,7 +127,7 @@ def misspelt(names: Iterable[str]) -> list[str]:
     """Return a warning for each variable name that resembles one of ours. It may be the operator's own."""
     endings = [name.removeprefix(_PREFIX) for name in VARIABLES]
     found = []
-    for name in sorted(set(names) - set(VARIABLES)):
+    for name in sorted({name for name in names if not is_checks_variable(name)} - set(VARIABLES)):
         start, __, ending = name.replace("-", "_").removeprefix("kube_").partition("_")
         if nearest(start, [_PREFIX[:-1]], 0.72) and (meant := nearest(ending, endings)):
             found.append(f"{name} is not a variable of Kuberevive, and has no effect. Did you mean {_PREFIX}{meant}?")

@@ -65,7 +65,9 @@ class Overview:
 
 def overview(judgement: Judgement, cluster: Cluster, names: NodeNames) -> Overview:
     """Of what was observed, never of a prediction."""
-    layers = layers_of()
+    site = {outcome.code: "site" for outcome in judgement.outcomes if outcome.code.startswith("site.")}
+    layers = layers_of() | site
+    columns = (*LAYERS, "site") if site else LAYERS
     states: dict[tuple[str, str], set[str]] = {}
     for outcome in judgement.outcomes:
         states.setdefault((outcome.host, layers.get(outcome.code, "host")), set()).add(_OF_OUTCOME[outcome.state])
@@ -83,7 +85,7 @@ def overview(judgement: Judgement, cluster: Cluster, names: NodeNames) -> Overvi
         unasked = {"none"} if node.name in inspected else {"unknown"}
         cells = tuple(
             min(states.get((node.name, layer)) or (unasked if _has(node, layer) else {"none"}), key=_STATES.index)
-            for layer in LAYERS
+            for layer in columns
         )
         row = NodeRow(
             "" if is_crowd and node.groups == ("workers",) else node.name,
@@ -92,7 +94,7 @@ def overview(judgement: Judgement, cluster: Cluster, names: NodeNames) -> Overvi
         )
         same.setdefault(row, []).append(node.name)
     rows = [row._replace(nodes=names.short(hosts)) for row, hosts in same.items()]
-    return Overview(rows, _versions(every, cluster, names), list(_members(cluster)))
+    return Overview(rows, _versions(every, cluster, names), list(_members(cluster)), columns)
 
 
 def _versions(nodes: list[Node], cluster: Cluster, names: NodeNames) -> list[VersionRow]:

@@ -1,0 +1,79 @@
+"""Read a site's checks from the inventory, and run the checks on the nodes."""
+
+from __future__ import annotations
+
+from collections.abc import Mapping
+from typing import Any
+
+from ansible.errors import AnsibleActionFail, AnsibleError
+
+from .._diagnose.node_gates import briefly
+from .._diagnose.site.site_findings import applies
+from .._inspect.site.definitions import SiteCheck, is_checks_variable, read_checks
+from .._inspect.site.site import SiteResult, parse, site_probe
+from .._run.groups import groups_of, hosts_of
+from .._run.store import RunStore
+from .._transport.waiting import adopt_factor, scaled
+from ..model import Cluster
+from .look import in_parallel, overrides_of, run_probe
+
+__all__ = ["load_site_checks", "run_site_checks"]
+
+_NOTE = "site-checks"
+_AT_ONCE = 20
+
+
+def load_site_checks(templar: Any, task_vars: Mapping[str, Any], hosts: Mapping[str, Mapping[str, Any]]) -> list[str]:
+    """Save the checks of the hosts in the run store, and return the errors. hosts: the variables of each host."""
+    # The variables of a play are not among those of a host.
+    inherited = task_vars.get("hostvars", {}).get(task_vars.get("inventory_hostname", ""), {})
+    of_play = {name: task_vars for name in task_vars if is_checks_variable(str(name)) and name not in inherited}
+    checks: dict[str, list[SiteCheck]] = {}
+    errors: dict[str, list[str]] = {}
+    for host, own in hosts.items():
+        values = {}
+        for name, source in (of_play | {name: own for name in own if is_checks_variable(str(name))}).items():
+            try:
+                values[name] = templar.template(source[name])
+            except AnsibleError:  # its message may quote a command with a secret
+                hint = "define the variables that the template uses, or mark text with literal braces as !unsafe"
+                errors.setdefault(f"{name} has a template that cannot be evaluated: {hint}", []).append(host)
+        checks[host], invalid = read_checks(values)
+        for error in invalid:
+            errors.setdefault(error, []).append(host)
+    RunStore.of_this_run().put_note(_NOTE, None if errors else checks)
+    return [f"in the variables of {briefly(names)}: {error}" for error, names in errors.items()]
+
+
+def run_site_checks(action: Any, task_vars: Mapping[str, Any], cluster: Cluster) -> dict[str, list[SiteResult]]:
+    """Return the results by host. A node without a check is not contacted."""
+    store, defined = RunStore.of_this_run(), _defined(action, task_vars)
+    due = {n.name: [check for check in defined.get(n.name, ()) if applies(check, n, cluster)] for n in cluster.hosts}
+    hosts = [host for host, checks in due.items() if checks]
+
+    def inspect(host: str) -> None:
+        store.put_note(f"site-results-{host}", _ask(action, task_vars, host, due[host]))
+
+    for first in range(0, len(hosts), _AT_ONCE):
+        in_parallel(hosts[first : first + _AT_ONCE], inspect)
+    return {host: store.note(f"site-results-{host}") for host in hosts}
+
+
+def _defined(action: Any, task_vars: Mapping[str, Any]) -> dict[str, list[SiteCheck]]:
+    """Return the checks that preflight has loaded, or load them for a playbook without preflight."""
+    store = RunStore.of_this_run()
+    if store.note(_NOTE) is None:
+        hosts = {host: task_vars.get("hostvars", {}).get(host, {}) for host in hosts_of(groups_of(task_vars))}
+        if errors := load_site_checks(action._templar, task_vars, hosts):
+            raise AnsibleActionFail("; ".join(errors))
+    return dict(store.note(_NOTE))
+
+
+def _ask(action: Any, task_vars: Mapping[str, Any], host: str, checks: list[SiteCheck]) -> list[SiteResult]:
+    adopt_factor(action, task_vars)
+    script = site_probe(checks, overrides_of(action, host, task_vars), scaled(1))
+    # The task's own connection is not used, because judge may be delegated to the controller.
+    answer = run_probe(action, host, task_vars, script, None, is_connected=False)
+    if isinstance(answer, str):
+        return [SiteResult(check, answer) for check in checks]
+    return parse(checks, str(answer.get("stdout", "")))

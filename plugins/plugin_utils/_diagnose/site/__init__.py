@@ -1,0 +1,1 @@
+"""Diagnose: the checks that a site defines in its inventory."""

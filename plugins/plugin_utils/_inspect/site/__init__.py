@@ -1,0 +1,1 @@
+"""Inspect: the checks that a site defines in its inventory."""
