@@ -40,7 +40,10 @@ def next_steps(
     inside: Collection[str] = (),
     again: Collection[str] = rerun.DEFAULT,
 ) -> list[NextStep]:
-    """One for each kind of root cause that the planned repairs leave. The arguments: see report_text.as_text."""
+    """Return what the operator should do next: one entry per kind of root cause that the planned repairs leave.
+
+    For the arguments, see report_text.as_text.
+    """
     if other := cluster.locked_by:
         killed = f"If it was killed, add {other.break_option}."
         text = f"Change nothing while another run is repairing this cluster. {killed} When it has ended, run:"
@@ -55,7 +58,7 @@ def next_steps(
         words = tuple(word for word in again if not word.startswith(("-l ", "-l=")))
         found.append(NextStep(f"Repair {hosts}, too, which --limit has excluded:", words))
     covered = {(code, step.host) for step in (*planned, *skipped(judgement, done)) for code in step.codes}
-    if planned:  # after them, these may be possible
+    if planned:  # these refused repairs may become possible after the planned ones
         covered |= {(c, r.host) for r in (*judgement.refusals, *judgement.undecided) if r.later for c in r.codes}
     stopped = _stopped(judgement, done)
     if restore := _from_backup(stopped, cluster, again):
@@ -81,7 +84,7 @@ def next_steps(
 
 
 def first_of(steps: Sequence[NextStep]) -> list[NextStep]:
-    """The first one, with its last resort: without that, an operator who cannot solve it by hand would be stuck."""
+    """Return the first next step and its last resort, for an operator who cannot solve the problem by hand."""
     return [*steps[:1], *(each for each in steps[1:2] if each.text.startswith(_OTHERWISE))]
 
 
@@ -89,7 +92,7 @@ Stopped = dict[tuple[str, str], Refusal]  # by code and host
 
 
 def _stopped(judgement: Judgement, done: Collection[StepReport]) -> Stopped:
-    """Refusals of the plan, and steps that have failed or were refused on their node."""
+    """Map (code, host) to the reason why its repair was refused, is undecided or has failed."""
     undone = [
         Refusal(s.kind, s.host, s.codes, f'"{s.title}" did not succeed: {s.why}', s.consent) for s in done if s.undone
     ]
@@ -123,7 +126,10 @@ def _lacks_backup(no: Refusal, cluster: Cluster) -> bool:
 def _root_causes(
     judgement: Judgement, cluster: Cluster, covered: Collection[tuple[str, str]], stopped: Stopped
 ) -> list[list[tuple[Finding, ...]]]:
-    """Each with its consequences, those of one code together. First what is critical, and of that what a consent repairs."""
+    """Return the root causes that need the operator, each with its consequences, grouped by code.
+
+    Critical groups come first, and among them those that a consent would repair.
+    """
     trees = [(root, *more) for root, more in with_consequences(expected(judgement.findings, cluster))]
     groups: dict[tuple[bool, bool, str, str], list[tuple[Finding, ...]]] = {}
     for tree in trees:
@@ -136,7 +142,7 @@ def _root_causes(
 
 
 def _consent(tree: Sequence[Finding], stopped: Stopped) -> str:
-    """That of the root cause; of a consequence only if the root cause has no repair that can become possible."""
+    """Return the consent that the root cause needs, or a consequence's if the root cause can never be repaired."""
     own = stopped.get((tree[0].code, tree[0].host))
     asking = tree[:1] if tree[0].repair and not (own and own.is_final) else tree
     return next((no.consent for f in asking if (no := stopped.get((f.code, f.host))) and no.consent), "")
@@ -145,6 +151,7 @@ def _consent(tree: Sequence[Finding], stopped: Stopped) -> str:
 def _for_problem(
     tree: Sequence[Finding], hosts: str, stopped: Stopped, cluster: Cluster, again: Collection[str]
 ) -> NextStep:
+    """Return the next step for a root cause: give a consent, wait, or solve it by hand."""
     root = tree[0]
     what = f"{root.code} on {hosts}"
     if isinstance(root, SiteFinding):
@@ -164,7 +171,7 @@ def _for_problem(
 def _last_resort(
     trees: Sequence[Sequence[Finding]], stopped: Stopped, cluster: Cluster, again: Collection[str]
 ) -> list[NextStep]:
-    """A consent that repairs a consequence, if the repair of the root cause is refused."""
+    """Offer a consent that repairs a consequence, if no consent would repair the root cause."""
     asking = (no for tree in trees for f in tree if (no := stopped.get((f.code, f.host))) and no.consent)
     if _consent(trees[0], stopped) or (first := next(asking, None)) is None:
         return []
@@ -173,7 +180,7 @@ def _last_resort(
 
 
 def _for_refusal(no: Refusal, cluster: Cluster, again: Collection[str]) -> NextStep:
-    """Of a problem that stays when its root cause is repaired."""
+    """Return the next step for a refused repair of a problem that outlasts its root cause."""
     what = f"{', '.join(no.codes)} on {no.host}"
     if no.consent:
         return _asking(what, no.consent, cluster, again)
@@ -186,7 +193,7 @@ def _asking(what: str, consent: str, cluster: Cluster, again: Collection[str]) -
 
 
 def _for_unknown(judgement: Judgement, names: NodeNames, again: Collection[str]) -> Iterator[NextStep]:
-    """Why the cluster is not proven healthy."""
+    """Yield a next step for each reason why a vital check had no result."""
     for same in grouped(judgement.unproven, lambda each: each.lacks):
         hosts = names.short(list(dict.fromkeys(host for each in same for host in each.on or (each.host,))))
         if lacks := same[0].lacks:

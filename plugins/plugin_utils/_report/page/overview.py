@@ -29,11 +29,12 @@ class NodeRow(NamedTuple):
 
     nodes: str
     role: str
-    states: tuple[str, ...]  # of each layer; none: the node does not have it
+    # The state of each layer; "none" if the node lacks the layer.
+    states: tuple[str, ...]
 
 
 class VersionRow(NamedTuple):
-    """Nodes with the same versions. Empty: unknown."""
+    """Nodes with the same versions. An unknown version is empty."""
 
     nodes: str
     kubelet: str
@@ -42,12 +43,15 @@ class VersionRow(NamedTuple):
 
 
 class EtcdRow(NamedTuple):
-    """A member."""
+    """One etcd member."""
 
     name: str
-    node: str  # empty: no host of the inventory is known to run it
-    role: str  # leader | follower | learner, or what is wrong
-    state: str  # as of a layer
+    # The inventory host that runs the member, or empty if none is known to.
+    node: str
+    # leader | follower | learner, or what is wrong.
+    role: str
+    # One of _STATES.
+    state: str
     version: str = ""
     size: str = ""
     revision: str = ""
@@ -64,7 +68,7 @@ class Overview:
 
 
 def overview(judgement: Judgement, cluster: Cluster, names: NodeNames) -> Overview:
-    """Of what was observed, never of a prediction."""
+    """Build the tables of nodes, versions and etcd members. Pass what was observed, never a prediction."""
     site = {outcome.code: "site" for outcome in judgement.outcomes if outcome.code.startswith("site.")}
     layers = layers_of() | site
     columns = (*LAYERS, "site") if site else LAYERS
@@ -107,13 +111,14 @@ def _versions(nodes: list[Node], cluster: Cluster, names: NodeNames) -> list[Ver
 
 
 def _has(node: Node, layer: str) -> bool:
+    """Tell whether a node of this role has the layer."""
     if node.is_etcd_only:
         return layer in ("host", "pki", "etcd")
     return node.is_master or layer not in _OF_MASTERS
 
 
 def _apiserver_version(node: Node) -> str:
-    """As it says itself, else by its image."""
+    """Return the version that the API server reports, or else its image tag, or ""."""
     if node.rbac and node.rbac.version:
         return node.rbac.version
     image = versions(node).get("kube-apiserver") if node.kubelet else None
@@ -121,7 +126,7 @@ def _apiserver_version(node: Node) -> str:
 
 
 def _members(cluster: Cluster) -> Iterator[EtcdRow]:
-    """Those of the control plane nodes, then those that only a member list has."""
+    """Yield a row for each etcd host's member, then for each member that appears only in a member list."""
     listed: dict[str, Member] = {}
     claimed: set[str] = set()
     for node in cluster.etcd_hosts:
