@@ -1,1 +1,1 @@
-"""kuberevive-run: one job of the jobs file, on every cluster it names, unattended."""
+"""kuberevive-run runs one job of the jobs file, unattended, on every cluster that the job names."""

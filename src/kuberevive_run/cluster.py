@@ -1,4 +1,4 @@
-"""One cluster's run by ansible-runner, in a process of its own: its lock, its limit on time, its end."""
+"""Run a job on one cluster with ansible-runner, in a child process, under the cluster's lock and a time limit."""
 
 from __future__ import annotations
 
@@ -28,8 +28,8 @@ from kuberevive_run.outcome import Result, State
 
 __all__ = ["Task", "in_child", "run"]
 
-_POLL = 0.5  # seconds between two looks at whether the run is to end
-_GRACE = 20.0  # seconds Ansible has to end by itself once it was asked to
+_POLL = 0.5  # seconds between polls for cancellation
+_GRACE = 20.0  # seconds that Ansible gets to exit after SIGINT
 _MARK = "KUBEREVIVE_ARTIFACTS"  # in the environment of every process of a run
 _CONTROL = re.compile(r"\x1b\[[0-9;]*m")
 # What Ansible and ssh need of the environment; everything else stays out of the artifacts.
@@ -38,7 +38,7 @@ _ENVIRONMENT = ("HOME", "LANG", "LOGNAME", "PATH", "SSH_AUTH_SOCK", "TMPDIR", "T
 
 @dataclass(frozen=True)
 class Task:
-    """What one cluster's process has to do."""
+    """One job to run on one cluster."""
 
     settings: Settings
     job: Job
@@ -47,35 +47,38 @@ class Task:
 
     @property
     def directory(self) -> Path:
-        """ansible-runner's private data directory."""
+        """Return ansible-runner's private data directory."""
         return self.settings.state_dir / "runs" / self.job.name / self.cluster
 
     @property
     def lock(self) -> Path:
-        """Shared by all jobs that know this cluster."""
+        """Return the path of the cluster's lock file, which all jobs share."""
         return self.settings.state_dir / "locks" / f"{self.cluster}.lock"
 
     def ended(self, state: State, why: str, started: float) -> Result:
-        """The result of a run that did not get as far as Ansible."""
+        """Build the result of a run that ended without an outcome from Ansible."""
         return Result(self.job.name, self.cluster, state, why, started, time.time())
 
 
 @dataclass
 class _Watch:
-    """Sees the run's events, and ends the run when it is asked to or has taken too long."""
+    """Follows a run's events, and stops the run on request or at its deadline."""
 
     deadline: float
-    asked: Callable[[], str]  # why the run is to end; empty: it may go on
+    # returns why the run must stop, or an empty string
+    asked: Callable[[], str]
     limit: int = 0
-    pid: int = 0  # of ansible-playbook, once it has said something
+    # ansible-playbook's pid, known after its first event
+    pid: int = 0
     changed: int = 0
-    failed: str = ""  # what the last task that failed said
+    # the message of the last failed task
+    failed: str = ""
     state: State | None = None
     why: str = ""
     kill_at: float = 0.0
 
     def event(self, event: dict[str, Any]) -> bool:
-        """ansible-runner's event handler; True: keep the event among the artifacts."""
+        """Record an ansible-runner event's pid, failure and changes. Return True to keep the event as an artifact."""
         self.pid = int(event.get("pid") or self.pid)
         data = event.get("event_data") or {}
         name = event.get("event")
@@ -88,10 +91,10 @@ class _Watch:
         return True
 
     def over(self) -> bool:
-        """ansible-runner's cancel callback; True: kill what is left.
+        """Interrupt a cancelled or overdue run, and return True once ansible-runner should kill it.
 
-        ansible-playbook is asked first: it takes its workers and their ssh along, which have sessions of their own and would
-        outlive a kill of its process group.
+        This is the cancel callback. SIGINT comes first, so that ansible-playbook stops its workers and their ssh: they
+        have their own sessions and would outlive a kill of its process group.
         """
         now = time.monotonic()
         if self.state is None:
@@ -103,6 +106,7 @@ class _Watch:
         return self.state is not None and now >= self.kill_at
 
     def _end(self, state: State, why: str, now: float) -> None:
+        """Record why the run stops, send SIGINT to ansible-playbook, and start the grace period."""
         self.state, self.why = state, why
         self.kill_at = now + (_GRACE if self.pid else 0)
         if self.pid:
@@ -111,12 +115,13 @@ class _Watch:
 
 
 def in_child(task: Task, results: Connection) -> None:
-    """The process's whole life: run, and hand back the result."""
+    """Run the task as the child process, in a reduced environment, and send the result to the parent."""
     parent, signals = os.getppid(), list[int]()
     for number in (signal.SIGTERM, signal.SIGINT):
         signal.signal(number, lambda number, __: signals.append(number))
 
     def asked() -> str:
+        """Return why the run must stop (a signal, or the parent's death), or an empty string."""
         if signals:
             return f"ended by {signal.Signals(signals[0]).name}"
         return "" if os.getppid() == parent else "kuberevive-run itself was killed"
@@ -129,7 +134,7 @@ def in_child(task: Task, results: Connection) -> None:
 
 
 def run(task: Task, pid: int, asked: Callable[[], str]) -> Result:
-    """Run the job's playbook on the cluster. pid: who holds the lock, for those who come second."""
+    """Lock the cluster and run the job's playbook. Jobs that find the lock taken name `pid` as its holder."""
     started = time.time()
     try:
         with hold(task.lock, task.cluster, task.job.name, pid, started):
@@ -141,11 +146,12 @@ def run(task: Task, pid: int, asked: Callable[[], str]) -> Result:
 
 
 def _run(task: Task, started: float, asked: Callable[[], str]) -> Result:
+    """Run the playbook with ansible-runner, and build the result from its events and reports."""
     ident = datetime.fromtimestamp(started, timezone.utc).strftime("%Y%m%dT%H%M%S.%fZ")
     artifacts = task.directory / "artifacts" / ident
     found = artifacts / "report"
     found.mkdir(mode=0o700, parents=True)
-    # ansible-runner keeps what it once wrote there and mixes it into every later run.
+    # ansible-runner would merge the files that it left in env/ into every later run.
     if (task.directory / "env").exists():
         shutil.rmtree(task.directory / "env")
     watch = _Watch(time.monotonic() + task.job.time_limit, asked, task.job.time_limit)
@@ -176,9 +182,10 @@ def _run(task: Task, started: float, asked: Callable[[], str]) -> Result:
 
 
 def _kill_leftovers(artifacts: Path) -> None:
-    """A worker outlives ansible-playbook if that was ended while it started one, or had to be killed. It would go on with its repair.
+    """Kill the run's remaining processes, except shared SSH connections, which other runs may use.
 
-    Shared SSH connections stay: other runs may use them.
+    A worker outlives an ansible-playbook that was killed, or interrupted while starting the worker, and would go on
+    with its repair.
     """
     mark, killed = os.fsencode(f"{_MARK}={artifacts}"), set[int]()
     while left := {int(path.name) for path in Path("/proc").glob("[0-9]*") if _is_marked(path, mark)} - killed:
@@ -189,6 +196,7 @@ def _kill_leftovers(artifacts: Path) -> None:
 
 
 def _is_marked(process: Path, mark: bytes) -> bool:
+    """Return whether the process has the run's mark in its environment and is not a shared SSH connection."""
     try:
         is_of_the_run = mark in (process / "environ").read_bytes().split(b"\0")
         return is_of_the_run and not (process / "cmdline").read_bytes().startswith(b"ssh: ")
@@ -197,22 +205,22 @@ def _is_marked(process: Path, mark: bytes) -> bool:
 
 
 def _end(watch: _Watch, result: Result, stdout: Path) -> dict[str, Any]:
-    """State and sentence."""
+    """Decide how the run ended, and return the Result fields `state` and `why`."""
     if watch.state and result.rc != 0:
         return {"state": watch.state, "why": watch.why}
-    if result.rc == 0:  # also where it was ready before it could be ended
+    if result.rc == 0:  # includes a run that finished before it could be stopped
         why = result.report.verdict if result.report else ""
         return {"state": "changed" if result.changed else "healthy", "why": why}
     if result.report and result.report.critical:
         return {"state": "broken", "why": result.report.summary}
     if result.report and result.report.state == "not_proven" and result.report.ending in watch.failed:
-        return {"state": "unproven", "why": result.report.ending}  # its last word was that, so nothing else went wrong
+        return {"state": "unproven", "why": result.report.ending}  # the last failure was only this verdict
     why = watch.failed or _last_lines(stdout)
     return {"state": "failed", "why": f"ansible-playbook ended with rc {result.rc}: {why}"}
 
 
 def _last_lines(stdout: Path) -> str:
-    """What Ansible said when no task failed: its error, else its last line."""
+    """Return the first error in Ansible's output, or else the last line, to explain a failure outside any task."""
     try:
         text = _CONTROL.sub("", stdout.read_text(encoding="utf-8", errors="replace"))
     except OSError:
@@ -223,14 +231,15 @@ def _last_lines(stdout: Path) -> str:
 
 
 def _environment() -> dict[str, str]:
+    """Return the environment variables that Ansible and ssh need, with this Python's directory first on PATH."""
     kept = {k: v for k, v in os.environ.items() if k in _ENVIRONMENT or k.startswith(("ANSIBLE_", "LC_"))}
     beside = os.path.dirname(sys.executable)
     return {**kept, "PATH": f"{beside}:{kept.get('PATH', os.defpath)}"}
 
 
 def _ansible(task: Task) -> dict[str, str]:
-    """Ansible's own settings for a run that nobody watches."""
-    # Never a question. ssh takes the first value of an option, so that no inventory changes these.
+    """Return the ANSIBLE_* variables for an unattended run."""
+    # Never prompt for a host key. ssh takes an option's first value, so no inventory can override these options.
     ssh = ["-o StrictHostKeyChecking=yes"]
     if task.job.known_hosts:
         ssh.append(f"-o UserKnownHostsFile={task.job.known_hosts}")
@@ -249,7 +258,7 @@ def _ansible(task: Task) -> dict[str, str]:
 
 
 def _ssh_args(config: Path | None) -> str:
-    """What ssh is given otherwise: by the environment, the configuration, or Ansible itself."""
+    """Return the ssh arguments that Ansible would use: from the environment, ansible.cfg, or its default."""
     found = ConfigParser(interpolation=None, inline_comment_prefixes=(";",))
     with suppress(ConfigError, OSError):
         found.read(config or find_ini_config_file() or (), encoding="utf-8")

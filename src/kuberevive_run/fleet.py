@@ -1,4 +1,4 @@
-"""Clusters side by side: a process for each, so many at once, and none that stops another."""
+"""Run a job on several clusters in parallel, each in its own process, so that one failure does not stop the rest."""
 
 from __future__ import annotations
 
@@ -36,13 +36,13 @@ class Fleet:
         self._running: list[_Running] = []
 
     def stop(self, number: int, _frame: FrameType | None = None) -> None:
-        """End every cluster's run, start no other."""
+        """Stop every running task, and start no more."""
         self.stopped_by = self.stopped_by or signal.Signals(number).name
         for running in self._running:
             running.process.terminate()
 
     def run(self, tasks: Iterable[Task], reported: Callable[[Result], None]) -> None:
-        """Report the result of each task as it finishes."""
+        """Run the tasks, at most `parallel` at once, and pass each result to `reported` as its task finishes."""
         waiting = deque(tasks)
         while waiting or self._running:
             if self.stopped_by:
@@ -63,10 +63,11 @@ class Fleet:
         process.start()
         there.close()
         self._running.append(_Running(task, process, here, time.time()))
-        if self.stopped_by:  # the signal came between
+        if self.stopped_by:  # the signal arrived while the process was starting
             process.terminate()
 
     def _collect(self, running: _Running) -> Result:
+        """Wait for a child process and return its result; if it sent none, return a failed or cancelled result."""
         result: Result | None = None
         with suppress(EOFError):
             result = running.results.recv()

@@ -1,4 +1,4 @@
-"""What must be there before a job starts: clusters, playbook, SSH key, room. Makes the state directory, nothing else."""
+"""Check what a job needs to start: clusters, playbook, SSH key, disk space. Only the state directory is created."""
 
 from __future__ import annotations
 
@@ -21,7 +21,7 @@ from kuberevive_run.outcome import BadInput, WrongUser
 
 __all__ = ["Cluster", "check", "clusters"]
 
-# File names that say nothing about the cluster: the directory does.
+# Generic inventory names; such a cluster is named after the parent directory.
 _PLAIN = ("hosts", "inventory")
 
 
@@ -29,13 +29,15 @@ _PLAIN = ("hosts", "inventory")
 class Cluster:
     """One cluster of a job."""
 
-    name: str  # names its lock, its artifacts and its metrics
+    # names the cluster's lock, artifacts and metrics
+    name: str
     inventory: Path
-    wrong: str = ""  # why nothing can be run on it; the other clusters are not stopped by it
+    # why the job cannot run on this cluster, or empty; the other clusters still run
+    wrong: str = ""
 
 
 def clusters(job: Job) -> tuple[Cluster, ...]:
-    """The job's clusters, each named as its inventory's directory or file."""
+    """Return the job's clusters, each named after its inventory's directory or file."""
     found = [_cluster(path) for path in (_directories(job.clusters_dir) if job.clusters_dir else job.inventories)]
     twice = [name for name, count in Counter(cluster.name for cluster in found).items() if count > 1]
     if twice:
@@ -46,7 +48,7 @@ def clusters(job: Job) -> tuple[Cluster, ...]:
 
 
 def check(settings: Settings, job: Job, now: float) -> None:
-    """Raises BadInput where the job cannot run on any cluster."""
+    """Check the inputs that all clusters of the job share; raise BadInput on the first problem."""
     _state_dir(settings)
     _playbook(settings, job)
     if settings.ansible_config and not os.access(settings.ansible_config, os.R_OK):
@@ -58,6 +60,7 @@ def check(settings: Settings, job: Job, now: float) -> None:
 
 
 def _directories(directory: Path) -> list[Path]:
+    """List the inventory directories in clusters_dir; raise BadInput if there are none."""
     try:
         found = sorted(path for path in directory.iterdir() if os.path.isdir(path) and not path.name.startswith("."))
     except OSError as error:
@@ -70,6 +73,7 @@ def _directories(directory: Path) -> list[Path]:
 
 
 def _cluster(path: Path) -> Cluster:
+    """Build the Cluster for an inventory path; raise BadInput if the path gives no valid name."""
     name = path.name if os.path.isdir(path) else path.stem
     if name in _PLAIN:
         name = path.absolute().parent.name
@@ -81,7 +85,7 @@ def _cluster(path: Path) -> Cluster:
 
 
 def _unreadable(path: Path) -> str:
-    """Why Ansible could not read this inventory."""
+    """Return why Ansible could not read the inventory, or an empty string."""
     try:
         files = [entry for entry in path.iterdir() if not entry.name.startswith(".")] if os.path.isdir(path) else [path]
     except OSError as error:
@@ -90,20 +94,24 @@ def _unreadable(path: Path) -> str:
         return f"inventory {path} is an empty directory: put hosts.yml into it"
     for file in files:
         if not os.path.exists(file):  # Path.exists raises an error below a directory that nobody else may read
-            return f"inventory {file} does not exist, or is a link to what {_user(os.geteuid())} cannot read: correct the path"
+            return (
+                f"inventory {file} does not exist, or is a link to what {_user(os.geteuid())} cannot read: "
+                "correct the path"
+            )
         if not os.access(file, os.R_OK | (os.X_OK if os.path.isdir(file) else 0)):
             return f"inventory {file} cannot be read by user {_user(os.geteuid())}: correct its owner or mode"
     return ""
 
 
 def _state_dir(settings: Settings) -> None:
+    """Create the state directory, and check its owner, permissions and free space."""
     directory = settings.state_dir
     try:
         directory.mkdir(mode=0o700, parents=True, exist_ok=True)
     except OSError as error:
         raise BadInput(f"state_dir {directory} cannot be made: {error.strerror}; make it, or name another") from None
     owner = directory.stat().st_uid
-    if owner != os.geteuid():  # root could, but would leave files that the owner cannot write
+    if owner != os.geteuid():  # root could run the job, but would leave files that the owner cannot write
         raise WrongUser(f"state_dir {directory} belongs to user {_user(owner)}: run this as that user (runuser -u)")
     if not os.access(directory, os.W_OK | os.X_OK):
         raise BadInput(f"state_dir {directory} cannot be written: correct its mode (0700)")
@@ -116,6 +124,7 @@ def _state_dir(settings: Settings) -> None:
 
 
 def _user(number: int) -> str:
+    """Return the user name for a UID, or the UID as text if it has no name."""
     try:
         return pwd.getpwuid(number).pw_name
     except KeyError:
@@ -123,6 +132,7 @@ def _user(number: int) -> str:
 
 
 def _playbook(settings: Settings, job: Job) -> None:
+    """Raise BadInput unless the job's playbook is a readable file or is in an installed collection."""
     if job.playbook.endswith((".yml", ".yaml")):
         if not os.access(job.playbook, os.R_OK):
             raise BadInput(f"job {job.name}: the playbook {job.playbook} cannot be read: correct the path or its mode")
@@ -131,7 +141,8 @@ def _playbook(settings: Settings, job: Job) -> None:
     collection, __, name = rest.partition(".")
     if not (namespace and collection and name):
         raise BadInput(
-            f"job {job.name}: the playbook {job.playbook} is neither a path to a .yml file nor NAMESPACE.COLLECTION.NAME"
+            f"job {job.name}: the playbook {job.playbook} is neither a path to a .yml file "
+            "nor NAMESPACE.COLLECTION.NAME"
         )
     places = _collection_paths(settings)
     for place in places:
@@ -145,14 +156,15 @@ def _playbook(settings: Settings, job: Job) -> None:
 
 
 def _collection_paths(settings: Settings) -> list[str]:
-    """Where Ansible will look."""
+    """Return the directories in which Ansible searches for collections."""
     config = ConfigManager(conf_file=str(settings.ansible_config) if settings.ansible_config else None)
     paths: list[str] = config.get_config_value("COLLECTIONS_PATHS")
-    scanned = sys.path if config.get_config_value("COLLECTIONS_SCAN_SYS_PATH") else []  # pip installs it there
+    scanned = sys.path if config.get_config_value("COLLECTIONS_SCAN_SYS_PATH") else []  # for pip installations
     return [*paths, *(each for each in scanned if os.path.isdir(os.path.join(each, "ansible_collections")))]
 
 
 def _ssh_key(path: Path, now: float) -> None:
+    """Raise BadInput unless ssh can use the private key unattended."""
     try:
         seen = path.stat()
     except OSError as error:
@@ -174,6 +186,7 @@ def _ssh_key(path: Path, now: float) -> None:
 
 
 def _usable(path: Path) -> bool:
+    """Return whether the file is a private key that needs no passphrase."""
     argv = ["ssh-keygen", "-y", "-P", "", "-f", str(path)]
     try:
         return (
@@ -184,7 +197,7 @@ def _usable(path: Path) -> bool:
 
 
 def _certificate(path: Path, now: float) -> None:
-    """A certificate beside the key is what ssh offers first; one that has ended opens no node."""
+    """Raise BadInput if the key's SSH certificate has expired: ssh would offer it, and no node would accept it."""
     try:
         identity = load_ssh_public_identity(path.read_bytes())
     except (OSError, ValueError):

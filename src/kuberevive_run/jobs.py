@@ -1,4 +1,4 @@
-"""The jobs file: what runs where, and within which limits. Unknown words are refused, not ignored."""
+"""Parse the jobs file, which says what runs where and within which limits. Unknown keys are refused."""
 
 from __future__ import annotations
 
@@ -26,7 +26,7 @@ _JOB = (
 )
 _NOTIFY = ("command", "outcomes", "time_limit")
 _FORMER = {"side_by_side": "parallel"}  # keys of earlier releases
-# What may follow a number, and its factor.
+# The units that may follow a number, with their factors.
 _SECONDS = {
     **dict.fromkeys(("s", "sec", "second", "seconds"), 1),
     **dict.fromkeys(("m", "min", "minute", "minutes"), 60),
@@ -45,21 +45,27 @@ class Notify:
 
     command: tuple[str, ...]
     outcomes: tuple[State, ...] = NOTIFIED
-    time_limit: int = 60  # seconds
+    # seconds
+    time_limit: int = 60
 
 
 @dataclass(frozen=True)
 class Job:
-    """One job. Of clusters_dir and inventories exactly one is given."""
+    """One job of the jobs file. Exactly one of clusters_dir and inventories is set."""
 
     name: str
-    playbook: str  # a path, or a name like kuberevive.cluster.diagnose
-    clusters_dir: Path | None  # one inventory directory per cluster
+    # a path, or a name like kuberevive.cluster.diagnose
+    playbook: str
+    # one inventory directory per cluster
+    clusters_dir: Path | None
     inventories: tuple[Path, ...]
     extra_vars: dict[str, Any] = field(default_factory=dict)
-    parallel: int = 4  # clusters at once
-    time_limit: int = 7200  # seconds for one cluster
-    keep: int = 20  # runs whose artifacts are kept, for each cluster
+    # clusters at once
+    parallel: int = 4
+    # seconds for one cluster
+    time_limit: int = 7200
+    # runs whose artifacts are kept, for each cluster
+    keep: int = 20
     ssh_key: Path | None = None
     known_hosts: Path | None = None
     notify: Notify | None = None
@@ -67,7 +73,7 @@ class Job:
 
 @dataclass(frozen=True)
 class Settings:
-    """What all jobs of the file share."""
+    """The settings that all jobs of the file share."""
 
     state_dir: Path
     metrics_dir: Path | None
@@ -76,7 +82,7 @@ class Settings:
 
 
 class _Section:
-    """A mapping of the jobs file, with the words for what is wrong in it."""
+    """A mapping in the jobs file, with getters that validate a value and name its place in errors."""
 
     def __init__(self, data: Any, where: str, known: Collection[str]) -> None:
         if not isinstance(data, Mapping):
@@ -92,6 +98,7 @@ class _Section:
             self.data[key] = value
 
     def take(self, key: str, kind: type[T], default: T) -> T:
+        """Return the key's value, or the default if unset; raise BadInput if the value has the wrong type."""
         value = self.data.get(key)
         if value is None:
             return default
@@ -100,7 +107,7 @@ class _Section:
         return value
 
     def number(self, key: str, default: int, least: int, units: Mapping[str, int] | None = None) -> int:
-        """Also in quotes, as Ansible's templates and -e make it, and with one of the units."""
+        """Return the key's whole number, which may have a unit or be quoted (as by Ansible's templates and -e)."""
         written = self.data.get(key)
         value = default if written is None else _whole(str(written), units or {})
         if value is None:
@@ -111,11 +118,12 @@ class _Section:
         return value
 
     def path(self, key: str, base: Path) -> Path | None:
+        """Return the key's path, resolved against `base`, or None if unset."""
         value = self.take(key, str, "")
         return base / Path(value).expanduser() if value else None
 
     def strings(self, key: str, split: Callable[[str], list[str]]) -> tuple[str, ...]:
-        """A list, or one text that split makes a list of."""
+        """Return the key's list of strings; a single string is divided by `split`."""
         written = self.data.get(key)
         try:
             value = split(written) if isinstance(written, str) else self.take(key, list, [])
@@ -127,6 +135,7 @@ class _Section:
 
 
 def _whole(text: str, units: Mapping[str, int]) -> int | None:
+    """Parse a number with an optional unit; return None unless the result is a whole number."""
     found = _NUMBER.fullmatch(text.strip().lower())
     if not found or (found[2] and found[2] not in units):
         return None
@@ -139,7 +148,7 @@ def _by_commas(text: str) -> list[str]:
 
 
 def _command(text: str) -> list[str]:
-    """No shell runs it, so what only a shell understands would silently be an argument."""
+    """Split a command into arguments. Refuse shell syntax: without a shell it would silently become an argument."""
     if found := re.search(r"[|&;<>$`]", text):
         raise ValueError(f"it is not run by a shell, which {found[0]} needs")
     return shlex.split(text)
@@ -149,10 +158,10 @@ _KIND: dict[type, str] = {str: "a text", list: "a list", dict: "a mapping"}
 
 
 def read(path: Path) -> Any:
-    """The file's YAML."""
+    """Load the jobs file as YAML; raise BadInput if that fails."""
     try:
         text = path.read_bytes()
-        return yaml.safe_load(text)  # it knows UTF-8 and UTF-16
+        return yaml.safe_load(text)  # PyYAML detects UTF-8 and UTF-16
     except FileNotFoundError:
         raise BadInput(
             f"there is no jobs file {path}: write one (docs/scheduled.md), or name it by --jobs-file"
@@ -168,13 +177,13 @@ def read(path: Path) -> Any:
 
 
 def metrics_dir(data: Any, path: Path) -> Path | None:
-    """Where metrics go, as far as a file that may be wrong elsewhere says it."""
+    """Return the metrics directory, or None, even if the rest of the jobs file is invalid."""
     value = data.get("metrics_dir") if isinstance(data, Mapping) else None
     return path.parent / Path(value).expanduser() if isinstance(value, str) and value else None
 
 
 def parse(data: Any, path: Path, name: str) -> tuple[Settings, Job]:
-    """The settings and one job; raises BadInput. path is the file's own: what is relative is relative to it."""
+    """Return the settings and the named job, or raise BadInput. Paths are relative to the jobs file, `path`."""
     base = path.absolute().parent
     top = _Section(data, str(path), _TOP)
     jobs = {str(key): job for key, job in top.take("jobs", dict, {}).items()}
@@ -199,6 +208,7 @@ def parse(data: Any, path: Path, name: str) -> tuple[Settings, Job]:
 
 
 def _job(name: str, parts: _Section, base: Path) -> Job:
+    """Validate a job's section and build the Job."""
     playbook = parts.take("playbook", str, "")
     if not playbook:
         raise BadInput(f"{parts.where} names no playbook: playbook: kuberevive.cluster.renew_certificates")
@@ -223,6 +233,7 @@ def _job(name: str, parts: _Section, base: Path) -> Job:
 
 
 def _notify(parts: _Section) -> Notify | None:
+    """Parse a job's notify section; return None if the job has none."""
     if parts.data.get("notify") is None:
         return None
     own = _Section(parts.data["notify"], f"{parts.where}: notify", _NOTIFY)
@@ -238,5 +249,6 @@ def _notify(parts: _Section) -> Notify | None:
 
 
 def _short(value: Any) -> str:
+    """Return the value's repr, cut to 60 characters."""
     text = repr(value)
     return text if len(text) <= 60 else text[:57] + "..."

@@ -14,12 +14,12 @@ __all__ = ["Held", "hold"]
 
 
 class Held(Exception):
-    """Another process has it: one sentence that says who."""
+    """Another process holds the cluster's lock; the message names the holder."""
 
 
 @contextmanager
 def hold(path: Path, cluster: str, job: str, pid: int, now: float) -> Iterator[None]:
-    """Hold the cluster's lock; raises Held at once where another job has it. pid is named to those who come second."""
+    """Hold the cluster's lock, or raise Held at once. The lock file names `job` and `pid` as the holder."""
     path.parent.mkdir(mode=0o700, parents=True, exist_ok=True)
     descriptor = os.open(path, os.O_RDWR | os.O_CREAT | os.O_CLOEXEC, 0o600)
     with os.fdopen(descriptor, "r+", encoding="utf-8") as file:
@@ -36,6 +36,7 @@ def hold(path: Path, cluster: str, job: str, pid: int, now: float) -> Iterator[N
 
 
 def _holder(text: str) -> str:
+    """Describe the lock's holder, given the content of the lock file."""
     try:
         who = json.loads(text)
         return f"job {who['job']} (pid {who['pid']}) has had it since {who['since']}; try again when it has ended"

@@ -21,16 +21,19 @@ from kuberevive_run.outcome import BAD_INPUT, BUSY, STATES, BadInput, Result, Wr
 
 __all__ = ["main"]
 
-_PATIENCE = 7200  # seconds for clusters that another job has
+_PATIENCE = 7200  # seconds to keep retrying locked clusters
 _PAUSE = 60.0  # seconds between two attempts
 JOBS_FILE = "/etc/kuberevive/jobs.yml"
-_CODES = """exit codes: 0 every cluster is healthy; 2 a cluster is left broken, or could not be determined; 3 the job, or a cluster
-of it, could not run: the sentence says what to put right; 75 another job has a cluster, which was left alone"""
+_CODES = (
+    "exit codes: 0 every cluster is healthy; 2 a cluster is left broken, or could not be determined; "
+    "3 the job, or a cluster\n"
+    "of it, could not run: the sentence says what to put right; 75 another job has a cluster, which was left alone"
+)
 
 
 @dataclass
 class _Run:
-    """What becomes known of the job on the way."""
+    """The state of one invocation: the job's settings, clusters and results so far."""
 
     job: str
     now: float
@@ -39,14 +42,15 @@ class _Run:
     wanted: Job | None = None
     clusters: tuple[inputs.Cluster, ...] = ()
     results: list[Result] = field(default_factory=list)
-    problem: str = ""  # why the job could not run at all
+    # why the job could not run at all
+    problem: str = ""
 
     @property
     def rc(self) -> int:
         return BAD_INPUT if self.problem else exit_code(r.state for r in self.results)
 
     def read(self, path: Path) -> None:
-        """Everything that must be right before a cluster is touched; raises BadInput."""
+        """Read the jobs file and check all inputs before any cluster is touched; raise BadInput on a problem."""
         data = jobs.read(path)
         self.metrics_dir = jobs.metrics_dir(data, path)
         self.settings, self.wanted = jobs.parse(data, path, self.job)
@@ -54,7 +58,7 @@ class _Run:
         inputs.check(self.settings, self.wanted, self.now)
 
     def finished(self, result: Result) -> None:
-        """A cluster has ended: say so at once, and keep it."""
+        """Print and save one cluster's result, and write its metrics."""
         result = self._with_memory(result)
         self.results.append(result)
         print(notify.line(result), flush=True)
@@ -64,7 +68,7 @@ class _Run:
         self._save(result.cluster, to_plain(result))
 
     def end(self) -> None:
-        """Leave the job's own result, metrics and notification."""
+        """Write the whole job's metrics and result, and send the notification if one is due."""
         self.results.sort(key=lambda r: (-STATES.index(r.state), r.cluster))
         self._metrics("", metrics.of_job(self.job, self.rc, time.time()))
         clusters = [to_plain(result) for result in self.results]
@@ -77,7 +81,7 @@ class _Run:
                 _complain(wrong)
 
     def _with_memory(self, result: Result) -> Result:
-        """What earlier runs knew and this one did not come to: metrics must not lose a certificate while a job is locked out."""
+        """Return the result with its gaps filled from earlier runs, so that a locked-out job loses no metrics."""
         before: dict[str, Any] = _load(self._file(result.cluster)) if self.settings else {}
         older = reports.from_plain(before.get("report"))
         return replace(
@@ -88,6 +92,7 @@ class _Run:
         )
 
     def _metrics(self, cluster: str, text: bytes) -> None:
+        """Write a cluster's metrics. If `cluster` is empty, write the job's and remove former clusters' files."""
         if not self.metrics_dir:
             return
         try:
@@ -98,6 +103,7 @@ class _Run:
             _complain(f"metrics cannot be written to {self.metrics_dir}: {error.strerror}; correct its owner or mode")
 
     def _save(self, cluster: str, data: dict[str, Any]) -> Path | None:
+        """Save a result as JSON atomically; return its path, or None if it could not be saved."""
         if not self.settings:
             return None
         path = self._file(cluster)
@@ -112,12 +118,13 @@ class _Run:
         return path
 
     def _file(self, cluster: str) -> Path:
+        """Return the path of a cluster's result file, or of the job's if `cluster` is empty."""
         assert self.settings
         return self.settings.state_dir / "results" / (f"{self.job}@{cluster}.json" if cluster else f"{self.job}.json")
 
 
 def main(argv: list[str] | None = None) -> int:
-    """Run one job; returns the exit code."""
+    """Run one job and return the exit code."""
     parser = argparse.ArgumentParser(prog="kuberevive-run", description=__doc__, epilog=_CODES)
     parser.add_argument("job", help="a job of the jobs file")
     parser.add_argument("--jobs-file", type=Path, default=Path(JOBS_FILE), metavar="FILE", help=f"default: {JOBS_FILE}")
@@ -132,7 +139,7 @@ def main(argv: list[str] | None = None) -> int:
         return BAD_INPUT
     except BadInput as bad:
         run.problem = str(bad)
-    except Exception as error:  # metrics and the notification must say so, whatever it is
+    except Exception as error:  # every error must reach the metrics and the notification
         run.problem = f"the job could not be prepared: {type(error).__name__}: {error}"
     if args.validate:
         return _validate(run)
@@ -144,7 +151,7 @@ def main(argv: list[str] | None = None) -> int:
 
 
 def _clusters(run: _Run) -> None:
-    """Every cluster of the job, those first that cannot run at all."""
+    """Report the clusters on which the job cannot run as refused, then run the job on the others."""
     tasks = []
     for cluster in run.clusters:
         assert run.settings
@@ -164,7 +171,10 @@ def _clusters(run: _Run) -> None:
 
 
 def _again(run: _Run, fleet: Fleet, tasks: list[Task]) -> None:
-    """Clusters that another job had. systemd starts the job again for them, but not if another cluster failed."""
+    """Retry the clusters that another job had locked, if a different cluster failed.
+
+    Without such a failure the exit code is BUSY, and systemd restarts the job instead.
+    """
     until = time.monotonic() + _PATIENCE
     while not fleet.stopped_by and time.monotonic() < until:
         locked = {result.cluster for result in run.results if result.state == "locked"}
@@ -176,6 +186,7 @@ def _again(run: _Run, fleet: Fleet, tasks: list[Task]) -> None:
 
 
 def _validate(run: _Run) -> int:
+    """Print whether the job could run, and return the exit code for --validate."""
     problems = [run.problem] if run.problem else [cluster.wrong for cluster in run.clusters if cluster.wrong]
     for problem in problems:
         _complain(problem)
@@ -189,6 +200,7 @@ def _complain(sentence: str) -> None:
 
 
 def _load(path: Path) -> dict[str, Any]:
+    """Return the JSON object in a file, or an empty dictionary if it cannot be read."""
     try:
         data = json.loads(path.read_text(encoding="utf-8"))
     except (OSError, ValueError):

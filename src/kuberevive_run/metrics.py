@@ -1,4 +1,4 @@
-"""Results as text files for node_exporter's textfile collector: one for each job and cluster, one for the job."""
+"""Write results for node_exporter's textfile collector: one file for the job, and one for each of its clusters."""
 
 from __future__ import annotations
 
@@ -18,8 +18,8 @@ __all__ = ["forget", "of_cluster", "of_job", "write"]
 
 # Not "job": that is the scrape's own label, and Prometheus would rename ours.
 _LABELS = ("job_name", "cluster")
-# Finding codes of earlier releases, with their severity and their successors. This package is installed without the collection's
-# code, so a test compares the table with that in _run/former_names.py.
+# Finding codes of earlier releases, with their severity and their successors. This package is installed without the
+# collection's code, so a test compares the table with that in _run/former_names.py.
 FORMER_CODES = {
     "kubelet.serving_csr_strange": ("warning", ("kubelet.serving_csr_unexpected",)),
     "kubelet.restart_needed": (
@@ -39,7 +39,7 @@ FORMER_CODES = {
 
 
 class _Findings(Collector):
-    """Not a Gauge, whose series all have the same labels: only those with a former code have alias_of."""
+    """Collects kuberevive_findings. A Gauge needs the same labels on all series; only former codes have alias_of."""
 
     def __init__(self, ours: dict[str, str], findings: Collection[Finding]) -> None:
         self.ours, self.findings = ours, findings
@@ -56,7 +56,7 @@ class _Findings(Collector):
 
 
 def of_cluster(result: Result) -> bytes:
-    """Everything known of one cluster."""
+    """Render one cluster's result as Prometheus metrics."""
     registry = CollectorRegistry()
     ours = (result.job, result.cluster)
 
@@ -105,7 +105,7 @@ def of_cluster(result: Result) -> bytes:
 
 
 def of_job(job: str, exit_code: int, now: float) -> bytes:
-    """The job as a whole, also when it could not run at all."""
+    """Render the job's exit code and end time as Prometheus metrics, even if the job could not run."""
     registry = CollectorRegistry()
     for name, text, value in (
         (
@@ -120,7 +120,7 @@ def of_job(job: str, exit_code: int, now: float) -> bytes:
 
 
 def write(directory: Path, job: str, cluster: str, text: bytes) -> None:
-    """Replace the file in one step; node_exporter reads no name that does not end in .prom."""
+    """Replace a metrics file atomically. node_exporter ignores the temporary file, which lacks the .prom suffix."""
     with tempfile.NamedTemporaryFile(dir=directory, prefix=".kuberevive-", delete=False) as file:
         try:
             file.write(text)
@@ -133,7 +133,7 @@ def write(directory: Path, job: str, cluster: str, text: bytes) -> None:
 
 
 def forget(directory: Path, job: str, clusters: Collection[str]) -> None:
-    """Remove the files of clusters that are no longer the job's."""
+    """Remove the metrics files of clusters that no longer belong to the job."""
     kept = {_name(job, cluster) for cluster in clusters}
     for path in directory.glob("kuberevive-*@*.prom"):
         if path.name.startswith(f"kuberevive-{job}@") and path.name not in kept:

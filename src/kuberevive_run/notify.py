@@ -1,4 +1,4 @@
-"""Tells a command of the operator's choice how a job ended. That it fails is said, and changes nothing else."""
+"""Send a job's outcome to the operator's notify command. A failing command is reported and changes nothing else."""
 
 from __future__ import annotations
 
@@ -16,7 +16,7 @@ __all__ = ["send", "text"]
 
 
 def text(job: str, results: Sequence[Result], problem: str) -> str:
-    """A few lines: the job, then each cluster, the worst first. problem: why the job did not run at all."""
+    """Return the notification: a summary and each result, or the `problem` that kept the job from running."""
     if problem:
         return f"kuberevive job {job} could not run: {problem}\n"
     counts = {state: sum(r.state == state for r in results) for state in dict.fromkeys(r.state for r in results)}
@@ -29,14 +29,14 @@ def text(job: str, results: Sequence[Result], problem: str) -> str:
 
 
 def line(result: Result) -> str:
-    """One cluster in one line."""
+    """Describe one cluster's result in one line."""
     took = f" in {result.ended - result.started:.0f} s" if result.ran else ""
     did = f", {result.changed} tasks changed something" if result.changed else ""
     return f"{result.cluster}: {result.state}{took}{did}" + (f": {result.why}" if result.why else "")
 
 
 def send(notify: Notify, job: str, results: Sequence[Result], problem: str, path: Path | None) -> str:
-    """Call the command; returns what went wrong with it, or nothing. path: the job's result as JSON."""
+    """Run the notify command; return an error message, or an empty string. `path` is the job's JSON result file."""
     outcome = worst(r.state for r in results)
     env = {
         **os.environ,

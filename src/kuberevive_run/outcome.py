@@ -1,4 +1,4 @@
-"""How a job ended on one cluster, and what that makes of the exit code."""
+"""The result of a job on one cluster, and the exit code that follows from all results."""
 
 from __future__ import annotations
 
@@ -27,48 +27,55 @@ State = Literal["healthy", "changed", "locked", "refused", "cancelled", "unprove
 STATES: tuple[State, ...] = get_args(State)  # the worst last
 
 BROKEN = 2  # a cluster is left broken, or could not be determined
-BAD_INPUT = 3  # the job, or a cluster of it, could not run at all: the sentence says what to put right
+BAD_INPUT = 3  # the job could not start, on one cluster or on all; the message says what to correct
 BUSY = 75  # EX_TEMPFAIL: nothing was wrong, but another job has the cluster; try again
 
 
 class BadInput(Exception):
-    """What is wrong, where, and what to do: one sentence for the operator."""
+    """An input error. The message tells the operator what is wrong, where, and what to do."""
 
 
 class WrongUser(BadInput):
-    """Somebody else's job: whatever this process wrote, its owner could not replace."""
+    """The state directory belongs to another user, who could not replace files that this process wrote."""
 
 
 @dataclass(frozen=True)
 class Result:
-    """One cluster's end of one job. Times are seconds since the epoch."""
+    """The result of one job on one cluster. Times are seconds since the epoch."""
 
     job: str
     cluster: str
     state: State
-    why: str  # one sentence; empty when there is nothing to say
+    # one sentence; empty when there is nothing to say
+    why: str
     started: float
     ended: float
-    rc: int | None = None  # of ansible-playbook
-    changed: int = 0  # tasks that changed something
-    artifacts: str = ""  # directory of this run
-    report: Report | None = None  # what the playbook found; of an earlier run when this one did not get so far
-    last_success: float = 0.0  # when a run last left the cluster healthy; 0: never
-    last_run: float = 0.0  # when a run last got as far as ansible; 0: never
+    # ansible-playbook's exit code
+    rc: int | None = None
+    # tasks that changed something
+    changed: int = 0
+    # directory of this run
+    artifacts: str = ""
+    # what the playbook found; taken from an earlier run if this run wrote no report
+    report: Report | None = None
+    # when a run last left the cluster healthy, or 0 if never
+    last_success: float = 0.0
+    # when Ansible last ran, or 0 if never
+    last_run: float = 0.0
 
     @property
     def success(self) -> bool:
-        """Whether the cluster is healthy."""
+        """Return whether the job left the cluster healthy."""
         return self.state in ("healthy", "changed")
 
     @property
     def ran(self) -> bool:
-        """Whether Ansible was started."""
+        """Return whether Ansible was started."""
         return bool(self.artifacts)
 
 
 def exit_code(states: Iterable[State]) -> int:
-    """The job's exit code: its worst cluster's."""
+    """Return the job's exit code, which the worst cluster state decides."""
     found = set(states)
     if found & {"broken", "failed", "timeout", "unproven", "cancelled"}:
         return BROKEN
@@ -78,10 +85,10 @@ def exit_code(states: Iterable[State]) -> int:
 
 
 def worst(states: Iterable[State]) -> State:
-    """The state that names the whole job."""
+    """Return the worst of the states, or "refused" if there are none."""
     return max(states, key=STATES.index, default="refused")
 
 
 def to_plain(result: Result) -> dict[str, Any]:
-    """For JSON."""
+    """Convert a result to a dictionary for JSON."""
     return dataclasses.asdict(result)

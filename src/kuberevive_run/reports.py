@@ -1,4 +1,4 @@
-"""What a playbook left in its report directory, read with care: a job must not fail because of a report."""
+"""Read a playbook's report directory. Malformed files are tolerated: a job must not fail because of a report."""
 
 from __future__ import annotations
 
@@ -18,7 +18,7 @@ CERTIFICATES_FILE = "certificates.json"  # a list of rows, or such a list below 
 
 @dataclass(frozen=True)
 class Finding:
-    """One line of report.json's findings."""
+    """One entry of the findings in report.json."""
 
     code: str
     severity: str
@@ -26,13 +26,15 @@ class Finding:
 
 @dataclass(frozen=True)
 class Certificate:
-    """When a file's first certificate of a kind ends: seconds since the epoch."""
+    """The earliest expiry, in seconds since the epoch, among a file's certificates of one kind."""
 
     node: str
     path: str
     not_after: float
-    kind: str = ""  # as certificates.json has them; empty: it does not say
-    relied_on: str = ""  # true | false
+    # as in certificates.json; empty if not given there
+    kind: str = ""
+    # "true", "false", or empty if not given
+    relied_on: str = ""
 
 
 @dataclass(frozen=True)
@@ -43,16 +45,22 @@ class Report:
     verdict: str = ""
     findings: tuple[Finding, ...] = ()
     could_not_tell: int = 0
-    vital_could_not_tell: int = 0  # of these, without which it is unknown whether the cluster serves
+    # how many undecided checks are vital: without them it is unknown whether the cluster serves
+    vital_could_not_tell: int = 0
     certificates: tuple[Certificate, ...] = ()
-    unreadable: tuple[str, ...] = ()  # one sentence for each file that could not be read
-    unseen: tuple[str, ...] = ()  # nodes that could not be reached
-    state: str = ""  # how the cluster is left, in report.json's word
-    ending: str = ""  # why the playbook ends with 2, in its own sentence
-    last_backup: float = 0  # when the newest proven backup was made; 0: none is known
+    # one sentence for each file that could not be read
+    unreadable: tuple[str, ...] = ()
+    # nodes that could not be reached
+    unseen: tuple[str, ...] = ()
+    # the cluster's final state, from report.json
+    state: str = ""
+    # the playbook's explanation of exit code 2
+    ending: str = ""
+    # when the newest proven backup was made, or 0 if none is known
+    last_backup: float = 0
 
     def remembering(self, older: Report | None) -> Report:
-        """The same, with what an older one knew of certificates that nobody came to see this time."""
+        """Return a copy with the older report's backup time and certificates where this run did not read them."""
         if older is None:
             return self
         known = replace(self, last_backup=self.last_backup or older.last_backup)
@@ -63,18 +71,18 @@ class Report:
 
     @property
     def critical(self) -> int:
-        """How many findings are critical."""
+        """Count the critical findings."""
         return sum(f.severity == "critical" for f in self.findings)
 
     @property
     def summary(self) -> str:
-        """The verdict, and the codes of what is critical."""
+        """Return the verdict, followed by the codes of the critical findings."""
         codes = dict.fromkeys(f.code for f in self.findings if f.severity == "critical")
         return f"{self.verdict} Critical: {', '.join(codes)}."
 
 
 def read(directory: Path, seen_at: float) -> Report | None:
-    """The reports in that directory; None where the playbook wrote none."""
+    """Read the directory's report files into one Report; return None if the playbook wrote none."""
     unreadable: list[str] = []
     found = _load(directory / FINDINGS_FILE, unreadable)
     rows = _load(directory / CERTIFICATES_FILE, unreadable)
@@ -103,7 +111,7 @@ def read(directory: Path, seen_at: float) -> Report | None:
 
 
 def from_plain(data: Any) -> Report | None:
-    """A report as an earlier run wrote it; None where it is of another shape."""
+    """Return the Report that an earlier run saved as JSON, or None if the data has another shape."""
     try:
         return Report(
             seen_at=float(data["seen_at"]),
@@ -123,6 +131,7 @@ def from_plain(data: Any) -> Report | None:
 
 
 def _load(path: Path, unreadable: list[str]) -> Any:
+    """Parse a JSON file. Return None if it is missing or unreadable; add a read error to `unreadable`."""
     try:
         return json.loads(path.read_text(encoding="utf-8"))
     except FileNotFoundError:
@@ -137,19 +146,20 @@ def _field(data: Any, name: str) -> Any:
 
 
 def _rows(value: Any) -> Iterator[dict[str, Any]]:
+    """Yield the mappings in a list, and nothing for any other value."""
     if isinstance(value, list):
         yield from (row for row in value if isinstance(row, dict))
 
 
 def _certificates(data: Any) -> tuple[tuple[Certificate, ...], int]:
-    """The first end of each file and kind, and how many rows could not be read."""
+    """Return the earliest expiry for each file and kind of certificate, and the number of malformed rows."""
     rows = list(_rows(_field(data, "certificates") if isinstance(data, dict) else data))
     first: dict[tuple[str, str, str, str], float] = {}
     unexpected = 0
     for row in rows:
         node, path, end = row.get("node"), row.get("path"), _moment(row.get("not_after"))
         if node and path and end is None and row.get("not_after", "") is None:
-            continue  # the calendar says that its expiry is unknown
+            continue  # an explicit null means that the expiry is unknown
         if not node or not path or end is None:
             unexpected += 1
             continue
@@ -161,7 +171,7 @@ def _certificates(data: Any) -> tuple[tuple[Certificate, ...], int]:
 
 
 def _moment(value: Any) -> float | None:
-    """Seconds since the epoch, of a number or of ISO 8601; without a zone it is UTC."""
+    """Convert a number or an ISO 8601 time (UTC by default) to seconds since the epoch; return None if invalid."""
     if isinstance(value, int | float) and not isinstance(value, bool):
         return float(value)
     try:

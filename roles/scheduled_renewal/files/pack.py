@@ -1,6 +1,6 @@
-"""Packs the collection that a role runs from, a checkout or an installed one, into a file that ansible-galaxy can install.
+"""Pack the collection that contains a role (a checkout or an installed copy) into an archive for ansible-galaxy.
 
-Called with the role's directory; prints the file's path and the hash of its FILES.json, which names every file with its own hash.
+Takes the role's directory. Prints the archive's path and the hash of its FILES.json, which lists every file's hash.
 """
 
 from __future__ import annotations
@@ -17,7 +17,7 @@ __all__ = ["pack"]
 
 
 def pack(role: Path) -> dict[str, str]:
-    """Pack the collection of that role into a new temporary directory."""
+    """Pack the role's collection into a new temporary directory; return the archive's path and FILES.json's hash."""
     root = role.resolve().parents[1]  # a checkout reaches its roles by links
     if (root / "galaxy.yml").is_file():
         way = _build
@@ -34,6 +34,7 @@ def pack(role: Path) -> dict[str, str]:
 
 
 def _build(root: Path, into: Path) -> Path:
+    """Build the collection from a checkout with ansible-galaxy, and return the archive's path."""
     argv = [sys.executable, "-m", "ansible", "galaxy", "collection", "build", "--output-path", str(into), str(root)]
     done = subprocess.run(argv, capture_output=True, text=True, check=False)
     if done.returncode:
@@ -43,7 +44,7 @@ def _build(root: Path, into: Path) -> Path:
 
 
 def _pack_installed(root: Path, into: Path) -> Path:
-    """What FILES.json lists, and nothing that came later."""
+    """Archive an installed collection: only the files that FILES.json lists, none that were added later."""
     packed = into / "collection.tar.gz"
     listed = json.loads((root / "FILES.json").read_text(encoding="utf-8"))["files"]
     with tarfile.open(packed, "w:gz") as archive:
