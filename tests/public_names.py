@@ -1,7 +1,7 @@
 """The names that users rely on, and the list of all that were ever there (docs/compatibility.md).
 
-A name is a few words, the first of which says what it names: "option judge show". The list only grows: `make generated` adds what is
-new, and a test fails for a name in it that no longer works.
+A name is a few words, the first of which says what it names: "option judge show".
+The list only grows: `make generated` adds what is new, and a test fails for a name in it that no longer works.
 """
 
 from __future__ import annotations
@@ -31,7 +31,10 @@ __all__ = ["LIST", "documentation", "grown", "listed", "since", "today"]
 
 ROOT = Path(__file__).resolve().parents[1]
 LIST = ROOT / "tests" / "fixtures" / "public-names.txt"
-_HEAD = "# Every public name, and the release that brought it. `make generated` adds lines. Never remove one that was released.\n"
+_HEAD = (
+    "# Every public name, and the release that brought it. `make generated` adds lines."
+    " Never remove one that was released.\n"
+)
 _JOB_CODE = "src/kuberevive_run"
 _COMMANDS = {"kuberevive": "src/kuberevive", "kuberevive-run": _JOB_CODE, "lab": "lab/kr_lab"}
 

@@ -43,6 +43,7 @@ nav:
   - Development:
       - architecture.md
       - adding-a-fault.md
+      - glossary.md
       - lab.md
       - testing.md
       - benchmarks.md

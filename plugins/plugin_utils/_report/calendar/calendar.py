@@ -116,7 +116,8 @@ def _unknown(node: Node) -> Iterator[Unknown]:
         return
     for layer in LAYERS_READ:
         state = node.sections.get(layer, "not inspected")
-        if state != "ok" or getattr(node, layer) is None:
+        # A host of an external etcd may have no kubelet.
+        if state != "ok" or (getattr(node, layer) is None and node.groups != ("etcd",)):
             why = "the inspection took too long" if state == "timeout" else state
             yield Unknown(node.name, _WHAT[layer], why, True)
     if (node.is_master or "etcd" in node.groups) and node.pki is not None and not node.pki.openssl:

@@ -379,3 +379,8 @@ def test_nothing_looked_at_is_an_empty_calendar(healthy: Cluster) -> None:
     made = calendar(replace(healthy, nodes=()), NAMES)
     assert made.rows == ()
     assert [u.node for u in made.unknown] == list(NAMES)
+
+
+def test_an_etcd_host_without_a_kubelet_has_no_unknown_certificates(healthy):
+    host = replace(healthy.node("m1"), name="e1", groups=("etcd",), kubelet=None)
+    assert calendar(replace(healthy, etcd_only=(host,)), ()).unknown == ()

@@ -1,4 +1,4 @@
-"""Bulk data and progress through Ansible's SSH plugin, with a program in the place of ssh that runs the node's shell here."""
+"""Tests bulk data and progress through Ansible's SSH plugin, with a local shell in the place of ssh."""
 
 import hashlib
 import shlex
