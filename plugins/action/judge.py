@@ -32,10 +32,10 @@ from ..plugin_utils._report import report
 from ..plugin_utils._report.colours import colour_of
 from ..plugin_utils._report.own_kubeconfig import expired_kubeconfigs
 from ..plugin_utils._report.page.page import Page, as_html, as_markdown, page_of
+from ..plugin_utils._report.printed_plan import PrintedPlan
 from ..plugin_utils._report.progress import event
 from ..plugin_utils._report.report_text import as_text
 from ..plugin_utils._report.terminal import Paint, Tone, width
-from ..plugin_utils._report.told import Told
 from ..plugin_utils._run import rerun, settling
 from ..plugin_utils._run.forecast import after_check, before_run
 from ..plugin_utils._run.groups import groups_of
@@ -75,7 +75,7 @@ class ActionModule(ActionBase):
         steps = [s for s in judgement.steps if s.host in inside and (not phases or s.phase in phases)]
         show = _shown(args)
         done = list(store.steps())
-        again = rerun.of_options(context.CLIARGS)
+        again = rerun.repair_command(context.CLIARGS)
         small = _small(judgement, cluster, steps)  # the steps that are run never come from a forecast
         small |= _waiting(judgement, cluster, done, phases)
         observed = judgement, cluster
@@ -93,7 +93,7 @@ class ActionModule(ActionBase):
                 small |= {**_counts(judgement), "unknown": _unknown(judgement)}
             more = {"inside": inside, "done": done, "again": again, "told": store.note(_TOLD)}
             self._show(judgement, cluster, show=show, is_last=show != "plan", **more)
-            store.put_note(_TOLD, Told.of(judgement) if show == "plan" else None)
+            store.put_note(_TOLD, PrintedPlan.of(judgement) if show == "plan" else None)
         if show in ("diagnosis", "end"):
             _warn_of_expired_kubeconfigs(cluster)
         saved = ""

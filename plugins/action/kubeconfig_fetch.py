@@ -22,7 +22,7 @@ from ..plugin_utils._repair.apiserver.apiserver_plan import own_url
 from ..plugin_utils._repair.transfer.keyring import Keyring, KeyringError
 from ..plugin_utils._run.groups import groups_of
 from ..plugin_utils._run.options import check_options
-from ..plugin_utils._run.rerun import another, mention, of_options
+from ..plugin_utils._run.rerun import another, mention, repair_command
 from ..plugin_utils.codec import for_yaml
 from ..plugin_utils.model import Node
 
@@ -42,7 +42,9 @@ class ActionModule(StepBase):
         variables = task_vars or {}
         self.begin(str(variables.get("inventory_hostname", "")), variables)
         if not self._task.args["path"]:
-            way = another(of_options(context.CLIARGS), "fetch-kubeconfig", kuberevive_kubeconfig="~/.kube/production")
+            way = another(
+                repair_command(context.CLIARGS), "fetch-kubeconfig", kuberevive_kubeconfig="~/.kube/production"
+            )
             raise AnsibleError(f"Specify where to write the kubeconfig: {' '.join(way)}")
         path = Path(str(self._task.args["path"])).expanduser()
         names = groups_of(variables).get("masters", ())

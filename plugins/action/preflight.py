@@ -17,7 +17,7 @@ from ..plugin_utils._report.colours import colour_of
 from ..plugin_utils._report.interrupted import left_behind
 from ..plugin_utils._run.groups import groups_of, hosts_of, unknown_groups
 from ..plugin_utils._run.options import check_options
-from ..plugin_utils._run.preflight import OF_THE_RUN, outside, problems, unordered, unreadable
+from ..plugin_utils._run.preflight import OF_THE_RUN, outside, problems, strategy_problems, unreadable
 from ..plugin_utils._run.variables import VARIABLES, misspelt, setting, typed
 
 # A path may be a template of what only its own host or a later task knows.
@@ -51,7 +51,7 @@ class ActionModule(ActionBase):
             limit = str(context.CLIARGS.get("subset") or "")
             found = problems(groups, allow, core_version, own)
             found += outside(groups, inside, limit) if not found else []
-            found += unordered(str(C.DEFAULT_STRATEGY))
+            found += strategy_problems(str(C.DEFAULT_STRATEGY))
             found += load_site_checks(self._templar, variables, of_hosts)
             for line in left_behind():
                 Display().display(line.text, color=colour_of(line.tone))

@@ -47,7 +47,7 @@ class ActionModule(StepBase):
         self.begin(host, variables)
         try:
             undo = run_undo.read(self, run, named, self._cluster())
-            due = run_undo.words(undo)
+            due = run_undo.describe_changes(undo)
             lines = [*(f"would {line}" for line in due), *run_undo.kept(undo)]
         except (AnsibleError, StepRefused) as error:
             # Fail, or the playbook would end as if everything were undone.

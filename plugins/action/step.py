@@ -18,7 +18,7 @@ from ..plugin_utils._repair import registry
 from ..plugin_utils._repair.step_report import Part
 from ..plugin_utils._repair.work import StepRefused
 from ..plugin_utils._run.groups import groups_of
-from ..plugin_utils._run.judgement import cluster_of, foreseen
+from ..plugin_utils._run.judgement import cluster_of, findings_before_and_after
 from ..plugin_utils._run.options import check_options
 from ..plugin_utils._run.preload import preload
 from ..plugin_utils._run.store import RunStore
@@ -52,7 +52,9 @@ class ActionModule(StepBase):
             return super().do(step, task_vars)
         settings, groups = settings_of_task(self, task_vars), groups_of(task_vars)
         cluster = cluster_of(RunStore.of_this_run(), groups, settings, bool(self._task.check_mode))
-        before, after = ("".join(f"{f.summary}\n" for f in findings) for findings in foreseen(cluster, step))
+        before, after = (
+            "".join(f"{f.summary}\n" for f in findings) for findings in findings_before_and_after(cluster, step)
+        )
         result = super().do(step, task_vars)
         if result.get("failed") or before == after:
             return result

@@ -15,7 +15,7 @@ from builders.ansible_playbook import ansible_playbook
 from builders.captured import FIXTURES
 from builders.wire import sent
 
-from ansible_collections.kuberevive.cluster.plugins.plugin_utils._run.preflight import problems, unordered
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._run.preflight import problems, strategy_problems
 
 ROOT = Path(__file__).resolve().parents[2]
 PLAYBOOKS = ("diagnose", "recover-power-loss")
@@ -78,7 +78,7 @@ def test_a_limit_that_leaves_nobody(tmp_path: Path, playbook: str) -> None:
 
 @pytest.mark.parametrize(("strategy", "sentences"), [("linear", 0), ("ansible.builtin.free", 1), ("host_pinned", 1)])
 def test_a_strategy_in_which_nodes_run_ahead(strategy: str, sentences: int) -> None:
-    assert len(unordered(strategy)) == sentences
+    assert len(strategy_problems(strategy)) == sentences
 
 
 def test_a_host_whose_variables_cannot_be_evaluated_is_not_reached(tmp_path: Path) -> None:

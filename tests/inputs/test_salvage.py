@@ -17,7 +17,7 @@ from builders.real_etcd import RECIPES, Etcd, files_of, restored, running
 
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._salvage import log as wal
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._salvage.salvage import examine
-from ansible_collections.kuberevive.cluster.plugins.plugin_utils._salvage.stream import Hopeless
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._salvage.stream import Unsalvageable
 
 PAGE = 4096
 EVENT, ENDED = b"/registry/events/shop/e", b"/registry/events/shop/ended"
@@ -191,7 +191,7 @@ def test_etcd_serves_the_fresh_database(member, tmp_path):
 def test_files_that_change_between_two_passes_are_noticed(member):
     remains = examine(files_of(member.database))
     remains.files = files_of(member.earlier.ljust(len(member.database), b"\0"))
-    with pytest.raises(Hopeless, match="have changed"):
+    with pytest.raises(Unsalvageable, match="have changed"):
         remains.write(0, lambda size, chunks: list(chunks))
 
 
@@ -212,7 +212,7 @@ def test_any_bytes_give_a_result_or_one_sentence_in_bounded_time_and_memory(memb
                 at = chance.randrange(len(cut))
                 cut[at : at + 4] = junk
             began = time.process_time()
-            with suppress(Hopeless):
+            with suppress(Unsalvageable):
                 examine(
                     files_of(
                         bytes(database[: chance.choice((None, None, chance.randrange(len(database))))]), bytes(cut)
@@ -228,13 +228,13 @@ def test_any_bytes_give_a_result_or_one_sentence_in_bounded_time_and_memory(memb
     "data", [b"", bytes(1 << 16), b"\xff" * 70_000, b"text\n" * 9000], ids=["empty", "zeros", "ones", "text"]
 )
 def test_another_file_is_called_so(data):
-    with pytest.raises(Hopeless, match="no database of etcd"):
+    with pytest.raises(Unsalvageable, match="no database of etcd"):
         examine(files_of(data, data))
 
 
 def test_pages_that_all_claim_the_rest_of_the_file_end_soon():
     pages = (struct.pack("<QHHI", page, 2, 0, 4000).ljust(PAGE, b"\0") for page in range(4000))
-    with pytest.raises(Hopeless, match="overlap"):
+    with pytest.raises(Unsalvageable, match="overlap"):
         examine(files_of(b"".join(pages)))
 
 

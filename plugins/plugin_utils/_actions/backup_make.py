@@ -18,7 +18,7 @@ from .._backup.store import Store, put_archive, put_receipt
 from .._backup.streams import Writer
 from .._diagnose.controllers.leases import kubelet_version
 from .._diagnose.etcd.etcd_access import no_reference
-from .._diagnose.etcd.etcd_membership import equals
+from .._diagnose.etcd.etcd_membership import quorum_members
 from .._diagnose.nodes.backups import traits_of
 from .._diagnose.nodes.machines import unfit
 from .._diagnose.pki.identity import ca_of
@@ -53,7 +53,9 @@ def source_of(cluster: Cluster) -> Node:
     if started_empty(cluster):
         raise BackupError("no backup was made, because etcd was started without its data: restore an earlier one")
     members = [
-        (node, node.etcd.status) for node in equals(cluster) if node.etcd and node.etcd.status and not node.outside
+        (node, node.etcd.status)
+        for node in quorum_members(cluster)
+        if node.etcd and node.etcd.status and not node.outside
     ]
     if not members:
         raise BackupError(f"no backup was made, because {no_reference(cluster)}: repair etcd first")

@@ -8,7 +8,7 @@ from datetime import datetime, timezone
 from functools import partial
 from typing import Any
 
-from .._diagnose.edits.peers import candidates, peer_of, troubled, wants_stored
+from .._diagnose.edits.peers import candidates, peer_of, troubled_hosts, wants_stored
 from .._diagnose.nodes.lost_directory import has_lost_directory
 from .._inspect.edits import history as history_facts
 from .._inspect.edits import mirror_pods
@@ -32,7 +32,7 @@ _Ask = Callable[[str, str], "Section | str"]  # host and section -> its answer, 
 def second_look(action: Any, task_vars: Mapping[str, Any], cluster: Cluster, findings: Collection[Finding]) -> bool:
     """Add the history of nodes with a problem to the run store. Return whether there is anything new to judge."""
     store = RunStore.of_this_run()
-    problems = troubled(cluster, findings)
+    problems = troubled_hosts(cluster, findings)
     due = [name for name in problems[:_MOST] if _is_outdated(store, name, cluster.node(name).history)]
     if not due:
         return False

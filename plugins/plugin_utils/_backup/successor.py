@@ -22,7 +22,7 @@ with suppress(ImportError):  # ansible-core depends on it; only ansible-test imp
     from cryptography.hazmat.primitives import hashes, serialization
     from cryptography.hazmat.primitives.asymmetric import ec, rsa
 
-__all__ = ["Request", "Successor", "is_authority", "without_powers"]
+__all__ = ["Request", "Successor", "is_authority", "without_privileged_keys"]
 
 Files = list[tuple[Entry, bytes]]
 _ADMINISTRATORS = ("system:masters", "kubeadm:cluster-admins")
@@ -174,7 +174,7 @@ def is_authority(certificate: Any) -> bool:
     return bool(getattr(_extension(certificate, x509.BasicConstraints), "ca", False))
 
 
-def without_powers(files: Files, machine: Machine, keeps: Collection[str] = ()) -> Files:
+def without_privileged_keys(files: Files, machine: Machine, keeps: Collection[str] = ()) -> Files:
     """Return the files without the private keys that a machine outside the control plane must not have.
 
     A key stays only if its certificate is among the files and is neither a CA's nor an administrator's, or if keeps

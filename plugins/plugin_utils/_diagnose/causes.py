@@ -21,7 +21,7 @@ from .etcd.etcd_membership import places
 from .etcd.etcd_volume import unmounted
 from .rbac.rbac import forbids_probes
 
-__all__ = ["COMPONENTS_OF", "NO_STATIC_PODS", "PLACES", "link", "possible", "raised", "without"]
+__all__ = ["COMPONENTS_OF", "NO_STATIC_PODS", "PLACES", "link", "possible", "with_worst_severity", "without"]
 
 PLACES = ("any", "master", "mount", "probes", "own")
 # What keeps the whole control plane of a node from starting.
@@ -116,7 +116,7 @@ def _failing_disk(finding: Finding, cluster: Cluster) -> str:
     return f"host.filesystem_corrupted@{finding.host}" if is_cause else ""
 
 
-def raised(findings: tuple[Finding, ...]) -> tuple[Finding, ...]:
+def with_worst_severity(findings: tuple[Finding, ...]) -> tuple[Finding, ...]:
     """Raise each linked finding to the severity of its worst consequence.
 
     Repairs are chosen before this, by a finding's own severity.

@@ -6,7 +6,7 @@ from dataclasses import dataclass
 
 from ..model import Cluster, Node, once
 from .controllers.leases import heartbeats
-from .nodes.node_names import called, plain, same_host
+from .nodes.node_names import canonical_address, hosts_named, same_host
 
 __all__ = ["Coverage", "coverage"]
 
@@ -45,8 +45,10 @@ def coverage(cluster: Cluster) -> Coverage:
     by_address = {address: host.name for host in hosts for address in _addresses(host)}
     owners: dict[str, set[str]] = {}
     for there in beats.nodes.values() if beats is not None else ():
-        named = {n.name for n in called(there.name, cluster) if _may_be(n, there.name, cluster)}
-        owners[there.name] = named or {by_address[at] for at in map(plain, there.addresses) if at in by_address}
+        named = {n.name for n in hosts_named(there.name, cluster) if _may_be(n, there.name, cluster)}
+        owners[there.name] = named or {
+            by_address[at] for at in map(canonical_address, there.addresses) if at in by_address
+        }
     skipped = (*(n.name for n in cluster.hosts if not n.reachable), *(n.name for n in cluster.unseen))
     return Coverage(
         inspected=len(hosts) - len(skipped),
@@ -58,7 +60,7 @@ def coverage(cluster: Cluster) -> Coverage:
 
 def _addresses(host: Node) -> list[str]:
     own = host.kubelet.addresses if host.kubelet is not None else ()
-    return [plain(each) for each in (host.name, host.login, *(address for __, address in own)) if each]
+    return [canonical_address(each) for each in (host.name, host.login, *(address for __, address in own)) if each]
 
 
 def _may_be(host: Node, name: str, cluster: Cluster) -> bool:

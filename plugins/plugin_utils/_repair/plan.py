@@ -12,7 +12,7 @@ from .._inspect.distributions import foreign
 from ..model import Cluster, Finding, Node, Refusal, Step, once
 from . import registry
 from .consents import names_in
-from .prerequisites import sifted
+from .prerequisites import skip_futile_steps
 from .registry import Refuse
 
 __all__ = ["if_allowed", "plan", "rounds"]
@@ -36,7 +36,7 @@ def plan(cluster: Cluster, findings: tuple[Finding, ...]) -> tuple[tuple[Step, .
     )
     more, refused = _decide_all(cluster, _by_step(following))
     steps = sorted(steps + more, key=_rank)
-    kept, skipped = sifted(cluster, findings, steps, refusals + refused)
+    kept, skipped = skip_futile_steps(cluster, findings, steps, refusals + refused)
     return tuple(kept), (*refusals, *refused, *skipped)
 
 

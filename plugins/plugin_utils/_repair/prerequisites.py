@@ -8,12 +8,12 @@ from collections.abc import Collection, Iterator
 from .._diagnose.starting import exits, is_restarted_in_vain
 from ..model import Cluster, Finding, Refusal, Step
 from . import registry
-from .restarts import secured
+from .restarts import guard_restart
 
-__all__ = ["sifted"]
+__all__ = ["skip_futile_steps"]
 
 
-def sifted(
+def skip_futile_steps(
     cluster: Cluster, findings: Collection[Finding], steps: Collection[Step], refusals: Collection[Refusal]
 ) -> tuple[list[Step], list[Refusal]]:
     """Return the steps that can be applied, and a refusal for each of the others. steps: in the order of the run."""
@@ -32,7 +32,7 @@ def sifted(
         no = _without_prerequisite(step, cluster, known, planned, refused)
         if no is None and step.host not in changing:
             no = _in_vain(step, cluster)
-        decided = no or secured(step, cluster, before[step.host], after[step.host])
+        decided = no or guard_restart(step, cluster, before[step.host], after[step.host])
         if isinstance(decided, Step):
             planned.add((step.kind, step.host))
             changing.add(step.host)

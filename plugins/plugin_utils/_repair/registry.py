@@ -23,12 +23,12 @@ __all__ = [
     "Refuse",
     "StepKind",
     "Undoing",
-    "answered",
     "critical",
     "guarded",
     "load",
     "modules",
     "register",
+    "with_repairs",
 ]
 
 # The order of the repair plays. A phase is a layer, or a part of a layer that must come earlier: before anything is
@@ -231,7 +231,7 @@ def guarded(plan: Plan, moves: Callable[[Node, Mapping[str, Any]], Iterable[str]
     return decide
 
 
-def answered(cluster: Cluster, findings: Iterable[Finding]) -> tuple[Finding, ...]:
+def with_repairs(cluster: Cluster, findings: Iterable[Finding]) -> tuple[Finding, ...]:
     """Return the findings with their repair, and the consent that it needs, filled in."""
     load()
     cases: dict[str, list[tuple[str, Case]]] = {}

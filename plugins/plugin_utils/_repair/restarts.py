@@ -11,7 +11,7 @@ from .._diagnose.start_needs import Lack, is_running, lacks
 from ..model import Cluster, Node, Refusal, Step
 from .registry import KINDS
 
-__all__ = ["RESTARTS", "secured"]
+__all__ = ["RESTARTS", "guard_restart"]
 
 _Components = Callable[[Mapping[str, Any]], Iterable[str]]
 _KUBELET, _API = "kubelet", "kube-apiserver"
@@ -49,7 +49,7 @@ RESTARTS: dict[str, _Components] = {
 _EVERYWHERE = ("encryption_rewrite", "etcd_defragment")
 
 
-def secured(step: Step, cluster: Cluster, before: Sequence[Step], after: Sequence[Step]) -> Step | Refusal:
+def guard_restart(step: Step, cluster: Cluster, before: Sequence[Step], after: Sequence[Step]) -> Step | Refusal:
     """Return the refusal of a step that would stop what could not start again, or the step with its conditions.
 
     before, after: the other planned steps of its host. The conditions are two arguments:

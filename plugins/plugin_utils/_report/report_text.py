@@ -15,10 +15,10 @@ from .consequences import with_consequences
 from .entries import PLAN, Entry, Section, Writer
 from .manual import see
 from .next_steps import first_of, next_steps
+from .printed_plan import PrintedPlan
 from .report import NOT_ATTEMPTED, SKIPPED, end, not_attempted, repairs_title, skipped, tone, verdict
 from .report_full import in_full
 from .terminal import WIDTH, Line, Paint, command, filled, plain, printed, wrapped
-from .told import Told
 from .what_changed import NodeChanges, what_changed
 
 __all__ = ["as_text"]
@@ -35,7 +35,7 @@ def as_text(
     full: bool = False,
     paint: Paint | None = None,
     columns: int = WIDTH,
-    told: Told | None = None,
+    told: PrintedPlan | None = None,
     is_last: bool = True,
 ) -> str:
     """Render the report for a terminal.
@@ -95,10 +95,10 @@ def _at_the_end(
     done: Collection[StepReport],
     inside: Collection[str],
     again: Collection[str],
-    told: Told | None,
+    told: PrintedPlan | None,
 ) -> Iterator[Section | None]:
     """Yield the sections of a run's final report, only referring to what its plan has already printed."""
-    earlier = told or Told()
+    earlier = told or PrintedPlan()
     yield from _repairs(writer, done, again, earlier)
     if judgement.forecast:
         yield from writer.forecast(judgement.forecast)
@@ -124,7 +124,9 @@ def _at_the_end(
     yield writer.refused(refusals, again)
 
 
-def _repairs(writer: Writer, done: Collection[StepReport], again: Collection[str], told: Told) -> Iterator[Section]:
+def _repairs(
+    writer: Writer, done: Collection[StepReport], again: Collection[str], told: PrintedPlan
+) -> Iterator[Section]:
     """Yield the section on the run's repairs. A planned step that succeeded shows its changes, not its title."""
     title = repairs_title(done)
     if not done:

@@ -8,7 +8,7 @@ from datetime import datetime, timezone
 
 from .._diagnose.edits.changes import Changes, Difference, Event, Reference, changes_of
 from .._diagnose.edits.failure import broken
-from .._diagnose.edits.peers import troubled
+from .._diagnose.edits.peers import troubled_hosts
 from .._inspect.edits.history import History
 from ..model import Cluster, Judgement, Node
 
@@ -72,7 +72,7 @@ class NodeChanges:
 
 def what_changed(judgement: Judgement, cluster: Cluster) -> list[NodeChanges]:
     """Return the recent changes of each node that has a problem now and had the second look."""
-    nodes = map(cluster.node, troubled(cluster, judgement.findings))
+    nodes = map(cluster.node, troubled_hosts(cluster, judgement.findings))
     return [_of_node(cluster, node, node.history) for node in nodes if node.history]
 
 

@@ -9,7 +9,7 @@ from typing import Any
 
 from ansible.module_utils.parsing.convert_bool import boolean
 
-from .._diagnose.causes import raised, without
+from .._diagnose.causes import with_worst_severity, without
 from .._diagnose.engine import causes, judge
 from .._diagnose.node_gates import expected_down
 from .._inspect.controllers.controllers import after_renewal
@@ -24,7 +24,7 @@ from .run_lock import locked_by
 from .store import RunStore
 from .variables import setting
 
-__all__ = ["cluster_of", "findings_of", "foreseen", "judge_and_plan", "judged", "settings_of"]
+__all__ = ["cluster_of", "findings_before_and_after", "findings_of", "judge_and_plan", "judged", "settings_of"]
 
 
 def judge_and_plan(
@@ -47,18 +47,18 @@ def judged(cluster: Cluster) -> Judgement:
     findings, outcomes = findings_of(cluster)
     steps, refusals = plan(cluster, findings)
     unknown = tuple(o for o in outcomes if o.state == "could_not_tell")
-    return Judgement(raised(findings), steps, refusals, unknown, outcomes)
+    return Judgement(with_worst_severity(findings), steps, refusals, unknown, outcomes)
 
 
 def findings_of(cluster: Cluster, layers: Iterable[str] = LAYERS) -> tuple[tuple[Finding, ...], tuple[Outcome, ...]]:
     """Return the findings with their repairs, except those that predicted steps repair, and all outcomes."""
     findings, outcomes = judge(cluster, layers)
-    findings = registry.answered(cluster, findings)
+    findings = registry.with_repairs(cluster, findings)
     gone = {f for f in findings if would_be_repaired(f, cluster)}
     return without(gone, findings, cluster, causes()) if gone else findings, outcomes
 
 
-def foreseen(cluster: Cluster, step: Step) -> tuple[list[Finding], list[Finding]]:
+def findings_before_and_after(cluster: Cluster, step: Step) -> tuple[list[Finding], list[Finding]]:
     """Return the findings that the step is planned for, and those that --check predicts to remain after it."""
 
     def own(subject: Cluster) -> list[Finding]:

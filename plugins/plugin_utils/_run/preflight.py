@@ -17,7 +17,7 @@ from .variables import nearest, typed, wrong
 with suppress(ImportError):  # ansible-core depends on it; only ansible-test imports this file without
     import cryptography
 
-__all__ = ["OF_THE_RUN", "OLDEST_CORE", "outside", "problems", "unordered", "unreadable"]
+__all__ = ["OF_THE_RUN", "OLDEST_CORE", "outside", "problems", "strategy_problems", "unreadable"]
 
 OLDEST_CORE = (2, 16)
 _OLDEST_CRYPTOGRAPHY = (42,)  # ansible-core accepts any version
@@ -75,7 +75,7 @@ def outside(groups: Mapping[str, Collection[str]], inside: Collection[str], limi
     return [f"--limit {limit} leaves no host of the groups 'masters' and 'workers': name at least one of them"]
 
 
-def unordered(strategy: str) -> list[str]:
+def strategy_problems(strategy: str) -> list[str]:
     """Return an error if Ansible's strategy lets hosts run ahead of each other.
 
     Nodes are judged together, so every task has to end on all of them before the next begins.

@@ -25,9 +25,9 @@ __all__ = [
     "another",
     "assignment",
     "mention",
-    "of_options",
     "own_variables",
     "playbook_for",
+    "repair_command",
     "with_values",
 ]
 
@@ -66,7 +66,7 @@ _OWN_OPTIONS = {"kuberevive_allow": "--allow", "kuberevive_run": "--run", "kuber
 _ANSIBLE = DEFAULT[0]
 
 
-def of_options(options: Mapping[str, Any]) -> tuple[str, ...]:
+def repair_command(options: Mapping[str, Any]) -> tuple[str, ...]:
     """Build the command that repairs everything on the same nodes, from ansible-playbook's parsed options."""
     called = call.current()
     options = called.options if called else options
@@ -92,7 +92,7 @@ def of_options(options: Mapping[str, Any]) -> tuple[str, ...]:
 def another(again: Collection[str], playbook: str, **values: str | Collection[str]) -> tuple[str, ...]:
     """Return the command for another of our playbooks on the same nodes, without this run's consents.
 
-    again: from of_options. For example: another(again, "rollback", kuberevive_run=run).
+    again: from repair_command. For example: another(again, "rollback", kuberevive_run=run).
     """
     first, *words = (word for word in again if not _sets(word, "kuberevive_allow"))
     name = mention(playbook, again)
@@ -102,7 +102,7 @@ def another(again: Collection[str], playbook: str, **values: str | Collection[st
 
 def mention(playbook: str, again: Collection[str] = ()) -> str:
     """Return how the operator would call a playbook such as "runs", without options, for use in a sentence."""
-    first, *words = again or of_options(context.CLIARGS)
+    first, *words = again or repair_command(context.CLIARGS)
     if first != _ANSIBLE:
         return f"{first.rpartition(' ')[0]} {call.subcommand(playbook)}"
     book = next((Path(shlex.split(word)[0]) for word in words if not word.startswith("-")), Path(DEFAULT[-1]))

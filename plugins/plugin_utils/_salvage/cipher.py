@@ -13,7 +13,7 @@ from dataclasses import dataclass, field
 from typing import NamedTuple
 
 from .._diagnose.encryption.encryption_records import NEEDED, Record, opens, read
-from .wire import Malformed, coded, fields, first, number, part, replaced
+from .wire import Malformed, coded, fields, number, parse_message, part, replaced
 
 with suppress(ImportError):  # ansible-core depends on it; only ansible-test imports this file without
     from cryptography.exceptions import InvalidTag
@@ -111,7 +111,7 @@ class Keys:
 
     def _of_kms_v2(self, plugin: str, name: bytes, body: bytes) -> Opened:
         """Decrypt a KMS v2 value, whose body is the message EncryptedObject."""
-        message = first(body, (0, len(body)))
+        message = parse_message(body, (0, len(body)))
         data, key_id, source = (body[slice(*part(message, each))] for each in (1, 2, 3))
         if not (data and key_id and source):
             raise Malformed

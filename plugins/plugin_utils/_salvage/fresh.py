@@ -9,7 +9,7 @@ from itertools import chain, islice
 
 from .pages import BRANCH, HEAD, LEAF, MAGIC, META, fnv
 
-__all__ = ["Fresh"]
+__all__ = ["FreshDatabase"]
 
 _PAGE = 4096  # bbolt takes the size from the file, on any machine
 _FIRST = 3  # after two meta pages and the empty list of free pages
@@ -78,7 +78,7 @@ def _branch(page: int, pages: int, children: Sequence[tuple[bytes, int]]) -> byt
     return _node(page, pages, BRANCH, heads, (key for key, __ in children))
 
 
-class Fresh:
+class FreshDatabase:
     """A new database whose layout and size are known before its values are read.
 
     versions has the sorted keys of the bucket "key", each with its value's maximum size. buckets has all others.

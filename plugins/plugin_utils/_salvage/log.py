@@ -9,8 +9,8 @@ from collections.abc import Callable, Iterator
 from dataclasses import dataclass, field
 from typing import NamedTuple
 
-from .stream import Files, Hopeless, Stream, Value
-from .wire import Malformed, Span, fields, first, number, part
+from .stream import Files, Stream, Unsalvageable, Value
+from .wire import Malformed, Span, fields, number, parse_message, part
 
 __all__ = ["Alarm", "Compare", "Delete", "Lease", "Log", "Put", "Request", "Txn", "Unknown", "read"]
 
@@ -89,11 +89,11 @@ class Log:
 
 
 def read(stream: Stream, files: Files) -> Log:
-    """Parse all files of the write-ahead log, and skip damaged records. Raises Hopeless."""
+    """Parse all files of the write-ahead log, and skip damaged records. Raises Unsalvageable."""
     log, base = Log(), files.database
     for size in files.logs:
         if size > _LARGEST:
-            raise Hopeless(f"a file of its write-ahead log has {size} bytes, which etcd never writes")
+            raise Unsalvageable(f"a file of its write-ahead log has {size} bytes, which etcd never writes")
         data = stream.get(base, size)
         for kind, span in _records(data):
             try:
@@ -107,18 +107,18 @@ def read(stream: Stream, files: Files) -> Log:
 def _take(log: Log, kind: int, data: bytes, span: Span, base: int) -> None:
     """Add a record's entry or commit index to the log."""
     if kind == _STATE:
-        log.commit = max(log.commit, number(first(data, span), 3))
+        log.commit = max(log.commit, number(parse_message(data, span), 3))
     elif kind == _ENTRY:
-        entry = first(data, span)
+        entry = parse_message(data, span)
         log.add(number(entry, 3), None if number(entry, 1) else _request(data, part(entry, 4), base))
 
 
 def _extend() -> Callable[[int, bytes], int]:
-    """Import the function that continues a CRC-32C. Raises Hopeless if its package is missing."""
+    """Import the function that continues a CRC-32C. Raises Unsalvageable if its package is missing."""
     try:
         extend: Callable[[int, bytes], int] = importlib.import_module("google_crc32c").extend
     except ImportError:
-        raise Hopeless(
+        raise Unsalvageable(
             "the controller lacks a Python package for its write-ahead log: pip install google-crc32c"
         ) from None
     return extend
@@ -154,7 +154,7 @@ def _record(data: bytes, at: int) -> tuple[int, int, Span, int] | None:
     if at % 8 or not length or (length + padding) % 8 or at + 8 + length > len(data):
         return None
     try:
-        message = first(data, (at + 8, at + 8 + length))
+        message = parse_message(data, (at + 8, at + 8 + length))
         return number(message, 1), number(message, 2) & 0xFFFFFFFF, part(message, 3), at + 8 + length + padding
     except Malformed:
         return None
@@ -165,13 +165,13 @@ def _request(data: bytes, span: Span, base: int) -> Request | None:
 
     Field 2 marks a request of the old API, which Kubernetes does not use.
     """
-    message = first(data, span)
+    message = parse_message(data, span)
     if 2 in message:
         return None
     if kind := next((each for each in (4, 5, 6) if each in message), 0):
         return _change(kind - 2, data, part(message, kind), base, 0)
     kind = next((each for each in (8, 9, 10) if each in message), 0)
-    own = first(data, part(message, kind))
+    own = parse_message(data, part(message, kind))
     if kind == 10:
         return Alarm((number(own, 2), number(own, 3)), number(own, 1) == 1) if number(own, 1) else None
     return Lease(number(own, 2), number(own, 1)) if kind == 8 else Lease(number(own, 1), None) if kind == 9 else None
@@ -181,7 +181,7 @@ def _change(kind: int, data: bytes, span: Span, base: int, depth: int) -> Reques
     """Parse a put, delete or transaction. kind is its field number in the message RequestOp."""
     if kind == 4:
         return _txn(data, span, base, depth) if depth < _DEEPEST else Unknown()
-    message = first(data, span)
+    message = parse_message(data, span)
     key, (begin, end) = data[slice(*part(message, 1))], part(message, 2)
     if kind == 3:
         return Delete(key, data[begin:end])
@@ -193,7 +193,7 @@ def _change(kind: int, data: bytes, span: Span, base: int, depth: int) -> Reques
 def _txn(data: bytes, span: Span, base: int, depth: int) -> Request:
     compares, lists = list[Compare | None](), {2: list[Request](), 3: list[Request]()}
     for place, value, __ in fields(data, span):
-        message = first(data, part({0: value}, 0))
+        message = parse_message(data, part({0: value}, 0))
         if place == 1:
             target = number(message, 2)
             is_plain = not number(message, 1) and target <= 2 and 64 not in message

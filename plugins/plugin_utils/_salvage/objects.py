@@ -11,7 +11,7 @@ from typing import Any, NamedTuple
 
 from .._inspect.etcd.salvage import RETAINED
 from .syntax import PROTOBUF, document_of, type_of
-from .wire import Malformed, Span, coded, fields, first, part, replaced
+from .wire import Malformed, Span, coded, fields, parse_message, part, replaced
 
 __all__ = ["Protection", "kind_of", "name_of", "protection"]
 
@@ -78,7 +78,7 @@ class Protection:
         if value.startswith(PROTOBUF):
             data = replaced(value[4:], _OWNERS, {each.raw: None for each in lost})
             if earlier:
-                metadata = data[slice(*part(first(data, part(first(data, (0, len(data))), 2)), 1))]
+                metadata = data[slice(*part(parse_message(data, part(parse_message(data, (0, len(data))), 2)), 1))]
                 label = coded(11, coded(1, RETAINED.encode()) + coded(2, earlier.encode()))
                 data = replaced(data, _METADATA, {metadata: metadata + label})
             policies: dict[bytes, bytes | None] = {b"Delete": b"Retain", b"Recycle": b"Retain"}
@@ -165,18 +165,18 @@ def _of_protobuf(data: bytes, is_volume: bool) -> _Object:
     def text(message: dict[int, int | Span], field: int) -> str:
         return data[slice(*part(message, field))].decode(errors="replace")
 
-    whole = first(data, part(first(data, (4, len(data))), 2))
-    metadata, owners = first(data, part(whole, 1)), []
+    whole = parse_message(data, part(parse_message(data, (4, len(data))), 2))
+    metadata, owners = parse_message(data, part(whole, 1)), []
     for span in (part({0: value}, 0) for place, value, __ in fields(data, part(whole, 1)) if place == 13):
-        own = first(data, span)
+        own = parse_message(data, span)
         owners.append(
             _Reference(text(own, 4), text(own, 1), _named(text(metadata, 3), text(own, 3)), data[slice(*span)])
         )
     found, kind = _Object(text(metadata, 5), tuple(owners)), type_of(data)
-    if kind == "v1 Pod" and text(first(data, part(whole, 3)), 1) not in _ENDED:
-        return found._replace(node=text(first(data, part(whole, 2)), 10))
-    spec = first(data, part(whole, 2)) if is_volume or kind == "v1 PersistentVolume" else {}
-    claim = first(data, part(spec, 4))
+    if kind == "v1 Pod" and text(parse_message(data, part(whole, 3)), 1) not in _ENDED:
+        return found._replace(node=text(parse_message(data, part(whole, 2)), 10))
+    spec = parse_message(data, part(whole, 2)) if is_volume or kind == "v1 PersistentVolume" else {}
+    claim = parse_message(data, part(spec, 4))
     return _with_policy(found, text(spec, 5), text(claim, 4), _named(text(claim, 2), text(claim, 3)))
 
 

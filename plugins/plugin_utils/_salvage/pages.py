@@ -12,8 +12,8 @@ from collections.abc import Collection
 from dataclasses import dataclass, field, replace
 from typing import NamedTuple
 
-from .stream import Hopeless, Stream, Value
-from .wire import Malformed, first, number, part
+from .stream import Stream, Unsalvageable, Value
+from .wire import Malformed, number, parse_message, part
 
 __all__ = [
     "BRANCH",
@@ -113,7 +113,7 @@ def fnv(data: bytes) -> int:
 
 
 def scan(stream: Stream, size: int) -> Pages:
-    """Read every page of the database, and collect the valid nodes and roots. Raises Hopeless."""
+    """Read every page of the database, and collect the valid nodes and roots. Raises Unsalvageable."""
     head = stream.get(0, min(size, 1 << 22))
     page = _page_size(head)
     metas = sorted(filter(None, (_meta(head, at) for at in (0, page))), key=lambda meta: -meta[8])
@@ -124,7 +124,7 @@ def scan(stream: Stream, size: int) -> Pages:
         if own != place or kind not in (BRANCH, LEAF) or HEAD.size * (1 + count) > length or length > _LARGEST:
             continue
         if (budget := budget - length) < 0:
-            raise Hopeless("its pages overlap as those of no database do")
+            raise Unsalvageable("its pages overlap as those of no database do")
         data = stream.get(place * page, length)
         node = _branch(data, count, 1 + more) if kind == BRANCH else _leaf(data, count, place * page, page)
         if node is not None:
@@ -154,7 +154,7 @@ def _page_size(head: bytes) -> int:
         return meta[2]
     fits = {size: sum(HEAD.unpack_from(head, n * size)[0] == n for n in range(2, len(head) // size)) for size in _SIZES}
     if not any(fits.values()):
-        raise Hopeless("it is no database of etcd, or nothing of its beginning is left")
+        raise Unsalvageable("it is no database of etcd, or nothing of its beginning is left")
     return max(fits, key=lambda size: fits[size])
 
 
@@ -213,7 +213,7 @@ def _version(data: bytes, start: int, middle: int, end: int, base: int) -> Versi
     """Parse an entry, a mvccpb.KeyValue; return None if it is damaged."""
     place = data[start:middle]
     try:
-        message = first(data, (middle, end))
+        message = parse_message(data, (middle, end))
         key, (begin, stop) = data[slice(*part(message, 1))], part(message, 5)
         if not key or not _is_place(place):
             return None

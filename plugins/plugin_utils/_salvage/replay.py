@@ -18,7 +18,7 @@ from .log import Alarm, Compare, Delete, Lease, Log, Put, Request, Txn, Unknown
 from .pages import Version
 from .stream import Value
 from .tree import END, Gaps, Tree
-from .wire import Malformed, first, number
+from .wire import Malformed, number, parse_message
 
 __all__ = ["Item", "State", "replayed"]
 
@@ -289,6 +289,6 @@ def _is_same(change: Put | Delete, stored: Item, before: Item | None) -> bool:
 def _numbers(message: bytes) -> tuple[int, int]:
     """Return the numeric fields 1 and 2 of a protobuf message, or zeros if it is malformed."""
     with suppress(Malformed):
-        found = first(message, (0, len(message)))
+        found = parse_message(message, (0, len(message)))
         return number(found, 1), number(found, 2)
     return 0, 0

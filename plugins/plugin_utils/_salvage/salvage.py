@@ -12,12 +12,12 @@ from .._inspect.etcd.salvage import Salvage
 from . import log as wal
 from . import tree as trees
 from .cipher import Keys
-from .fresh import Fresh
+from .fresh import FreshDatabase
 from .objects import Protection, kind_of, name_of, protection
 from .pages import Pages, scan
 from .replay import Item, State, replayed
 from .sieve import Sieve
-from .stream import Files, Hopeless, Stream, Value
+from .stream import Files, Stream, Unsalvageable, Value
 from .tree import END, Gaps, Tree
 from .wire import coded
 
@@ -93,11 +93,11 @@ class Remains:
         return item is not None and not item.is_logged and item.revision == revision
 
     def values(self, stream: Stream) -> Iterator[tuple[bytes, bytes]]:
-        """Yield key and value of each object, in the order of the stream. Raises Hopeless if the files have changed."""
+        """Yield key and value of each object in stream order. Raises Unsalvageable if the files have changed."""
         for key, _item, value in self._ordered():
             data = stream.get(value.at, value.size) if value.size else b""
             if zlib.crc32(data) != value.checksum:
-                raise Hopeless("its files have changed while they were read")
+                raise Unsalvageable("its files have changed while they were read")
             yield key, data
 
     def _ordered(self) -> list[tuple[bytes, Item, Value]]:
@@ -123,7 +123,7 @@ class Remains:
             (_revision_key(first + n), len(heads[n]) + 6 + self._room(key, value) + len(tails[n]))
             for n, (key, _item, value) in enumerate(ordered)
         ]
-        fresh = Fresh(sizes, self._buckets(first + len(ordered) - 1))
+        fresh = FreshDatabase(sizes, self._buckets(first + len(ordered) - 1))
 
         def versions(stream: Stream) -> Iterator[bytes]:
             for head, (key, data), tail in zip(heads, self.values(stream), tails, strict=True):
@@ -166,19 +166,19 @@ class Remains:
 
 
 def examine(files: Files, keys: Keys | None = None) -> Remains:
-    """Find the newest intact version of each object in the files. Raises Hopeless.
+    """Find the newest intact version of each object in the files. Raises Unsalvageable.
 
     The files are read twice, and again after data keys were fetched or garbage was found.
     """
     read: list[tuple[Pages, wal.Log]] = []
     files.read(lambda stream: read.append((scan(stream, files.database), wal.read(stream, files))))
     if not read:
-        raise Hopeless("its files could not be read")
+        raise Unsalvageable("its files could not be read")
     found = _without_garbage(files, *read.pop(), keys or Keys())
     if not found.state.items:
-        raise Hopeless("no object is left in it")
+        raise Unsalvageable("no object is left in it")
     if found.state.revision >= 1 << 62:
-        raise Hopeless("its revisions are higher than any of etcd")
+        raise Unsalvageable("its revisions are higher than any of etcd")
     if not found.tree.gaps.ranges and not found.state.gaps.ranges:  # a missing owner was deleted on purpose then
         found.protection = Protection(closed=found.protection.closed)
     return found

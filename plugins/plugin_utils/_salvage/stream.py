@@ -6,10 +6,10 @@ from collections.abc import Callable, Iterator, Sequence
 from dataclasses import dataclass
 from typing import NamedTuple
 
-__all__ = ["Files", "Hopeless", "Stream", "Value"]
+__all__ = ["Files", "Stream", "Unsalvageable", "Value"]
 
 
-class Hopeless(Exception):
+class Unsalvageable(Exception):
     """Nothing can be made of these files; the message says why."""
 
 
@@ -29,7 +29,7 @@ class Stream:
         self._chunks, self._buffer, self._start = chunks, bytearray(), 0
 
     def get(self, at: int, size: int) -> bytes:
-        """Return size bytes at that offset, which must not be lower than in an earlier call. Raises Hopeless."""
+        """Return size bytes at that offset, which must not be lower than in an earlier call. Raises Unsalvageable."""
         while True:
             past = min(at - self._start, len(self._buffer))
             del self._buffer[:past]
@@ -39,7 +39,7 @@ class Stream:
                     return bytes(view[:size])
             chunk = next(self._chunks, None)
             if chunk is None:
-                raise Hopeless("its files could not be read to their end")
+                raise Unsalvageable("its files could not be read to their end")
             self._buffer += chunk
 
 

@@ -8,7 +8,7 @@ from functools import cache
 from pathlib import Path
 from typing import Any
 
-from .wire import Malformed, Span, fields, first, part
+from .wire import Malformed, Span, fields, parse_message, part
 
 __all__ = ["PROTOBUF", "document_of", "parses", "type_of"]
 
@@ -24,7 +24,7 @@ def parses(value: bytes) -> bool:
     try:
         if not value.startswith(PROTOBUF):
             return value.startswith(_CBOR) or isinstance(document_of(value), dict)
-        envelope = first(value, (len(PROTOBUF), len(value)))
+        envelope = parse_message(value, (len(PROTOBUF), len(value)))
         _walk(value, part(envelope, 2), _messages().get(type_of(value), _ANY_KIND))
     except ValueError:
         return False
@@ -40,7 +40,7 @@ def document_of(value: bytes) -> Any:
 
 def type_of(value: bytes) -> str:
     """Return the version and the kind of a protobuf value, such as "apps/v1 Deployment". Raises Malformed."""
-    names = first(value, part(first(value, (len(PROTOBUF), len(value))), 1))
+    names = parse_message(value, part(parse_message(value, (len(PROTOBUF), len(value))), 1))
     return " ".join(value[slice(*part(names, each))].decode(errors="replace") for each in (1, 2))
 
 
@@ -62,11 +62,11 @@ def _walk(data: bytes, span: Span, nested: dict[int, str]) -> None:
         if not isinstance(value, tuple):
             raise Malformed
         if name in _WITH_JSON:
-            text = data[slice(*part(first(data, value), 1))]
+            text = data[slice(*part(parse_message(data, value), 1))]
             if text.startswith(b"{"):
                 document_of(text)
         elif name == "api.resource.Quantity":
-            if not _QUANTITY.fullmatch(data, *part(first(data, value), 1)):
+            if not _QUANTITY.fullmatch(data, *part(parse_message(data, value), 1)):
                 raise Malformed
         else:
             _walk(data, value, _messages().get(name, {}))

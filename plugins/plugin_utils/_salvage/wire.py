@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from collections.abc import Iterator
 
-__all__ = ["Malformed", "Span", "coded", "fields", "first", "number", "part", "replaced"]
+__all__ = ["Malformed", "Span", "coded", "fields", "number", "parse_message", "part", "replaced"]
 
 Span = tuple[int, int]  # start and end in the data
 
@@ -42,7 +42,7 @@ def fields(data: bytes, span: Span) -> Iterator[tuple[int, int | Span, int]]:
         yield tag >> 3, (at - value, at), at
 
 
-def first(data: bytes, span: Span) -> dict[int, int | Span]:
+def parse_message(data: bytes, span: Span) -> dict[int, int | Span]:
     """Parse a message into its fields by number. Of a repeated field, only the last value is kept."""
     return {field: value for field, value, __ in fields(data, span)}
 

@@ -8,7 +8,7 @@ from ..._inspect.rbac.rbac import RbacFacts
 from ...model import Cluster, Node, facts_of
 from ..engine import CouldNotTell, Found, Ok, Verdict, check
 from ..pki.certificates import age
-from ..rbac.rbac import SHOWN, reporting_master, some
+from ..rbac.rbac import SHOWN, reporting_master, short_list
 from .webhooks import answered_again, hooks, unanswered, why_unknown
 
 __all__: list[str] = []
@@ -56,8 +56,8 @@ def _unavailable(node: Node, cluster: Cluster) -> Verdict:
     services = tuple(dict.fromkeys(each.service for each in dead))
     return Found(
         "critical" if waiting or any(_NEEDED & set(each.resources) and not each.only for each in dead) else "warning",
-        f"no {some(blocked)} can be created or changed, "
-        f"because the admission webhook of {some(services)} does not answer"
+        f"no {short_list(blocked)} can be created or changed, "
+        f"because the admission webhook of {short_list(services)} does not answer"
         + (f", at least since {age(min(began), cluster.now)}" if began else ""),
         tuple(
             f"{each.configuration}: {each.name}, failurePolicy: Fail, "
@@ -68,7 +68,7 @@ def _unavailable(node: Node, cluster: Cluster) -> Verdict:
             )
             for each in dead[:SHOWN]
         )
-        + ((f"kube-system lacks pods of {some(waiting)}",) if waiting else ()),
+        + ((f"kube-system lacks pods of {short_list(waiting)}",) if waiting else ()),
         settling=True,
     )
 
@@ -100,8 +100,8 @@ def _failing(node: Node, cluster: Cluster) -> Verdict:
     since = age(min((each.since for each in found if each.since), default=None), cluster.now)
     return Found(
         "warning" if all(each.pods for each in found) else "critical",
-        f"kube-system lacks pods of {some(tuple(each.workload for each in found))}, "
-        f"because the admission {some(gates)} failed {since}",
+        f"kube-system lacks pods of {short_list(tuple(each.workload for each in found))}, "
+        f"because the admission {short_list(gates)} failed {since}",
         tuple(dict.fromkeys(_IGNORE[each.gate].format(each.name) for each in found))[:SHOWN],
         settling=True,
     )
@@ -120,7 +120,7 @@ def _conversion(node: Node, cluster: Cluster) -> Verdict:
         return Ok()
     return Found(
         "warning",
-        f"{some(tuple(each.kind for each in recent))} cannot be read, because the conversion webhook does not answer",
+        f"{short_list(tuple(each.kind for each in recent))} cannot be read, because the conversion webhook does not answer",
         tuple(f"{each.kind}: start the pods behind {each.server or 'its service'}" for each in recent[:SHOWN]),
         settling=True,
     )
@@ -138,7 +138,7 @@ def _ignored(node: Node, cluster: Cluster) -> Verdict:
     names = tuple(each.name for each in back)
     return Found(
         "warning",
-        f"the admission webhooks {some(names)} answer again, but are still ignored",
+        f"the admission webhooks {short_list(names)} answer again, but are still ignored",
         names[:SHOWN],
     )
 
@@ -157,6 +157,6 @@ def _bypassed(node: Node, cluster: Cluster) -> Verdict:
     return Found(
         "warning",
         "objects are accepted unchecked, because the admission webhooks "
-        f"{some(tuple(each.name for each in waiting))} are ignored",
+        f"{short_list(tuple(each.name for each in waiting))} are ignored",
         tuple(f"{each.name}: start the pods of {each.service}, and run again" for each in waiting[:SHOWN]),
     )

@@ -10,7 +10,7 @@ from ..._inspect.excerpt import excerpt
 from ...model import Cluster, Node, facts_of
 from ..engine import CouldNotTell, Found, NotApplicable, Ok, Verdict, check
 from .controllers import COMPONENTS
-from .leases import heartbeats, unread, who_answers
+from .leases import heartbeats, lease_reporter, unread
 
 __all__: list[str] = []
 
@@ -70,7 +70,7 @@ def _minutes(seconds: int) -> int:
     "controllers.leader_unstable",
     on="masters",
     needs=("controllers",),
-    reported_by=who_answers,
+    reported_by=lease_reporter,
     explained_by=("etcd.leader_unstable@any", "etcd.disk_slow@any"),
 )
 def leader_unstable(node: Node, cluster: Cluster) -> Iterator[Verdict]:

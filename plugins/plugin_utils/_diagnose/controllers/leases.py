@@ -18,10 +18,10 @@ __all__ = [
     "heartbeats",
     "kubelet_version",
     "leaders",
+    "lease_reporter",
     "names_of",
     "unelected",
     "unread",
-    "who_answers",
 ]
 
 STALE = 60.0  # seconds; a kubelet renews every 10, a leader every 2, a node counts as gone after 40 to 50
@@ -109,7 +109,7 @@ def unread(cluster: Cluster) -> str:
 
 
 @once
-def who_answers(cluster: Cluster) -> Node | None:
+def lease_reporter(cluster: Cluster) -> Node | None:
     """Return the master that reports findings about leases: the first that could read them, else the first."""
     known = [m for m in cluster.masters if m.reachable and m.controllers is not None]
     return next((m for m in known if m.controllers and m.controllers.api_answers), next(iter(known), None))

@@ -11,7 +11,7 @@ from ..causes import COMPONENTS_OF
 from ..sizes import counted
 from .changes import CHANGED_BEFORE, Difference, changes_of
 from .failure import broken, failure_of
-from .peers import troubled
+from .peers import troubled_hosts
 
 __all__ = ["with_changes"]
 
@@ -51,7 +51,7 @@ def with_changes(findings: tuple[Finding, ...], cluster: Cluster) -> tuple[Findi
             roots.setdefault(finding.host, []).append(finding)
     causes = {finding.cause for finding in findings}
     told: dict[Finding, Finding] = {}
-    for node in map(cluster.node, troubled(cluster, findings)):
+    for node in map(cluster.node, troubled_hosts(cluster, findings)):
         grave = [f for f in roots.get(node.name, ()) if f.severity == "critical" or f.id in causes] or roots.get(
             node.name, []
         )

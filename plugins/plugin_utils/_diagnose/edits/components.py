@@ -20,10 +20,10 @@ from .failure_rules import match
 __all__ = [
     "COMPONENTS",
     "RUNTIME",
-    "Seen",
+    "FailedComponent",
     "broken",
     "control_plane_facts",
-    "seen_of",
+    "failed_component",
     "server_has_run_since",
     "unit_of",
 ]
@@ -34,7 +34,7 @@ _LATELY = 30  # seconds; a component that reaches no API server logs that every 
 
 
 @dataclass(frozen=True)
-class Seen:
+class FailedComponent:
     """A component that does not work."""
 
     # as shown to the operator
@@ -71,10 +71,10 @@ def unit_of(node: Node, component: str) -> str:
 
 def broken(cluster: Cluster, node: Node) -> tuple[str, ...]:
     """Return the names of the inspected components that the node should run, and that do not work."""
-    return tuple(name for name in COMPONENTS if seen_of(cluster, node, name) is not None)
+    return tuple(name for name in COMPONENTS if failed_component(cluster, node, name) is not None)
 
 
-def seen_of(cluster: Cluster, node: Node, component: str) -> Seen | None:
+def failed_component(cluster: Cluster, node: Node, component: str) -> FailedComponent | None:
     """Return the facts about a failed component, or None if the component works or was not inspected."""
     if component == RUNTIME:
         return _runtime(node)
@@ -123,7 +123,7 @@ def _is_stopped(held: str, service: Unit | None) -> bool:
     return bool(held) or (service is not None and service.active == "inactive")
 
 
-def _runtime(node: Node) -> Seen | None:
+def _runtime(node: Node) -> FailedComponent | None:
     facts = node.runtime
     if facts is None:
         return None
@@ -136,24 +136,28 @@ def _runtime(node: Node) -> Seen | None:
         *filter(None, [refusal]),
     )
     runs, is_stopped = facts.active == "active", facts.active == "inactive"
-    return Seen(facts.unit, False, runs, facts.ending, log, _config(facts.config), is_stopped)
+    return FailedComponent(facts.unit, False, runs, facts.ending, log, _config(facts.config), is_stopped)
 
 
-def _kubelet(cluster: Cluster, facts: KubeletFacts) -> Seen | None:
+def _kubelet(cluster: Cluster, facts: KubeletFacts) -> FailedComponent | None:
     file = _config(facts.config)
     if not facts.healthy:
         is_stopped = facts.active == "inactive" and facts.load != "bad-setting"
-        return Seen("the kubelet", False, facts.running, facts.ending, facts.log_tail, file, is_stopped)
+        return FailedComponent("the kubelet", False, facts.running, facts.ending, facts.log_tail, file, is_stopped)
     said = [f"dial tcp {to.at}: {_GO_WORDS.get(to.how, to.how)}" for to in facts.unreached if to.how]
     line = next(iter(said), facts.needs.api_error and f"{facts.kubeconfig_server}: {facts.needs.api_error}")
-    return Seen("the kubelet", False, True, Ending(), file=file, cut_off=line) if line and _all_serve(cluster) else None
+    return (
+        FailedComponent("the kubelet", False, True, Ending(), file=file, cut_off=line)
+        if line and _all_serve(cluster)
+        else None
+    )
 
 
 # The rules match errors in the words of Go programs.
 _GO_WORDS = {"refused": "connection refused", "timed out": "i/o timeout"}
 
 
-def _etcd(node: Node) -> Seen | None:
+def _etcd(node: Node) -> FailedComponent | None:
     facts = node.etcd
     if facts is None or not facts.here:
         return None
@@ -168,10 +172,10 @@ def _etcd(node: Node) -> Seen | None:
     is_stopped = _is_stopped(facts.manifest_held, facts.service)
     file = _config(facts.manifest, is_manifest=True)
     since = node.apiserver.kubelet_started if node.apiserver is not None else 0
-    return Seen("etcd", not facts.unit, runs, facts.ending, (line,) if line else (), file, is_stopped, since)
+    return FailedComponent("etcd", not facts.unit, runs, facts.ending, (line,) if line else (), file, is_stopped, since)
 
 
-def _apiserver(node: Node) -> Seen | None:
+def _apiserver(node: Node) -> FailedComponent | None:
     facts = node.apiserver
     if facts is None or not facts.present or (facts.listening and (facts.serves or not facts.asked or facts.tls_error)):
         return None
@@ -179,20 +183,22 @@ def _apiserver(node: Node) -> Seen | None:
     file = _config(facts.manifest, is_manifest=True)
     since = facts.now - _UNIT_AGAIN if facts.unit else facts.kubelet_started
     log = facts.log_tail if facts.started or 0 < since < facts.log_written else ()
-    return Seen("kube-apiserver", not facts.unit, bool(facts.started), facts.ending, log, file, is_stopped, since)
+    return FailedComponent(
+        "kube-apiserver", not facts.unit, bool(facts.started), facts.ending, log, file, is_stopped, since
+    )
 
 
-def _controller(cluster: Cluster, node: Node, each: Controller) -> Seen | None:
+def _controller(cluster: Cluster, node: Node, each: Controller) -> FailedComponent | None:
     is_stopped = _is_stopped(each.held, each.service)
     since = 0 if each.unit or node.controllers is None else node.controllers.kubelet_started
     log = each.log_tail if since < each.log_written else ()
-    seen = Seen(each.name, not each.unit, bool(each.started), each.ending, log, None, is_stopped, since)
+    seen = FailedComponent(each.name, not each.unit, bool(each.started), each.ending, log, None, is_stopped, since)
     if not each.started:
         return seen
     at = int(each.refusal_at.timestamp()) if each.refusal_at else 0
     found = match(each.refusal_line) if node.controllers and node.controllers.now - at <= _LATELY else None
     if found is not None and found.rule.check == "server" and server_has_run_since(cluster, node, each.name, at):
-        return Seen(each.name, not each.unit, True, each.ending, cut_off=each.refusal_line, cut_off_at=at)
+        return FailedComponent(each.name, not each.unit, True, each.ending, cut_off=each.refusal_line, cut_off_at=at)
     before = each.ending.runs[1] if len(each.ending.runs) > 1 else None
     found = match(before.words[-1]) if before is not None and before.words and before.code else None
     # With the same manifest, the new container will fail on the same setting again.

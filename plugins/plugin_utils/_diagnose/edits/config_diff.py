@@ -12,7 +12,7 @@ import yaml
 
 from ..._inspect.edits.history import BLANKED, ConfigFile, Form
 from ..._inspect.text.yaml_text import first_yaml
-from .setting_lines import Line, is_yaml, said_in
+from .setting_lines import Line, is_yaml, parse_lines
 
 __all__ = ["Difference", "differences", "parsed"]
 
@@ -56,7 +56,7 @@ def differences(
     file: ConfigFile, old_text: str, ignored: Callable[[Line], bool] = lambda __: False
 ) -> list[Difference]:
     """Return the lines in which the file differs from the old text, leaving out those that `ignored` selects."""
-    old, new = ([x for x in said_in(text, file.form) if not ignored(x)] for text in (old_text, file.text))
+    old, new = ([x for x in parse_lines(text, file.form) if not ignored(x)] for text in (old_text, file.text))
     # Two files that parse may be indented in different styles. In one that does not, each blank may be the mistake.
     is_exact = is_yaml(file.form) and parsed(file.text) is None
 

@@ -13,7 +13,7 @@ import yaml
 
 from ..._inspect.edits.history import ConfigFile
 from ..._inspect.text.yaml_text import first_nodes
-from .setting_lines import Line, said_in
+from .setting_lines import Line, parse_lines
 
 if sys.version_info >= (3, 11):
     import tomllib
@@ -50,7 +50,7 @@ def places_in(file: ConfigFile) -> tuple[Place, ...]:
             return tuple(place for __, place in zip(range(_MOST), found, strict=False))
         except (yaml.YAMLError, ValueError, RecursionError):
             return ()
-    return tuple((_of_toml if file.form == "toml" else _of_unit)(file.path, said_in(file.text, file.form)))
+    return tuple((_of_toml if file.form == "toml" else _of_unit)(file.path, parse_lines(file.text, file.form)))
 
 
 @lru_cache(maxsize=256)

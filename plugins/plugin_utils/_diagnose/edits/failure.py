@@ -11,7 +11,7 @@ from ..._inspect.excerpt import excerpt
 from ..._inspect.text.scalars import boolean
 from ...model import Cluster, Node, once
 from .changes import changes_of, files_of
-from .components import COMPONENTS, RUNTIME, Seen, broken, seen_of
+from .components import COMPONENTS, RUNTIME, FailedComponent, broken, failed_component
 from .config_lines import Place, places_in, syntax_error
 from .failure_conditions import EXAMINATIONS, Case, Result
 from .failure_places import named_places
@@ -75,7 +75,7 @@ def _cached_failure(cluster: Cluster, host: str, component: str) -> Failure | No
 
 
 def _failure(cluster: Cluster, node: Node, component: str) -> Failure | None:
-    seen = seen_of(cluster, node, component)
+    seen = failed_component(cluster, node, component)
     if seen is None:
         return None
     files = files_of(node, component) or ((seen.file,) if seen.file else ())
@@ -94,7 +94,7 @@ def _failure(cluster: Cluster, node: Node, component: str) -> Failure | None:
     return _explained(failure, cluster, node, seen, said, files) if is_current else failure
 
 
-def _by_manifest(node: Node, component: str, seen: Seen, files: tuple[ConfigFile, ...]) -> Failure | None:
+def _by_manifest(node: Node, component: str, seen: FailedComponent, files: tuple[ConfigFile, ...]) -> Failure | None:
     """Return a failure that the manifest alone proves, whatever the logs say, or None."""
     manifest = next((file for file in files if file.form == "manifest"), None)
     if manifest is None:
@@ -118,7 +118,12 @@ def _by_manifest(node: Node, component: str, seen: Seen, files: tuple[ConfigFile
 
 
 def _explained(
-    failure: Failure, cluster: Cluster, node: Node, seen: Seen, said: LastWords, files: tuple[ConfigFile, ...]
+    failure: Failure,
+    cluster: Cluster,
+    node: Node,
+    seen: FailedComponent,
+    said: LastWords,
+    files: tuple[ConfigFile, ...],
 ) -> Failure:
     """Return the failure, completed with the matching rule, the lines at fault and the cause."""
     found = match(said.line) or match(said.ended)

@@ -12,7 +12,7 @@ from dataclasses import dataclass, field
 from ..._inspect.edits.ending import Run
 from ..._inspect.edits.history import ConfigFile
 from ...model import Cluster, Node
-from .components import Seen, server_has_run_since
+from .components import FailedComponent, server_has_run_since
 from .config_lines import Place, places_in, syntax_error
 
 __all__ = ["EXAMINATIONS", "Case", "Result"]
@@ -25,7 +25,7 @@ class Case:
     cluster: Cluster
     node: Node
     component: str
-    seen: Seen
+    seen: FailedComponent
     run: Run
     files: tuple[ConfigFile, ...]
     message: str

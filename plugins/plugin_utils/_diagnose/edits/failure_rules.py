@@ -12,7 +12,7 @@ from ..._inspect.excerpt import excerpt
 from ..._inspect.text.yaml_text import load_yaml
 from ..log_lines import tidy
 
-__all__ = ["Match", "Rule", "cleaned", "last_is", "match", "rules"]
+__all__ = ["Match", "Rule", "cleaned", "match", "match_last_line", "rules"]
 
 # What a program puts around its message, and what grpc and Go put into it.
 _WRAPPED = re.compile(r'^"(?P<what>[^"]+)" err=(?:"(?P<error>(?:[^"\\]|\\.)*)"?.*|< (?P<lines>.*))$')
@@ -64,7 +64,7 @@ def match(line: str) -> Match | None:
     return None
 
 
-def last_is(name: str, log: Sequence[str]) -> Match | None:
+def match_last_line(name: str, log: Sequence[str]) -> Match | None:
     """Return the match of the log's last line if the rule with this name matches that line, else None."""
     found = match(log[-1]) if log else None
     return found if found is not None and found.rule.name == name else None

@@ -9,7 +9,7 @@ from dataclasses import dataclass
 from ..._inspect.edits.ending import Run
 from ..._inspect.edits.history import ConfigFile
 from ...model import Node
-from .components import Seen
+from .components import FailedComponent
 from .config_lines import places_in
 from .failure_rules import match
 
@@ -46,7 +46,7 @@ class LastWords:
     is_current: bool = True
 
 
-def last_words(node: Node, component: str, seen: Seen, files: Sequence[ConfigFile]) -> LastWords:
+def last_words(node: Node, component: str, seen: FailedComponent, files: Sequence[ConfigFile]) -> LastWords:
     """Return the error of the component's last ended run, or the kubelet's if the present manifest got no container."""
     if seen.cut_off:
         return LastWords(seen.cut_off, verb="is cut off")
@@ -67,7 +67,7 @@ def last_words(node: Node, component: str, seen: Seen, files: Sequence[ConfigFil
     return LastWords(line, _describe_end(run, seen), verb, run, is_current=is_current and run.reason != "stopped")
 
 
-def _last_run(seen: Seen) -> Run | None:
+def _last_run(seen: FailedComponent) -> Run | None:
     """Return the newest ended run, or None if there is none or a later run has stayed up.
 
     With runtimes other than containerd and Docker, only a container's log is known, and not its end.
@@ -78,7 +78,7 @@ def _last_run(seen: Seen) -> Run | None:
     return next((each for each in runs if each.ended or (seen.is_pod and each.words and not seen.runs)), None)
 
 
-def _from_log(seen: Seen, is_current: bool) -> LastWords:
+def _from_log(seen: FailedComponent, is_current: bool) -> LastWords:
     """Pick the error from the current log. A line of a running process only counts if a rule matches the line."""
     if not seen.runs:
         return LastWords(
@@ -126,7 +126,7 @@ def _kubelet_error(node: Node, component: str) -> str:
     return next((line for line in reversed(errors) if about.search(line) and _KUBELET_GIVES_UP.search(line)), "")
 
 
-def _is_outdated(run: Run, seen: Seen, files: Sequence[ConfigFile]) -> bool:
+def _is_outdated(run: Run, seen: FailedComponent, files: Sequence[ConfigFile]) -> bool:
     """Return whether the run is older than the kubelet's start or than a change of the component's files.
 
     The kubelet stops a container after its manifest has changed, so a manifest is compared with the run's start.
@@ -141,7 +141,7 @@ def _is_outdated(run: Run, seen: Seen, files: Sequence[ConfigFile]) -> bool:
     )
 
 
-def _describe_end(run: Run, seen: Seen) -> str:
+def _describe_end(run: Run, seen: FailedComponent) -> str:
     """Describe how the run ended, or return "" if that is unknown."""
     if run.reason in ("OOMKilled", "oom-kill"):
         return "killed for lack of memory"

@@ -7,7 +7,7 @@ from typing import Any
 from ..._inspect.edits.mirror_pods import MirrorPod
 from ..._inspect.text.yaml_text import dump_yaml, load_yaml
 from .config_diff import parsed
-from .setting_lines import Line, said_in
+from .setting_lines import Line, parse_lines
 
 __all__ = ["is_unknown_to_mirror", "manifest_of", "with_command"]
 
@@ -48,7 +48,7 @@ def manifest_of(pod: MirrorPod, component: str, text: str) -> str:
     notes = {k: v for k, v in stored["metadata"]["annotations"].items() if not k.startswith("kubernetes.io/config.")}
     meta = {**stored["metadata"], "name": component, "annotations": notes, "creationTimestamp": None}
     written: dict[_Path, set[str]] = {}
-    for line in said_in(text, "manifest"):
+    for line in parse_lines(text, "manifest"):
         written.setdefault(tuple(filter(None, line.path)), set()).add(line.value)
     whole = {"apiVersion": "v1", "kind": "Pod", "metadata": meta, "spec": stored["spec"]}
     return dump_yaml(_as_written(whole, parsed(text), (), written))
@@ -88,7 +88,7 @@ def _same_item(item: Any, own: Any, number: int) -> Any:
 
 def with_command(text: str, command: tuple[str, ...]) -> str:
     """Return the manifest with the command's flags in place of its own, or "" if either is not one list of flags."""
-    flags = [line for line in said_in(text, "manifest") if line.flag]
+    flags = [line for line in parse_lines(text, "manifest") if line.flag]
     if not command[1:] or not all(word.startswith("--") for word in command[1:]) or len({f.path for f in flags}) != 1:
         return ""
     numbers = {line.number for line in flags}

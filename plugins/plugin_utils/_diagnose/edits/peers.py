@@ -11,12 +11,12 @@ from ..node_gates import is_blank
 from .failure import broken
 from .recent import recent_files
 
-__all__ = ["candidates", "peer_of", "troubled", "wants_stored"]
+__all__ = ["candidates", "peer_of", "troubled_hosts", "wants_stored"]
 
 _START = 2  # seconds by which the start of a process may be dated too early
 
 
-def troubled(cluster: Cluster, findings: Collection[Finding]) -> list[str]:
+def troubled_hosts(cluster: Cluster, findings: Collection[Finding]) -> list[str]:
     """Return the hosts with a broken component or a critical finding not caused by another host, masters first."""
     hosts = {f.host for f in findings}
     critical = {f.host for f in findings if f.severity == "critical" and f.cause.rpartition("@")[2] in ("", f.host)}

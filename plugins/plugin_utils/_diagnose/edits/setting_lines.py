@@ -8,7 +8,7 @@ from dataclasses import dataclass
 
 from ..._inspect.edits.history import Form
 
-__all__ = ["Line", "is_yaml", "said_in"]
+__all__ = ["Line", "is_yaml", "parse_lines"]
 
 _YAML_LINE = re.compile(r"(\s*(?:- +|-$)?)(?:([\w./-]+|\"[^\"]*\") *:(?: +|$))?(.*)")
 _SETTING = re.compile(r"""([\s{]*)(?:export +)?([\w."'/-]+)\s*[=:]\s*(.*)""")
@@ -40,7 +40,7 @@ def is_yaml(form: Form) -> bool:
     return form in ("manifest", "yaml", "kubeconfig")
 
 
-def said_in(text: str, form: Form) -> list[Line]:
+def parse_lines(text: str, form: Form) -> list[Line]:
     """Split each line into key and value by pattern, since a parser returns nothing for a file with a mistake."""
     rows = enumerate((line.rstrip("\0\r") for line in text.split("\n")), 1)
     said = [(n, line) for n, line in rows if line.strip() and line.strip()[0] not in "#;" and line != "---"]

@@ -16,13 +16,13 @@ __all__ = [
     "covers",
     "encryption_of",
     "holders",
-    "last_keys",
     "meaning",
+    "proven_config",
     "ranges",
     "rules_at",
-    "truth",
     "unfinished",
     "unknown",
+    "why_restart_loses_keys",
 ]
 
 NEEDED = 3  # records that must decrypt before a key counts as proven
@@ -120,7 +120,7 @@ def unfinished(proof: EncryptionProof | None) -> bool:
     return proof is not None and any(c.union and c.current for c in proof.candidates)
 
 
-def truth(cluster: Cluster) -> Truth:
+def proven_config(cluster: Cluster) -> Truth:
     """Return the configuration that the records in etcd prove right, or why none is proven."""
     proof = cluster.encryption
     if proof is None:
@@ -161,7 +161,7 @@ def truth(cluster: Cluster) -> Truth:
     )
 
 
-def last_keys(node: Node, cluster: Cluster) -> str:
+def why_restart_loses_keys(node: Node, cluster: Cluster) -> str:
     """Return why this kube-apiserver must not be restarted: its file has changed, and only it may still have a key.
 
     Return "" if nothing would be lost.

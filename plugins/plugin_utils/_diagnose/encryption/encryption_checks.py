@@ -6,7 +6,7 @@ from ..._inspect.encryption.encryption import EncryptionProof
 from ...model import Cluster, Node
 from ..engine import CouldNotTell, Found, NotApplicable, Ok, Verdict, check
 from ..file_problems import FILE_PROBLEMS
-from .encryption import JITTER, encryption_of, holders, meaning, rules_at, truth, unfinished, unknown
+from .encryption import JITTER, encryption_of, holders, meaning, proven_config, rules_at, unfinished, unknown
 
 __all__: list[str] = []
 
@@ -130,7 +130,7 @@ def differs(node: Node, cluster: Cluster) -> Verdict:
     groups: dict[tuple[str, ...], list[str]] = {}
     for name, rules in readable.items():
         groups.setdefault(meaning(rules), []).append(name)
-    own, found = meaning(readable[node.name]), truth(cluster)
+    own, found = meaning(readable[node.name]), proven_config(cluster)
     evidence = tuple(f"{', '.join(names)}: {'; '.join(lines) or 'no encryption'}" for lines, names in groups.items())
     if found.candidate is not None:
         if own == meaning(found.candidate.rules):
@@ -199,7 +199,7 @@ def mixed(node: Node, cluster: Cluster) -> Verdict:
         return NotApplicable("nothing is encrypted, or the records in etcd were not read")
     if proof.why:
         return CouldNotTell(f"the records in etcd could not be read: {proof.why}")
-    found = truth(cluster)
+    found = proven_config(cluster)
     if not found.mixed:
         return Ok()
     return Found("critical", found.why, _counted(proof))

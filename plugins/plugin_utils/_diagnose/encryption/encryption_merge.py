@@ -23,7 +23,16 @@ with suppress(ImportError):  # ansible-core depends on it; only ansible-test imp
     from cryptography.hazmat.primitives.ciphers.modes import CBC
     from cryptography.hazmat.primitives.padding import PKCS7
 
-__all__ = ["MARK", "RecordIndex", "WriteKey", "base_of", "final_config", "keeper", "rewritten", "transition_config"]
+__all__ = [
+    "MARK",
+    "RecordIndex",
+    "WriteKey",
+    "base_of",
+    "final_config",
+    "rewritten",
+    "transition_config",
+    "write_key_of",
+]
 
 # The first line of the configuration with the keys of all masters that is used while records are rewritten.
 MARK = b"# kuberevive: keys of all masters, until every record is rewritten under the first one"
@@ -88,7 +97,7 @@ class RecordIndex:
 
 def base_of(candidates: Iterable[Candidate], opened: Iterable[KeyRecords]) -> Candidate | None:
     """Choose the configuration whose first key is kept: an interrupted run's, else the one whose key decrypts most."""
-    current = [c for c in candidates if c.current and c.rules and keeper(c)]
+    current = [c for c in candidates if c.current and c.rules and write_key_of(c)]
     unions = [c for c in current if c.union]
     if unions:
         return unions[0]
@@ -96,10 +105,10 @@ def base_of(candidates: Iterable[Candidate], opened: Iterable[KeyRecords]) -> Ca
     for each in opened:
         mark = (each.provider, each.key_name, each.fingerprint)
         counts[mark] = counts.get(mark, 0) + each.count
-    return max(current, key=lambda c: counts.get(keeper(c), 0), default=None)
+    return max(current, key=lambda c: counts.get(write_key_of(c), 0), default=None)
 
 
-def keeper(candidate: Candidate) -> WriteKey | None:
+def write_key_of(candidate: Candidate) -> WriteKey | None:
     """Return the key that encrypts new records, or None if the first provider is identity or kms."""
     first = candidate.rules[0].providers[0]
     return (first.kind, first.keys[0].name, first.keys[0].fingerprint) if first.keys else None

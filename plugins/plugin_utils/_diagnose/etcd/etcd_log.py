@@ -8,7 +8,7 @@ from typing import Literal, NamedTuple
 
 from ..._inspect.etcd.etcd import EtcdFacts
 from ..._inspect.excerpt import excerpt
-from ..edits.failure_rules import last_is
+from ..edits.failure_rules import match_last_line
 
 __all__ = [
     "LogVerdict",
@@ -167,7 +167,7 @@ def obstacle(facts: EtcdFacts) -> str:
     for line in _lines(facts):
         if _ELECTS.search(line):
             break
-        if _FATAL.search(line) or (facts.blocked.lock and last_is("database_locked", (line,))):
+        if _FATAL.search(line) or (facts.blocked.lock and match_last_line("database_locked", (line,))):
             return shown(line)
     return ""
 

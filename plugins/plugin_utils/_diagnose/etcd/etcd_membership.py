@@ -31,14 +31,13 @@ from .etcd_log import (
 from .etcd_servers import hosts_of, own_names, uses_others
 
 __all__ = [
-    "BETWEEN",
     "LOST",
+    "REVISION_SLACK",
     "Condition",
     "Quorum",
     "condition",
     "elsewhere",
     "entry_of",
-    "equals",
     "fillable",
     "has_no_member",
     "is_first",
@@ -49,6 +48,7 @@ __all__ = [
     "not_of_cluster",
     "places",
     "quorum",
+    "quorum_members",
     "reference",
     "runs_alone",
 ]
@@ -60,7 +60,7 @@ State = Literal["good", "empty", "unusable", "removed", "rogue", "unknown", "non
 LOST: tuple[State, ...] = ("empty", "unusable", "removed", "rogue")  # must not be started before it is replaced
 
 _ROGUE_REVISION = 1000  # an apiserver on an empty etcd writes some 300
-BETWEEN = 1000  # changes that may be made between the looks at two nodes
+REVISION_SLACK = 1000  # changes that may be made between the looks at two nodes
 
 _NEWER = "newer than that of the quorum"
 _RESTORING = "restoring"  # stopped by a run that was about to restore etcd from the data of another node
@@ -261,7 +261,12 @@ def _more_than_quorum(node: Node, facts: EtcdFacts, cluster: Cluster, state: Sta
     """
     peer = reference(cluster, without=node.name)
     status = peer.etcd.status if peer is not None and peer.etcd is not None else None
-    if peer is None or status is None or facts.listening is not False or facts.db_revision <= status.revision + BETWEEN:
+    if (
+        peer is None
+        or status is None
+        or facts.listening is not False
+        or facts.db_revision <= status.revision + REVISION_SLACK
+    ):
         return ""
     if state == "good" and _last_write(node) + 5 > _last_write(peer):  # seconds of clock jitter
         return ""
@@ -395,7 +400,7 @@ def kubelet_is_running(node: Node) -> bool:
     return node.kubelet is None or node.kubelet.running or node.kubelet.active == "activating"
 
 
-def equals(cluster: Cluster, without: str = "") -> list[Node]:
+def quorum_members(cluster: Cluster, without: str = "") -> list[Node]:
     """Return the masters that read linearizably in the authoritative cluster: the biggest, at the highest revision."""
     if cluster.would("etcd_quorum_restore"):
         return [n for n in cluster.etcd_hosts if n.name != without and cluster.would("etcd_quorum_restore", n.name)]
@@ -412,7 +417,7 @@ def equals(cluster: Cluster, without: str = "") -> list[Node]:
 
 def reference(cluster: Cluster, without: str = "") -> Node | None:
     """Return the first master of the inventory that reads linearizably in the authoritative cluster, or None."""
-    return next(iter(equals(cluster, without)), None)
+    return next(iter(quorum_members(cluster, without)), None)
 
 
 def not_of_cluster(node: Node, cluster: Cluster) -> str:

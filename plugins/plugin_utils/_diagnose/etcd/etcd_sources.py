@@ -20,7 +20,7 @@ from ..nodes.backups import restore_consent
 from ..pki.certificates import age
 from ..rbac.rbac import started_empty
 from .etcd_log import is_blank, is_electing
-from .etcd_membership import BETWEEN, condition
+from .etcd_membership import REVISION_SLACK, condition
 
 __all__ = ["CONSENT", "Source", "revision_known", "sources", "to_examine"]
 
@@ -262,7 +262,7 @@ def _rank(source: Source, highest: int, cluster: Cluster) -> tuple[bool, bool, i
     facts = facts_of(source.node, EtcdFacts)
     used = facts.db_used if source.kind != "snapshot" else 0
     # Of a member that has not answered yet, the log may have more than the database.
-    behind = 0 < source.revision < highest - (0 if revision_known(facts) else BETWEEN)
+    behind = 0 < source.revision < highest - (0 if revision_known(facts) else REVISION_SLACK)
     is_sound = source.kind != "database" or not condition(source.node, cluster).is_database_damaged
     if source.salvage is not None:
         is_sound, used = not source.has_gaps, source.salvage.objects if source.kind != "snapshot" else 0

@@ -9,7 +9,7 @@ from ..._inspect.etcd.etcd import EtcdFacts
 from ..._inspect.etcd.etcd_gateway import Member
 from ...model import Cluster
 from ..controllers.leases import heartbeats
-from ..network.lost_addresses import former, marked, move_begun
+from ..network.lost_addresses import former_addresses, move_begun, unfinished_move
 from ..node_gates import is_gone
 from ..nodes.node_names import names_unseen
 from .etcd_membership import condition, reference
@@ -60,7 +60,7 @@ def stale_entries(cluster: Cluster) -> tuple[Member, ...]:
         if not node.reachable or node.etcd is None or not node.etcd.peer_urls:
             return ()
         own |= hosts_of(node.etcd.peer_urls) | hosts_of(node.etcd.client_urls)
-        own |= {move_begun(node, cluster), *marked(node), *former(node, cluster)}
+        own |= {move_begun(node, cluster), *unfinished_move(node), *former_addresses(node, cluster)}
     beats = heartbeats(cluster)
     for name in names_unseen(cluster).values():  # outside --limit: only its Node object tells where it is
         there = beats.nodes.get(name) if beats is not None else None

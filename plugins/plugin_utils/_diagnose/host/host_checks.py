@@ -11,7 +11,7 @@ from ..._inspect.excerpt import excerpt
 from ..._inspect.host.host import Disk, Freeable, HostFacts, MissingMount
 from ..._inspect.text.flags import flag_values
 from ...model import Cluster, Node, facts_of, once
-from ..edits.failure_rules import last_is
+from ..edits.failure_rules import match_last_line
 from ..engine import CouldNotTell, Found, NotApplicable, Ok, Verdict, check
 from ..node_gates import _vital, clock_problem, is_critical, is_low, lacks_inodes, usual_skew
 from ..sizes import human
@@ -176,7 +176,7 @@ def _swap_unknown(node: Node, cluster: Cluster) -> str:
         return f"it is unknown whether the kubelet is healthy with swap on: {node.sections['kubelet']}"
     if kubelet is None or not kubelet.config_named or kubelet.config_kind_ok or kubelet.fail_swap_known:
         return ""
-    if any(last_is("swap_on", (line,)) for line in kubelet.log_tail):
+    if any(match_last_line("swap_on", (line,)) for line in kubelet.log_tail):
         return ""
     if _none_takes_swap(cluster):
         return ""  # the configuration will be restored from one of those nodes

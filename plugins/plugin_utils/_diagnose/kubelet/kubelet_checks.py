@@ -9,7 +9,7 @@ from ..._inspect.kubelet.kubelet import KubeletFacts
 from ..._inspect.kubelet.kubelet_state import OUTDATED
 from ..._inspect.records import FileFact
 from ...model import Cluster, Node, facts_of
-from ..edits.failure_rules import last_is
+from ..edits.failure_rules import match_last_line
 from ..edits.failures import with_reason
 from ..engine import CouldNotTell, Found, NotApplicable, Ok, Verdict, check
 from ..file_owners import leaked
@@ -206,7 +206,7 @@ def bootstrap_kubeconfig_missing(node: Node, cluster: Cluster) -> Verdict:
     kubelet = facts_of(node, KubeletFacts)
     if kubelet.healthy:
         return Ok()
-    if not last_is("bootstrap_missing", kubelet.log_tail):
+    if not match_last_line("bootstrap_missing", kubelet.log_tail):
         return NotApplicable("the last log line of the kubelet is about something else")
     return Found(
         "info",

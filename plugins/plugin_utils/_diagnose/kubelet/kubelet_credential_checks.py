@@ -7,7 +7,7 @@ from ..._inspect.pki.certificates import Cert
 from ...model import Cluster, Node, facts_of
 from ..engine import CouldNotTell, Found, NotApplicable, Ok, Verdict, check
 from ..file_problems import FILE_PROBLEMS
-from ..pki.certificates import age, future, renew_within, rotation_is_late, soon
+from ..pki.certificates import age, is_not_yet_valid, renew_within, renewal_threshold, rotation_is_late
 from ..pki.identity import dispute
 
 __all__ = ["client_cert_empty", "client_cert_expired", "client_cert_near_expiry", "client_cert_untrusted"]
@@ -54,7 +54,7 @@ def client_cert_not_yet_valid(node: Node, cluster: Cluster) -> Verdict:
     cert = _client(facts_of(node, KubeletFacts))
     if not isinstance(cert, Cert):
         return cert
-    if not future(cert, cluster.now):
+    if not is_not_yet_valid(cert, cluster.now):
         return Ok()
     evidence = (f"{cert.path} becomes valid {age(cert.not_before, cluster.now)}",)
     return Found("critical", "the kubelet's client certificate is not valid yet", evidence)
@@ -143,7 +143,11 @@ def client_cert_near_expiry(node: Node, cluster: Cluster) -> Verdict:
             "it is unknown whether the kubelet rotates its certificate, because its configuration cannot be read"
         )
     left = cert.not_after - cluster.now
-    if not rotation_is_late(cert, cluster.now) if kubelet.rotates else left > soon(cert, renew_within(cluster)):
+    if (
+        not rotation_is_late(cert, cluster.now)
+        if kubelet.rotates
+        else left > renewal_threshold(cert, renew_within(cluster))
+    ):
         return Ok()
     used = (cluster.now - cert.not_before) / (cert.not_after - cert.not_before)
     why = f"was not rotated after {used:.0%} of its lifetime" if kubelet.rotates else "rotateCertificates is off"

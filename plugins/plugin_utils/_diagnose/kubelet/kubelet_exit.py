@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from ..._inspect.kubelet.kubelet import KubeletFacts
 from ...model import Cluster, Node, facts_of
-from ..edits.failure_rules import Match, cleaned, last_is
+from ..edits.failure_rules import Match, cleaned, match_last_line
 from ..nodes.node_names import is_renamed
 from .kubelet_config import lost_settings
 from .kubelet_flags_file import has_cut_flags, has_damaged_flags
@@ -14,7 +14,7 @@ __all__ = ["needed_to_start", "rejected_driver", "rejected_flag", "rejected_sett
 
 def _exits_on(kubelet: KubeletFacts, rule: str) -> Match | None:
     """Match the last logged error of an unhealthy kubelet against a log rule."""
-    return None if kubelet.healthy else last_is(rule, kubelet.log_tail)
+    return None if kubelet.healthy else match_last_line(rule, kubelet.log_tail)
 
 
 def rejected_driver(kubelet: KubeletFacts) -> tuple[str, str]:

@@ -13,8 +13,8 @@ from ..engine import CouldNotTell, Found, NotApplicable, Ok, Verdict, check
 from ..lists import why_unlisted
 from ..node_gates import briefly
 from ..nodes.node_names import names_unseen
-from ..pki.certificates import age, broken, future, renew_within, rotation_is_late, soon
-from .serving_csr import expected, objection, waiting, waiting_of
+from ..pki.certificates import age, broken, is_not_yet_valid, renew_within, renewal_threshold, rotation_is_late
+from .serving_csr import expected, objection, pending_csrs_of, waiting
 
 __all__: list[str] = []
 
@@ -43,7 +43,7 @@ def serving_cert_near_expiry(node: Node, cluster: Cluster) -> Verdict:
     cert = _self_signed(facts_of(node, KubeletFacts))
     if not isinstance(cert, Cert):
         return cert
-    if cert.not_after is None or cert.not_after - cluster.now > soon(cert, renew_within(cluster)):
+    if cert.not_after is None or cert.not_after - cluster.now > renewal_threshold(cert, renew_within(cluster)):
         return Ok()
     over = cert.expired(cluster.now)
     when = "has expired" if over else "expires soon"
@@ -89,7 +89,7 @@ def serving_csr_pending(node: Node, cluster: Cluster) -> Verdict:
         return NotApplicable("the kubelet does not request its serving certificate from the cluster")
     cert, requests = kubelet.serving, waiting(cluster)
     why, severe = _cert_problem(cert, cluster)
-    own = waiting_of(kubelet.node_name, cluster)
+    own = pending_csrs_of(kubelet.node_name, cluster)
     expects = expected(node, cluster)
     right = [r for r in own if not isinstance(expects, str) and not objection(r, expects) and _is_newer_than(r, cert)]
     fresh = bool(right) and right[0].created is not None and cluster.now - right[0].created < _FRESH
@@ -120,7 +120,7 @@ def _cert_problem(cert: Cert, cluster: Cluster) -> tuple[str, bool]:
         return "the kubelet has no usable serving certificate", True
     if cert.expired(cluster.now):
         return "the kubelet's serving certificate has expired and was not renewed", True
-    if future(cert, cluster.now):
+    if is_not_yet_valid(cert, cluster.now):
         return "the kubelet's serving certificate is not valid yet", True
     if rotation_is_late(cert, cluster.now):
         return "the kubelet's serving certificate expires soon and was not renewed", False
@@ -149,7 +149,7 @@ def serving_csr_unexpected(node: Node, cluster: Cluster) -> Iterator[Verdict]:
     if waiting(cluster) is None:
         yield _unlisted(cluster)
         return
-    requests = waiting_of(facts_of(node, KubeletFacts).node_name, cluster)
+    requests = pending_csrs_of(facts_of(node, KubeletFacts).node_name, cluster)
     expects = expected(node, cluster) if requests else ""
     wrong: list[Verdict] = [
         _not_approved(request, why)

@@ -16,7 +16,7 @@ from ..._inspect.kubelet.csr import SIGNER, ServingRequest
 from ..._inspect.kubelet.kubelet import KubeletFacts
 from ...model import Cluster, Node, once
 from ..controllers.leases import heartbeats
-from ..nodes.node_names import may_be_taken, plain, reported_names, same_host
+from ..nodes.node_names import canonical_address, may_be_taken, reported_names, same_host
 from ..witnesses import witnesses
 
 with suppress(ImportError):  # ansible-core depends on it; only ansible-test imports this file without
@@ -25,7 +25,16 @@ with suppress(ImportError):  # ansible-core depends on it; only ansible-test imp
     from cryptography.hazmat.primitives.asymmetric import ec, ed25519, rsa
     from cryptography.x509.oid import NameOID
 
-__all__ = ["Expected", "approval", "expected", "newest_right", "objection", "requests_of", "waiting", "waiting_of"]
+__all__ = [
+    "Expected",
+    "approval",
+    "expected",
+    "newest_approvable",
+    "objection",
+    "pending_csrs_of",
+    "requests_of",
+    "waiting",
+]
 
 _WAITS = timedelta(minutes=13)  # kubelet waits a quarter of an hour, and then asks again
 _CLOCK_SKEW = timedelta(seconds=5)  # tolerated difference between clocks
@@ -65,7 +74,7 @@ def expected(node: Node, cluster: Cluster) -> Expected | str:
     if why := may_be_taken(node, names[0], cluster):
         return f"it uses the node name {names[0]}, and {why}"
     own = _addresses(kubelet)
-    foreign = {*_owned_by_others(own, node, names[0], cluster), *map(plain, kubelet.floating)}
+    foreign = {*_owned_by_others(own, node, names[0], cluster), *map(canonical_address, kubelet.floating)}
     seen = [a for a in own if a not in foreign]
     if not seen:
         return "its addresses could not be read on the node (with ip addr)"
@@ -110,7 +119,7 @@ def _confirmed_names(node: Node, name: str, cluster: Cluster) -> frozenset[str]:
     old = kubelet.serving if kubelet is not None else None
     if old is not None and old.signed_by and old.common_name == f"system:node:{name}":
         known |= {san.partition(":")[2] for san in old.sans}
-    return frozenset(filter(None, (plain(each) for each in known)))
+    return frozenset(filter(None, (canonical_address(each) for each in known)))
 
 
 def _owned_by_others(candidates: Iterable[str], node: Node, name: str, cluster: Cluster) -> set[str]:
@@ -121,7 +130,7 @@ def _owned_by_others(candidates: Iterable[str], node: Node, name: str, cluster: 
         beats = heartbeats(cluster)
         there = beats.nodes.get(name) if beats is not None else None
         own = _own_object_addresses(node, there, endpoints) if there is not None else set()
-        own = own or {plain(node.login)} - endpoints
+        own = own or {canonical_address(node.login)} - endpoints
         own |= {name, node.kubelet.hostname if node.kubelet is not None else ""}
     mine = {("object", name), ("host", node.name)}
     return {w for w in candidates if holders.get(w, mine) - mine or (w in api and w not in own)}
@@ -134,11 +143,11 @@ def _holders(cluster: Cluster) -> dict[str, set[tuple[str, str]]]:
     beats = heartbeats(cluster)
     for there in beats.nodes.values() if beats is not None else ():
         for address in there.addresses:
-            found.setdefault(plain(address), set()).add(("object", there.name))
+            found.setdefault(canonical_address(address), set()).add(("object", there.name))
     for node in cluster.nodes:
         kubelet, api = node.kubelet, node.apiserver
         candidates = (kubelet.node_name, kubelet.hostname, *_addresses(kubelet)) if kubelet is not None else ()
-        for candidate in (*candidates, *((plain(api.address),) if api is not None else ())):
+        for candidate in (*candidates, *((canonical_address(api.address),) if api is not None else ())):
             found.setdefault(candidate, set()).add(("host", node.name))
     return found
 
@@ -149,8 +158,11 @@ def _own_object_addresses(master: Node, there: NodeObject, endpoints: Collection
     The API endpoint may be a virtual IP that was there when the kubelet started. It only counts if the master's API
     server advertises it or the operator logs in at it.
     """
-    advertised = {plain(master.apiserver.address) if master.apiserver is not None else "", plain(master.login)}
-    return {a for a in map(plain, there.addresses) if a not in endpoints or a in advertised}
+    advertised = {
+        canonical_address(master.apiserver.address) if master.apiserver is not None else "",
+        canonical_address(master.login),
+    }
+    return {a for a in map(canonical_address, there.addresses) if a not in endpoints or a in advertised}
 
 
 @once
@@ -168,13 +180,13 @@ def _api_names(cluster: Cluster) -> frozenset[str]:
 def _servers(node: Node) -> set[str]:
     admin = node.pki.cert("admin.conf") if node.pki is not None else None
     servers = (node.kubelet.kubeconfig_server if node.kubelet is not None else "", admin.server if admin else "")
-    return {plain(re.sub(r"^https?://\[?|\]?(:\d+)?(/.*)?$", "", server)) for server in servers}
+    return {canonical_address(re.sub(r"^https?://\[?|\]?(:\d+)?(/.*)?$", "", server)) for server in servers}
 
 
 def _apiserver_sans(master: Node) -> set[str]:
     """Return the SANs of the master's API server certificate."""
     cert = master.pki.cert("apiserver") if master.pki is not None else None
-    return {plain(san.partition(":")[2]) for san in (cert.sans if cert is not None else ())}
+    return {canonical_address(san.partition(":")[2]) for san in (cert.sans if cert is not None else ())}
 
 
 def waiting(cluster: Cluster) -> tuple[ServingRequest, ...] | None:
@@ -191,7 +203,7 @@ def _by_user(cluster: Cluster) -> dict[str, list[ServingRequest]]:
     return found
 
 
-def waiting_of(name: str, cluster: Cluster) -> tuple[ServingRequest, ...]:
+def pending_csrs_of(name: str, cluster: Cluster) -> tuple[ServingRequest, ...]:
     """Return the cluster's pending serving CSRs of the named node, newest first."""
     return requests_of(name, _by_user(cluster).get(f"system:node:{name}", ()))
 
@@ -202,7 +214,7 @@ def requests_of(name: str, requests: Iterable[ServingRequest]) -> tuple[ServingR
     return tuple(sorted(own, key=lambda r: (str(r.created), r.name), reverse=True))
 
 
-def newest_right(
+def newest_approvable(
     requests: Iterable[ServingRequest], expects: Expected, began: datetime | None, now: datetime, seen: Collection[str]
 ) -> ServingRequest | None:
     """Return the newest approvable CSR if it is not in `seen` and the kubelet still waits for it, else None.

@@ -8,16 +8,16 @@ from ..engine import Found, NotApplicable, Ok, Verdict, check
 from ..node_gates import briefly
 from .lost_addresses import (
     MOVE_ALL,
-    OF_PODS,
-    former,
+    POD_INTERFACES,
+    former_addresses,
     home,
     is_listed_at_old,
     likely_address,
     lost,
-    marked,
     move_consent,
     named_in,
     outdated,
+    unfinished_move,
 )
 
 __all__: list[str] = []
@@ -35,14 +35,16 @@ def _address(node: Node, cluster: Cluster) -> Verdict:
     kubelet = facts_of(node, KubeletFacts)
     if not kubelet.addresses or kubelet.addresses_cut:
         return NotApplicable("the addresses of the node could not be listed")
-    old = former(node, cluster)
+    old = former_addresses(node, cluster)
     if not old:
         return Ok()
     new = likely_address(node, old[0])
     if not lost(node):
         summary = f"{node.name} has moved from {old[0]} to {new or 'another address'}, and the move is unfinished"
         return Found("critical", summary, tuple(named_in(old[0], node, cluster)))
-    now = briefly([f"{address} on {name}" for name, address in kubelet.addresses if not name.startswith(OF_PODS)])
+    now = briefly(
+        [f"{address} on {name}" for name, address in kubelet.addresses if not name.startswith(POD_INTERFACES)]
+    )
     move = f". If the old address is gone for good, allow {move_consent(node, new or 'NEW_ADDRESS')}"
     move += f", or {MOVE_ALL} for all nodes" if sum(bool(lost(each)) for each in cluster.nodes) > 1 else ""
     return Found(
@@ -88,5 +90,5 @@ def _listed(node: Node, cluster: Cluster) -> Verdict:
     """
     if not is_listed_at_old(node, cluster):
         return Ok()
-    evidence = tuple(f"{old} has become {new}" for old, new in marked(node).items())
+    evidence = tuple(f"{old} has become {new}" for old, new in unfinished_move(node).items())
     return Found("critical", f"the list of etcd's members does not have the new address of {node.name} yet", evidence)

@@ -11,7 +11,7 @@ from ..._inspect.text.flags import flag_values
 from ...model import Cluster, Node, once
 from ..apiserver.working_apiservers import serving
 from ..controllers.leases import heartbeats
-from ..nodes.node_names import holds, plain
+from ..nodes.node_names import canonical_address, owns_address
 
 __all__ = [
     "BALANCER_UNITS",
@@ -140,7 +140,7 @@ def _failed(cluster: Cluster) -> list[tuple[Node, Unreached]]:
 
 def _host_of(address: str, cluster: Cluster) -> Node | None:
     """Return the node that has the address, other than as a virtual IP, or None."""
-    return next((n for n in cluster.hosts if n.login == plain(address) or holds(n, address)), None)
+    return next((n for n in cluster.hosts if n.login == canonical_address(address) or owns_address(n, address)), None)
 
 
 def _kubelet_listens(node: Node, to: Unreached) -> bool:

@@ -14,22 +14,21 @@ from ...model import Cluster, Node, once
 from ..controllers.leases import heartbeats
 from ..etcd.etcd_servers import hosts_of
 from ..node_gates import briefly
-from ..nodes.node_names import holds, plain, reported_names, same_host
+from ..nodes.node_names import canonical_address, owns_address, reported_names, same_host
 from ..unfinished import MOVED, marks
 
 __all__ = [
     "MOVE_ALL",
-    "OF_PODS",
+    "POD_INTERFACES",
     "Home",
     "clients_of",
     "flags_with",
-    "former",
+    "former_addresses",
     "holder",
     "home",
     "is_listed_at_old",
     "likely_address",
     "lost",
-    "marked",
     "move_begun",
     "move_consent",
     "moved_url",
@@ -37,11 +36,21 @@ __all__ = [
     "moves_to",
     "named_in",
     "outdated",
+    "unfinished_move",
 ]
 
 _MOVE = "host.address_move=HOST:ADDRESS"
 MOVE_ALL = "host.addresses_move"
-OF_PODS = ("cni", "cbr", "docker", "flannel", "cali", "tunl", "vxlan", "cilium")  # interfaces of the pods' network
+POD_INTERFACES = (
+    "cni",
+    "cbr",
+    "docker",
+    "flannel",
+    "cali",
+    "tunl",
+    "vxlan",
+    "cilium",
+)  # interfaces of the pods' network
 
 
 @dataclass(frozen=True)
@@ -60,13 +69,13 @@ def lost(node: Node) -> tuple[ListensAt, ...]:
     kubelet = node.kubelet
     if kubelet is None or not kubelet.addresses or kubelet.addresses_cut:
         return ()
-    there = {plain(address) for __, address in kubelet.addresses}
+    there = {canonical_address(address) for __, address in kubelet.addresses}
     answers = node.etcd is not None and node.etcd.linearizable
     used = [each for each in kubelet.needs.listens_at if not (answers and each.component == "etcd")]
     return tuple(each for each in used if each.address not in there)
 
 
-def former(node: Node, cluster: Cluster) -> list[str]:
+def former_addresses(node: Node, cluster: Cluster) -> list[str]:
     """Return the node's former addresses. If the settings were changed by hand, only a certificate may still tell."""
     if gone := lost(node):
         return list(dict.fromkeys(each.address for each in gone))
@@ -74,11 +83,11 @@ def former(node: Node, cluster: Cluster) -> list[str]:
     if kubelet is None or not kubelet.addresses or kubelet.addresses_cut or node.etcd is None:
         return []
     # Behind NAT, a member advertises an address that its machine does not have.
-    away = {each for each in named - hosts_of(node.etcd.peer_urls) if not holds(node, each)}
+    away = {each for each in named - hosts_of(node.etcd.peer_urls) if not owns_address(node, each)}
     away = away.difference(*(_certified_addresses(other) for other in cluster.etcd_hosts if other is not node))
     if len(away) != 1 or holder(old := away.pop(), node, cluster):
         return []
-    is_missed = old not in marked(node) and old in _dead_ends(cluster)
+    is_missed = old not in unfinished_move(node) and old in _dead_ends(cluster)
     return [old] if named == {old} or is_missed else []
 
 
@@ -102,13 +111,15 @@ def likely_address(node: Node, old: str) -> str:
     if (place := home(old, node)) is not None:
         return place.now
     kubelet = node.kubelet
-    own = [a for name, a in (kubelet.addresses if kubelet else ()) if ":" not in a and not name.startswith(OF_PODS)]
+    own = [
+        a for name, a in (kubelet.addresses if kubelet else ()) if ":" not in a and not name.startswith(POD_INTERFACES)
+    ]
     own = [each for each in own if kubelet is not None and each not in kubelet.floating]
-    used = (*sorted(hosts_of(node.etcd.peer_urls if node.etcd is not None else ())), plain(node.login))
+    used = (*sorted(hosts_of(node.etcd.peer_urls if node.etcd is not None else ())), canonical_address(node.login))
     return next((each for each in used if each in own), own[0] if len(own) == 1 else "")
 
 
-def marked(node: Node) -> dict[str, str]:
+def unfinished_move(node: Node) -> dict[str, str]:
     """Map old to new address for each move of this node that a run has marked as unfinished."""
     pairs = (each.name.removeprefix(MOVED).partition("-") for each in marks(node) if each.name.startswith(MOVED))
     return {old: new for old, __, new in pairs}
@@ -117,7 +128,7 @@ def marked(node: Node) -> dict[str, str]:
 @once
 def moves(cluster: Cluster) -> dict[str, str]:
     """Map old to new address for the unfinished moves of all control plane nodes."""
-    return {old: new for node in cluster.masters for old, new in marked(node).items()}
+    return {old: new for node in cluster.masters for old, new in unfinished_move(node).items()}
 
 
 def moved_url(url: str, swaps: Mapping[str, str]) -> str:
@@ -139,10 +150,10 @@ def outdated(node: Node, cluster: Cluster) -> dict[str, str]:
 def is_listed_at_old(node: Node, cluster: Cluster) -> bool:
     """Return whether the node's files were moved, while etcd's member list has the old address or is unknown."""
     facts = node.etcd
-    if not marked(node) or facts is None or facts.manifest_held or not facts.wal_files or lost(node):
+    if not unfinished_move(node) or facts is None or facts.manifest_held or not facts.wal_files or lost(node):
         return False
     listed = [m for n in cluster.etcd_hosts if n.etcd is not None for m in n.etcd.known_members]
-    is_old = not listed or bool(marked(node).keys() & hosts_of(url for m in listed for url in m.peer_urls))
+    is_old = not listed or bool(unfinished_move(node).keys() & hosts_of(url for m in listed for url in m.peer_urls))
     return is_old and not cluster.would("address_members")
 
 
@@ -156,7 +167,7 @@ def home(address: str, node: Node) -> Home | None:
             near = ipaddress.ip_address(address) in here.network
         except ValueError:
             continue
-        if near and not each.interface.startswith(OF_PODS):
+        if near and not each.interface.startswith(POD_INTERFACES):
             found.append(Home(each.interface, str(here.ip), each.tool))
     route = kubelet.needs.default_route if kubelet is not None else ""
     return min(found, key=lambda each: each.interface != route, default=None)
@@ -166,12 +177,17 @@ def holder(address: str, node: Node, cluster: Cluster) -> str:
     """Name another node that has the address, as far as the nodes and the API know, or return ""."""
     for other in (*cluster.nodes, *cluster.unseen):
         seen = other.kubelet.addresses if other.kubelet is not None else ()
-        if other.name != node.name and address in (plain(other.login), *(plain(a) for __, a in seen)):
+        if other.name != node.name and address in (
+            canonical_address(other.login),
+            *(canonical_address(a) for __, a in seen),
+        ):
             return other.name
     beats = heartbeats(cluster)
     names = (node.name, *reported_names(node))
     for there in beats.nodes.values() if beats is not None else ():
-        if address in map(plain, there.addresses) and not any(same_host(name, there.name) for name in names):
+        if address in map(canonical_address, there.addresses) and not any(
+            same_host(name, there.name) for name in names
+        ):
             return f"the node {there.name}"
     return ""
 
@@ -187,12 +203,12 @@ def moves_to(node: Node, cluster: Cluster) -> list[str]:
     named = sorted(name.removeprefix(head) for name in cluster.allow if name.startswith(head))
     if named or MOVE_ALL not in cluster.allow:
         return named
-    return sorted({likely_address(node, old) for old in former(node, cluster)} - {""})
+    return sorted({likely_address(node, old) for old in former_addresses(node, cluster)} - {""})
 
 
 def move_begun(node: Node, cluster: Cluster) -> str:
     """Return the IPv4 address to which an interrupted run has moved the node or its etcd member entry, or ""."""
-    if begun := marked(node):
+    if begun := unfinished_move(node):
         return min(begun.values())
     old = {each.address for each in lost(node)}
     if node.etcd is None or not old:
@@ -256,14 +272,14 @@ def flags_with(address: str, node: Node) -> Iterator[tuple[str, str]]:
             if _is_host_in(address, urls):
                 yield "etcd", flag
     if api is not None:
-        if plain(api.address) == address:
+        if canonical_address(api.address) == address:
             yield "kube-apiserver", "--advertise-address"
         if _is_host_in(address, api.etcd_servers):
             yield "kube-apiserver", "--etcd-servers"
-        if any(plain(probe.host) == address for probe in api.probes):
+        if any(canonical_address(probe.host) == address for probe in api.probes):
             yield "kube-apiserver", "its probes"
 
 
 def _is_host_in(address: str, urls: Iterable[str]) -> bool:
     """Return whether any of the URLs has this address as its host."""
-    return any(plain(urlsplit(url).hostname or "") == address for url in urls)
+    return any(canonical_address(urlsplit(url).hostname or "") == address for url in urls)

@@ -17,8 +17,8 @@ __all__ = [
     "Traits",
     "authorities",
     "backup_hint",
+    "describe_backup",
     "last_backup",
-    "of_when",
     "or_backup",
     "other_backups",
     "restore_consent",
@@ -85,7 +85,7 @@ def restore_consent(cluster: Cluster) -> str:
     return RESTORE.replace("TIME", cluster.backup.index.stamp) if cluster.backup is not None else ""
 
 
-def of_when(cluster: Cluster) -> str:
+def describe_backup(cluster: Cluster) -> str:
     """Return "the backup from" and its time for a message, or "" without a backup."""
     return f"the backup from {age(cluster.backup.index.made, cluster.now)}" if cluster.backup is not None else ""
 

@@ -7,7 +7,7 @@ from ...model import Cluster, Node, once
 from ..controllers.leases import heartbeats
 from ..etcd.etcd_servers import LOCAL, hosts_of, own_names
 from ..node_gates import is_gone
-from .node_names import called, same_host
+from .node_names import hosts_named, same_host
 
 __all__ = ["gone_servers", "joining", "left_objects"]
 
@@ -22,7 +22,7 @@ def left_objects(cluster: Cluster) -> dict[str, NodeObject]:
             continue
         named = [each for each in beats.nodes.values() if same_host(node.name, each.name)]
         there = named or [each for each in beats.nodes.values() if node.login and node.login in each.addresses]
-        if len(there) == 1 and all(host is node for host in called(there[0].name, cluster)):
+        if len(there) == 1 and all(host is node for host in hosts_named(there[0].name, cluster)):
             found[node.name] = there[0]
     return found
 

@@ -16,16 +16,16 @@ from ..lists import why_unlisted
 from ..node_gates import briefly
 
 __all__ = [
-    "called",
-    "certified",
-    "holds",
+    "canonical_address",
+    "certified_names",
+    "hosts_named",
     "is_renamed",
     "may_be_taken",
     "name_to_sign",
     "named_twice",
     "names_unseen",
     "objects_near",
-    "plain",
+    "owns_address",
     "reported_names",
     "same_host",
     "taken",
@@ -40,7 +40,7 @@ def reported_names(node: Node) -> tuple[str, ...]:
     return tuple(dict.fromkeys(source.partition("=")[2] for source in sources))
 
 
-def certified(kubelet: KubeletFacts) -> tuple[str, ...]:
+def certified_names(kubelet: KubeletFacts) -> tuple[str, ...]:
     """Return the node names in the kubelet's CA-signed client certificates, including expired ones."""
     certs = [c for c in (kubelet.client, *kubelet.spare_clients) if c is not None and c.signed_by]
     names = (c.common_name.removeprefix(NODE_PREFIX) for c in certs if c.common_name.startswith(NODE_PREFIX))
@@ -49,7 +49,7 @@ def certified(kubelet: KubeletFacts) -> tuple[str, ...]:
 
 def is_renamed(kubelet: KubeletFacts) -> bool:
     """Return whether the kubelet would register under its host name, while its certificates have one other name."""
-    names = certified(kubelet)
+    names = certified_names(kubelet)
     is_overridden = any(source.startswith("--hostname-override=") for source in kubelet.name_sources)
     by_host = not is_overridden and kubelet.cloud_provider in ("", "external")
     return by_host and len(names) == 1 and kubelet.hostname not in ("", names[0])
@@ -83,13 +83,13 @@ def _by_name(cluster: Cluster) -> dict[str, list[Node]]:
     """Index the hosts by all their possible names, without domains."""
     found: dict[str, list[Node]] = {}
     for node in (*cluster.nodes, *cluster.unseen):
-        names = (node.name, *reported_names(node), *(certified(node.kubelet) if node.kubelet is not None else ()))
+        names = (node.name, *reported_names(node), *(certified_names(node.kubelet) if node.kubelet is not None else ()))
         for short in dict.fromkeys(map(_short, names)):
             found.setdefault(short, []).append(node)
     return found
 
 
-def called(name: str, cluster: Cluster) -> list[Node]:
+def hosts_named(name: str, cluster: Cluster) -> list[Node]:
     """Return the hosts that may be the named node, by their inventory name, their own claim or a certificate."""
     return _by_name(cluster).get(_short(name), [])
 
@@ -108,7 +108,7 @@ def names_unseen(cluster: Cluster) -> dict[str, str]:
 
 
 @cache
-def plain(text: str) -> str:
+def canonical_address(text: str) -> str:
     """Return an IP address in canonical form, and any other text unchanged."""
     try:
         return str(ipaddress.ip_address(text))
@@ -116,7 +116,7 @@ def plain(text: str) -> str:
         return text
 
 
-def holds(node: Node, *addresses: str) -> bool | None:
+def owns_address(node: Node, *addresses: str) -> bool | None:
     """Return whether the node owns one of the addresses, or None if that is unknown.
 
     It is unknown if the node's addresses were not all read, or if only a virtual IP matches: keepalived or kube-vip may
@@ -125,8 +125,11 @@ def holds(node: Node, *addresses: str) -> bool | None:
     kubelet = node.kubelet
     if kubelet is None or not kubelet.addresses:
         return None
-    wanted, floating = {plain(each) for each in addresses}, {plain(each) for each in kubelet.floating}
-    own = {plain(address) for __, address in kubelet.addresses}
+    wanted, floating = (
+        {canonical_address(each) for each in addresses},
+        {canonical_address(each) for each in kubelet.floating},
+    )
+    own = {canonical_address(address) for __, address in kubelet.addresses}
     if (own - floating) & wanted:
         return True
     return None if kubelet.addresses_cut or floating & wanted else False
@@ -138,7 +141,7 @@ def _objects(cluster: Cluster) -> dict[str, dict[int, NodeObject]]:
     beats = heartbeats(cluster)
     found: dict[str, dict[int, NodeObject]] = {}
     for place, there in enumerate(beats.nodes.values() if beats is not None else ()):
-        for key in (_short(there.name), *map(plain, there.addresses)):
+        for key in (_short(there.name), *map(canonical_address, there.addresses)):
             found.setdefault(key, {})[place] = there
     return found
 
@@ -151,8 +154,8 @@ def objects_near(node: Node, cluster: Cluster) -> list[NodeObject]:
     near: dict[int, NodeObject] = {}
     for key in (
         _short(node.name),
-        *(plain(address) for __, address in kubelet.addresses),
-        *map(plain, kubelet.floating),
+        *(canonical_address(address) for __, address in kubelet.addresses),
+        *map(canonical_address, kubelet.floating),
     ):
         near |= _objects(cluster).get(key, {})
     return [near[place] for place in sorted(near)]
@@ -162,7 +165,7 @@ def _claims(node: Node, name: str) -> str:
     """Return the evidence that this host is the named node, or ""."""
     kubelet = node.kubelet
     if kubelet is not None and node.reachable:
-        mine = certified(kubelet)
+        mine = certified_names(kubelet)
         if name in mine:
             return f"according to a certificate on {node.name}"
         if mine and kubelet.healthy:
@@ -179,8 +182,8 @@ def _holder(name: str, claiming: list[Node], beats: Heartbeats | None) -> Node |
     there = beats.nodes.get(name) if beats is not None else None
     for good in (
         [n for n in claiming if same_host(n.name, name)],
-        [n for n in claiming if there is not None and holds(n, *there.addresses)],
-        [n for n in claiming if n.kubelet is not None and name in certified(n.kubelet)],
+        [n for n in claiming if there is not None and owns_address(n, *there.addresses)],
+        [n for n in claiming if n.kubelet is not None and name in certified_names(n.kubelet)],
     ):
         if len(good) == 1:
             return good[0]
@@ -189,7 +192,7 @@ def _holder(name: str, claiming: list[Node], beats: Heartbeats | None) -> Node |
 
 def taken(node: Node, name: str, cluster: Cluster) -> str:
     """Return a clause that says who else owns the node name, or "" if no other owner is known."""
-    others = [(n, why) for n in called(name, cluster) if n.name != node.name and (why := _claims(n, name))]
+    others = [(n, why) for n in hosts_named(name, cluster) if n.name != node.name and (why := _claims(n, name))]
     if others and _holder(name, [node, *(n for n, __ in others)], heartbeats(cluster)) is not node:
         return f"{name} is the node of inventory host {briefly([n.name for n, __ in others])} ({others[0][1]})"
     hosts, here = _etcd_member(node, name, cluster)
@@ -223,8 +226,8 @@ def _etcd_member(node: Node, name: str, cluster: Cluster) -> tuple[str, bool | N
         for member in master.etcd.members if master.etcd is not None and master.reachable else ():
             hosts = {urlsplit(url).hostname or "" for url in member.peer_urls}
             numbers = all(re.fullmatch(r"[0-9a-fA-F.:]+", h) for h in hosts)  # a host name may lead anywhere
-            if member.name == name and hosts and numbers and not holds(node, *hosts):
-                return ", ".join(sorted(hosts)), holds(node, *hosts)
+            if member.name == name and hosts and numbers and not owns_address(node, *hosts):
+                return ", ".join(sorted(hosts)), owns_address(node, *hosts)
     return "", True
 
 
@@ -253,33 +256,33 @@ def _contradicted(node: Node, kubelet: KubeletFacts, name: str, cluster: Cluster
     """Return why the node's name is contradicted or unconfirmed by other sources, or ""."""
     alike = same_host(node.name, name)
     older = [w for w in kubelet.older_names if w.partition("=")[2] != name]
-    if older and name not in certified(kubelet):
+    if older and name not in certified_names(kubelet):
         sources = ", ".join((*kubelet.name_sources, *older))
         return f"the name of this node is ambiguous: {sources}; correct the wrong one first"
     if why := why_unlisted(cluster, "nodes"):
         return f"it is unknown whether another node has the name {name}: {why}"
     beats = heartbeats(cluster)
     objects = beats.nodes if beats is not None else {}
-    others = [o.name for o in objects_near(node, cluster) if o.name != name and holds(node, *o.addresses)]
+    others = [o.name for o in objects_near(node, cluster) if o.name != name and owns_address(node, *o.addresses)]
     there = objects.get(name)
     if others and there is None:
         return f"it uses the node name {name}, but the Node object with its address is {', '.join(others)}"
     if alike:
         pulse = beats.pulses.get(("kube-node-lease", name)) if beats is not None else None
         is_running = pulse is not None and pulse.fresh and there is not None and bool(there.addresses)
-        if is_running and there is not None and holds(node, *there.addresses) is False:
+        if is_running and there is not None and owns_address(node, *there.addresses) is False:
             at = ", ".join(there.addresses)
             return f"it uses the node name {name}, and a running node with that name is at {at}, which is not this node"
         return ""
     if there is not None and not there.addresses:
         return f"it uses the node name {name}, but the Node object {name} has no address to compare"
-    if there is not None and not (here := holds(node, *there.addresses)):
+    if there is not None and not (here := owns_address(node, *there.addresses)):
         at = f"it uses the node name {name}, and the Node object {name} is at {', '.join(there.addresses)}"
         unsure = f"{at}; it is unknown whether that is this node: {_unread(node)}"
         return f"{at}, which is not this node" if here is False else unsure
     if objects and there is None:
         return f"it uses the node name {name}, but there is no Node object with that name"
-    if there is None and name not in certified(kubelet) and not kubelet.older_names:
+    if there is None and name not in certified_names(kubelet) and not kubelet.older_names:
         return (
             f"the name of this node is only known from {', '.join(kubelet.name_sources)}, and nothing else confirms it"
         )

@@ -12,13 +12,13 @@ from ..engine import CouldNotTell, Found, NotApplicable, Ok, Verdict, check
 from ..kubelet.kubelet_flags_file import has_damaged_flags
 from ..lists import why_unlisted
 from .node_names import (
-    called,
-    certified,
-    holds,
+    certified_names,
+    hosts_named,
     is_renamed,
     may_be_taken,
     named_twice,
     objects_near,
+    owns_address,
     reported_names,
     same_host,
     taken,
@@ -82,7 +82,7 @@ def host_name_changed(node: Node, cluster: Cluster) -> Verdict:
     Repair: `host_name`: restores the old name persistently.
     """
     kubelet = facts_of(node, KubeletFacts)
-    names = certified(kubelet)
+    names = certified_names(kubelet)
     if not kubelet.hostname or len(names) != 1:
         return NotApplicable("no certificate of this cluster tells which node this is")
     if not is_renamed(kubelet):
@@ -141,7 +141,7 @@ def node_missing(node: Node, cluster: Cluster) -> Iterator[Verdict]:
 
 def _matches_host(node: Node, there: NodeObject) -> bool | None:
     """Return whether the Node object has the host's name or address; None if the addresses could not be compared."""
-    return same_host(node.name, there.name) or (bool(there.addresses) and holds(node, *there.addresses))
+    return same_host(node.name, there.name) or (bool(there.addresses) and owns_address(node, *there.addresses))
 
 
 @once
@@ -153,7 +153,7 @@ def _unclaimed(cluster: Cluster) -> frozenset[str]:
 
 def _claimed(name: str, cluster: Cluster) -> bool:
     return any(
-        name in reported_names(n) if reported_names(n) else same_host(n.name, name) for n in called(name, cluster)
+        name in reported_names(n) if reported_names(n) else same_host(n.name, name) for n in hosts_named(name, cluster)
     )
 
 
@@ -163,7 +163,7 @@ def _registers_as_another(node: Node, names: tuple[str, ...], beats: Heartbeats,
     there = beats.nodes.get(names[0])
     if len(names) != 1 or there is None or pulse is None or not pulse.fresh or may_be_taken(node, names[0], cluster):
         return False
-    return not there.addresses or holds(node, *there.addresses)
+    return not there.addresses or owns_address(node, *there.addresses)
 
 
 def _last_seen(name: str, beats: Heartbeats) -> str:

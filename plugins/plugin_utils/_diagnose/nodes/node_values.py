@@ -7,7 +7,7 @@ from collections.abc import Collection, Mapping, Sequence
 
 from ..._inspect.edits.history import ConfigFile
 from ...model import Node
-from ..edits.setting_lines import Line, said_in
+from ..edits.setting_lines import Line, parse_lines
 
 __all__ = ["address_swaps", "as_own", "is_own_value", "swapped", "swaps_of", "without_own_values"]
 
@@ -40,7 +40,7 @@ def as_own(text: str, file: ConfigFile, peer: Node, node: Node) -> str:
     """Adapt the peer's text to this node. Keep a line that both files have: it may name the peer for good reason."""
     if file.form == "kubeconfig" and not (node.is_master and peer.is_master):
         return _with_server(text, file, peer, node)
-    swaps, shared = swaps_of(peer, node), {line.text for line in said_in(file.text, file.form)}
+    swaps, shared = swaps_of(peer, node), {line.text for line in parse_lines(file.text, file.form)}
     lines = (x if x in shared else _with_own_flags(swapped(x, swaps), file.text) for x in text.split("\n"))
     return "\n".join(lines)
 

@@ -10,13 +10,13 @@ from ..._inspect.controllers.controllers import ControllersFacts, NodeObject
 from ..._inspect.kubelet.kubelet import KubeletFacts
 from ...model import Cluster, Node, facts_of, once
 from ..controllers.controllers_checks import _age
-from ..controllers.leases import STALE, Heartbeats, Pulse, heartbeats, names_of, unread, who_answers
+from ..controllers.leases import STALE, Heartbeats, Pulse, heartbeats, lease_reporter, names_of, unread
 from ..coverage import coverage
 from ..engine import CouldNotTell, Found, NotApplicable, Ok, Verdict, check
 from ..lists import why_unlisted
 from ..node_gates import briefly, expected_down, is_gone
 from .gone_hosts import left_objects
-from .node_names import called, names_unseen
+from .node_names import hosts_named, names_unseen
 
 __all__ = ["node_not_ready"]
 
@@ -129,7 +129,7 @@ def _judge_unmatched_host(cluster: Cluster) -> Verdict:
     if why := why_unlisted(cluster, "nodes"):
         return CouldNotTell(why)
     beats = heartbeats(cluster) or Heartbeats({}, {})
-    rest = [name for name in beats.names if not called(name, cluster)]
+    rest = [name for name in beats.names if not hosts_named(name, cluster)]
     ill = [name for name in rest if not beats.is_healthy(name)]
     if rest and not ill:
         return Ok()
@@ -190,7 +190,7 @@ def _no_lease(node: Node, beats: Heartbeats) -> Verdict:
     layer="controllers",
     on="masters",
     needs=("controllers",),
-    reported_by=who_answers,
+    reported_by=lease_reporter,
     explained_by=("etcd.no_space@any", "etcd.data_corrupt@any", "apiserver.not_ready@any"),
 )
 def unlisted_not_ready(node: Node, cluster: Cluster) -> Verdict:
@@ -215,7 +215,7 @@ def unlisted_not_ready(node: Node, cluster: Cluster) -> Verdict:
     )
 
 
-@check("node.gone", layer="controllers", on="masters", needs=("controllers",), reported_by=who_answers)
+@check("node.gone", layer="controllers", on="masters", needs=("controllers",), reported_by=lease_reporter)
 def node_gone(node: Node, cluster: Cluster) -> Iterator[Verdict]:
     """The cluster still has the Node object of a node that will not come back according to the consent
     `host.gone=HOST`. Until it is deleted, pods with a fixed name (StatefulSets) do not start elsewhere, and volumes
@@ -249,7 +249,7 @@ def node_gone(node: Node, cluster: Cluster) -> Iterator[Verdict]:
     layer="controllers",
     on="masters",
     needs=("controllers",),
-    reported_by=who_answers,
+    reported_by=lease_reporter,
 )
 def pods_terminating(node: Node, cluster: Cluster) -> Iterator[Verdict]:
     """Pods stay Terminating on a node whose kubelet is silent, because only that kubelet can confirm their end. Pods of
@@ -264,7 +264,7 @@ def pods_terminating(node: Node, cluster: Cluster) -> Iterator[Verdict]:
         why = why_unlisted(cluster, "nodes") or _pods_unread(facts)
         yield CouldNotTell(why) if why else Ok()
     for there in lost:
-        host = next(iter(called(there.name, cluster)), None)
+        host = next(iter(hosts_named(there.name, cluster)), None)
         names = {*there.addresses, host.name if host else ""}
         if (host is not None and host.kubelet is not None) or names & expected_down(cluster.settings):
             continue  # the pods end once the node is repaired or back

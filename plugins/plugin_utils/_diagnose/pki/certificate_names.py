@@ -8,7 +8,7 @@ from ..._inspect.pki.certificates import Cert
 from ...model import Cluster, Node, once
 from ..etcd.etcd_servers import hosts_of
 from ..node_gates import briefly
-from ..nodes.node_names import holds, plain
+from ..nodes.node_names import canonical_address, owns_address
 from ..unfinished import is_rekeyed
 from .certificates import authority_of, managed
 
@@ -44,7 +44,7 @@ def copied_from(node: Node, cluster: Cluster) -> tuple[str, tuple[str, ...]]:
     for other in cluster.masters if lacking else ():
         own = missing_names(other, cluster)
         same = tuple(name for name in lacking if name not in own and _names(node, name) == _names(other, name))
-        if same and not any(holds(node, address) for address in _addresses(node, same)):
+        if same and not any(owns_address(node, address) for address in _addresses(node, same)):
             return other.name, same
     return "", ()
 
@@ -88,7 +88,7 @@ def _balancers(cluster: Cluster) -> frozenset[str]:
     """Return the SANs for the kubelets' endpoints that resolve to no master's address."""
     endpoints = {n.kubelet.endpoint for n in cluster.nodes if n.kubelet is not None}
     resolved = (each for each in endpoints if each is not None and each.address)
-    return frozenset(san_of(e.name) for e in resolved if not any(holds(m, e.address) for m in cluster.masters))
+    return frozenset(san_of(e.name) for e in resolved if not any(owns_address(m, e.address) for m in cluster.masters))
 
 
 def _dialled_sans(node: Node, cluster: Cluster) -> frozenset[str]:
@@ -101,17 +101,19 @@ def _dialled_sans(node: Node, cluster: Cluster) -> frozenset[str]:
         return frozenset()
     moving = _virtual_ips(cluster)
     # The advertised address may belong to another machine.
-    own = {plain(api.address)} - {
-        plain(a) for m in cluster.masters if m is not node and m.kubelet for __, a in m.kubelet.addresses
+    own = {canonical_address(api.address)} - {
+        canonical_address(a) for m in cluster.masters if m is not node and m.kubelet for __, a in m.kubelet.addresses
     }
     here = own | moving
     near = [(host, address) for host, port, address in _endpoints(cluster) if port == api.port]
-    return frozenset(san_of(host) for host, address in near if plain(address) in here or holds(node, address))
+    return frozenset(
+        san_of(host) for host, address in near if canonical_address(address) in here or owns_address(node, address)
+    )
 
 
 @once
 def _virtual_ips(cluster: Cluster) -> frozenset[str]:
-    return frozenset(plain(a) for m in cluster.masters if m.kubelet is not None for a in m.kubelet.floating)
+    return frozenset(canonical_address(a) for m in cluster.masters if m.kubelet is not None for a in m.kubelet.floating)
 
 
 @once
@@ -151,7 +153,7 @@ def _own_hosts(node: Node, name: str) -> frozenset[str]:
 
 def san_of(host: str) -> str:
     """Return the subject alternative name for a host: DNS:name or IP:address."""
-    return f"IP:{plain(host)}" if ":" in host or host.replace(".", "").isdigit() else f"DNS:{host}"
+    return f"IP:{canonical_address(host)}" if ":" in host or host.replace(".", "").isdigit() else f"DNS:{host}"
 
 
 def _covers(cert: Cert, name: str) -> bool:

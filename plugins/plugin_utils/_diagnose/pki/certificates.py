@@ -19,8 +19,8 @@ __all__ = [
     "authority_problem",
     "broken",
     "expires_with_its_ca",
-    "future",
     "is_key_of_signer",
+    "is_not_yet_valid",
     "lost_admin_conf",
     "managed",
     "near_expiry",
@@ -28,9 +28,9 @@ __all__ = [
     "refreshable",
     "renew_within",
     "renew_within_on",
+    "renewal_threshold",
     "rotation_is_late",
     "signers",
-    "soon",
     "stale_copies",
     "stray_directory",
     "unproven_copies",
@@ -98,7 +98,7 @@ def authority_problem(facts: PkiFacts, cert: Cert, now: datetime) -> str:
 
 
 def _signing_problem(ca: Cert, now: datetime) -> str:
-    if future(ca, now):
+    if is_not_yet_valid(ca, now):
         return f"the CA {ca.path} is not valid before {ca.not_before:%Y-%m-%d %H:%M} UTC"
     if ca.key_state == "mismatch":
         return f"the key {ca.key_path} does not match the CA {ca.path}"
@@ -123,12 +123,12 @@ def broken(cert: Cert) -> str:
     )
 
 
-def future(cert: Cert, now: datetime) -> bool:
+def is_not_yet_valid(cert: Cert, now: datetime) -> bool:
     """Return whether the certificate is not valid yet."""
     return cert.not_before is not None and cert.not_before > now + _FUTURE
 
 
-def soon(cert: Cert, within: timedelta) -> timedelta:
+def renewal_threshold(cert: Cert, within: timedelta) -> timedelta:
     """Return the certificate's renewal threshold: `within`, capped at half its lifetime unless all are renewed."""
     if cert.not_after is None or cert.not_before is None or within == _ALWAYS:
         return within
@@ -145,14 +145,16 @@ def expires_with_its_ca(cert: Cert, facts: PkiFacts) -> Cert | None:
 
 def near_expiry(cert: Cert, facts: PkiFacts, now: datetime, within: timedelta) -> bool:
     """Return whether the certificate expires soon and a new one would last longer."""
-    if cert.not_after is None or cert.expired(now) or cert.not_after - now > soon(cert, within):
+    if cert.not_after is None or cert.expired(now) or cert.not_after - now > renewal_threshold(cert, within):
         return False
     return expires_with_its_ca(cert, facts) is None
 
 
 def needs_renewal(cert: Cert, facts: PkiFacts, now: datetime, within: timedelta) -> bool:
     """Return whether the certificate is expired, not valid yet, near expiry or damaged."""
-    return bool(cert.expired(now) or future(cert, now) or near_expiry(cert, facts, now, within) or broken(cert))
+    return bool(
+        cert.expired(now) or is_not_yet_valid(cert, now) or near_expiry(cert, facts, now, within) or broken(cert)
+    )
 
 
 def admin_copies(node: Node, cluster: Cluster) -> tuple[Cert, ...]:

@@ -17,7 +17,7 @@ from .certificates import (
     authority_of,
     authority_problem,
     broken,
-    future,
+    is_not_yet_valid,
     managed,
     near_expiry,
     refreshable,
@@ -31,10 +31,10 @@ from .signers import with_remote_keys
 
 _RELOADS = 60.0  # seconds after which a process has loaded a new file, if it ever does
 
-__all__ = ["unless_seen"]
+__all__ = ["ok_if_inspected"]
 
 
-def unless_seen(node: Node, certs: Sequence[object], kinds: Sequence[str] = MANAGED) -> Verdict:
+def ok_if_inspected(node: Node, certs: Sequence[object], kinds: Sequence[str] = MANAGED) -> Verdict:
     """Return the verdict of a check without a finding: Ok only if all certificates of those kinds were read."""
     withheld = [c.path for c in facts_of(node, PkiFacts).certs if c.state == "withheld" and c.kind in kinds]
     if withheld:
@@ -63,7 +63,7 @@ def cert_expired(node: Node, cluster: Cluster) -> Verdict:
     pairs = [c for c in managed(node) if c.kind == "pair"]
     over = [c for c in pairs if c.expired(cluster.now)]
     if not over:
-        return unless_seen(node, pairs, ("pair",))
+        return ok_if_inspected(node, pairs, ("pair",))
     return Found(
         "critical",
         f"{len(over)} of {len(pairs)} control plane certificates expired: {_names(over)}",
@@ -88,7 +88,7 @@ def kubeconfig_expired(node: Node, cluster: Cluster) -> Verdict:
     confs = [c for c in managed(node) if c.kind == "kubeconfig"]
     over = [c for c in confs if c.expired(cluster.now)]
     if not over:
-        return unless_seen(node, confs, ("kubeconfig",))
+        return ok_if_inspected(node, confs, ("kubeconfig",))
     return Found(
         "critical",
         f"the client certificates in {counted(over, 'kubeconfig')} expired: {_names(over)}",
@@ -134,7 +134,7 @@ def _no_stale_copy(node: Node, cluster: Cluster) -> Verdict:
     if unproven:
         return CouldNotTell(f"it is unknown whether the CA of this cluster signed {', '.join(unproven)}")
     kinds = ("user_kubeconfig",)
-    return unless_seen(node, [c for c in facts_of(node, PkiFacts).certs if c.kind in kinds], kinds)
+    return ok_if_inspected(node, [c for c in facts_of(node, PkiFacts).certs if c.kind in kinds], kinds)
 
 
 def _copy(cert: Cert, cluster: Cluster) -> str:
@@ -155,7 +155,7 @@ def _expiry_verdict(node: Node, cluster: Cluster, within: timedelta, severity: S
     facts, certs = facts_of(node, PkiFacts), managed(node)
     near = [c for c in certs if near_expiry(c, facts, cluster.now, within)]
     if not near:
-        return unless_seen(node, certs)
+        return ok_if_inspected(node, certs)
     return Found(
         severity,
         f"{counted(near, 'certificate')} {what}: {_names(near)}",
@@ -193,9 +193,9 @@ def cert_not_yet_valid(node: Node, cluster: Cluster) -> Verdict:
     Repair: `certs_renew`.
     """
     certs = managed(node)
-    early = [c for c in certs if future(c, cluster.now)]
+    early = [c for c in certs if is_not_yet_valid(c, cluster.now)]
     if not early:
-        return unless_seen(node, certs)
+        return ok_if_inspected(node, certs)
     return Found(
         "critical",
         f"{counted(early, 'certificate is', 'certificates are')} not valid yet: {_names(early)}",
@@ -225,7 +225,7 @@ def cert_unreadable(node: Node, cluster: Cluster) -> Verdict:
         )
     if certs and not facts_of(node, PkiFacts).openssl:
         return CouldNotTell("there is no openssl on the node, so it is unknown whether keys and certificates match")
-    return unless_seen(node, certs)
+    return ok_if_inspected(node, certs)
 
 
 @check(
@@ -243,7 +243,7 @@ def ca_expired(node: Node, cluster: Cluster) -> Verdict:
     cas = [c for c in facts_of(node, PkiFacts).certs if c.kind == "ca"]
     over = [c for c in cas if c.expired(cluster.now)]
     if not over:
-        return unless_seen(node, cas, ("ca",))
+        return ok_if_inspected(node, cas, ("ca",))
     return Found(
         "critical",
         f"a CA has expired: {_names(over)}",
@@ -261,7 +261,7 @@ def ca_near_expiry(node: Node, cluster: Cluster) -> Verdict:
     cas = [c for c in facts_of(node, PkiFacts).certs if c.kind == "ca"]
     near = [c for c in cas if ends_soon(c, cluster.now) and not c.expired(cluster.now)]
     if not near:
-        return unless_seen(node, cas, ("ca",))
+        return ok_if_inspected(node, cas, ("ca",))
     return Found(
         "warning",
         f"a CA expires soon: {_names(near)}",
@@ -296,7 +296,7 @@ def ca_missing(node: Node, cluster: Cluster) -> Iterable[Verdict]:
             tuple(dict.fromkeys(lacking)),
         )
         return
-    yield unless_seen(node, cas, ("ca",))
+    yield ok_if_inspected(node, cas, ("ca",))
 
 
 @check(
@@ -325,7 +325,7 @@ def served_cert_stale(node: Node, cluster: Cluster) -> Verdict:
         silent = [f"{s.component} at {s.address}" for s in facts.served if not s.sha256]
         if silent:
             return CouldNotTell(f"no certificate was served by {', '.join(silent)}")
-        return unless_seen(node, facts.served, ("pair",))
+        return ok_if_inspected(node, facts.served, ("pair",))
     over = any(s.not_after is not None and s.not_after <= cluster.now for s, __ in stale)
     # etcd takes a new file at the next handshake, kube-apiserver within half a minute.
     late = cluster.now.timestamp() - _RELOADS
@@ -345,5 +345,7 @@ def served_cert_stale(node: Node, cluster: Cluster) -> Verdict:
 
 def _lacks_key(ca: Cert | None, cluster: Cluster) -> bool:
     """Return whether the CA is valid, but its private key is missing or unreadable."""
-    is_valid = ca is not None and ca.state == "ok" and not ca.expired(cluster.now) and not future(ca, cluster.now)
+    is_valid = (
+        ca is not None and ca.state == "ok" and not ca.expired(cluster.now) and not is_not_yet_valid(ca, cluster.now)
+    )
     return ca is not None and is_valid and ca.key_state not in ("ok", "unknown", "mismatch")

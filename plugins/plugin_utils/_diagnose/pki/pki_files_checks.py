@@ -8,9 +8,9 @@ from ..._inspect.pki.pki import PkiFacts
 from ...model import Cluster, Node, facts_of
 from ..engine import Found, Ok, Verdict, check
 from ..file_owners import mounted_by
-from ..nodes.node_names import holds
+from ..nodes.node_names import owns_address
 from .certificates import lost_admin_conf, stray_directory
-from .pki_checks import unless_seen
+from .pki_checks import ok_if_inspected
 
 __all__: list[str] = []
 
@@ -24,7 +24,7 @@ def key_readable(node: Node, cluster: Cluster) -> Verdict:
     """
     facts = facts_of(node, PkiFacts)
     if not facts.open_keys:
-        return unless_seen(node, facts.certs)
+        return ok_if_inspected(node, facts.certs)
     names = ", ".join(key.path.rpartition("/")[2] for key in facts.open_keys)
     return Found(
         "warning",
@@ -76,7 +76,7 @@ def kubeconfig_server_silent(node: Node, cluster: Cluster) -> Verdict:
     dead = [
         c
         for c in confs
-        if c.server not in used and not any(holds(m, urlsplit(c.server).hostname or "") for m in cluster.masters)
+        if c.server not in used and not any(owns_address(m, urlsplit(c.server).hostname or "") for m in cluster.masters)
     ]
     if not dead:
         return Ok()

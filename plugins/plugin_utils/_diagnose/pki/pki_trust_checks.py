@@ -7,7 +7,7 @@ from ..engine import Found, Ok, Verdict, check
 from ..node_gates import briefly
 from .certificate_names import copied_from, is_foreign, missing_names
 from .certificates import managed
-from .pki_checks import unless_seen
+from .pki_checks import ok_if_inspected
 
 __all__: list[str] = []
 
@@ -22,7 +22,7 @@ def untrusted(node: Node, cluster: Cluster) -> Verdict:
     certs = managed(node)
     foreign = [cert for cert in certs if is_foreign(cert, node)]
     if not foreign:
-        return unless_seen(node, certs)
+        return ok_if_inspected(node, certs)
     names = ", ".join(cert.name for cert in foreign)
     return Found(
         "critical",
@@ -60,7 +60,7 @@ def names_missing(node: Node, cluster: Cluster) -> Verdict:
     """
     missing = missing_names(node, cluster)
     if not missing:
-        return unless_seen(node, managed(node))
+        return ok_if_inspected(node, managed(node))
     lacks = (f"{name} lacks {', '.join(n.partition(':')[2] for n in names)}" for name, names in missing.items())
     certs = [cert for cert in managed(node) if cert.name in missing]
     return Found(

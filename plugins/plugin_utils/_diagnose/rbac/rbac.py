@@ -8,7 +8,7 @@ from datetime import datetime, timedelta
 from typing import Any
 
 from ..._inspect.rbac.rbac import RbacFacts, RbacObject
-from ..._inspect.rbac.rbac_defaults import OLDEST, Defaults, Meaning, atoms, covered, defaults_of, minor_of, opens
+from ..._inspect.rbac.rbac_defaults import OLDEST, Defaults, Meaning, atoms, defaults_of, minor_of, opens, uncovered
 from ...model import Cluster, Node, once
 from ..controllers.leases import heartbeats, kubelet_version, names_of
 from ..etcd.etcd_volume import unmounted
@@ -25,7 +25,7 @@ __all__ = [
     "forbids_probes",
     "reporting_master",
     "restart_at",
-    "some",
+    "short_list",
     "started_empty",
     "view",
 ]
@@ -41,7 +41,7 @@ _READS_INFO = "kube-public/kubeadm:bootstrap-signer-clusterinfo"  # the role tha
 JOIN_ACCESS = "rbac.join_access"  # the consent to open again what may have been closed on purpose
 
 
-def some(names: tuple[str, ...]) -> str:
+def short_list(names: tuple[str, ...]) -> str:
     """Join the first SHOWN names, and say how many more there are."""
     more = len(names) - SHOWN
     return ", ".join(names[:SHOWN]) + (f" and {more} more" if more > 0 else "")
@@ -163,7 +163,7 @@ def _lacks(wanted: Meaning, there: RbacObject) -> tuple[str, ...]:
     if not there.meaning or (there.untouched and there.autoupdate):  # kube-apiserver knows its defaults best
         return ()
     meaning: dict[str, Any] = json.loads(there.meaning)
-    lacking = covered(atoms(wanted), atoms(meaning))
+    lacking = uncovered(atoms(wanted), atoms(meaning))
     return tuple(_described(a) for a in lacking if a[0] != "subject" or not opens({"subjects": [{"name": a[3]}]}))
 
 

@@ -10,7 +10,7 @@ from ..pki.auth_config import lost_authorities, missing_authorities
 from ..pki.shared_keys import retired
 from ..sizes import counted
 from ..witnesses import witnesses
-from .rbac import JOIN_ACCESS, SHOWN, RbacView, reporting_master, restart_at, some, view
+from .rbac import JOIN_ACCESS, SHOWN, RbacView, reporting_master, restart_at, short_list, view
 
 # Without these the cluster goes wrong by itself: admins, yearly rotation of kubelets' certificates, logs, services.
 _VITAL = (
@@ -60,7 +60,8 @@ def bootstrap_object_missing(node: Node, cluster: Cluster) -> Verdict:
     if not seen.missing:
         return _uncertain(seen)
     kinds = tuple(
-        f"{kind}: {some(_of(kind, seen.missing))}" for kind in dict.fromkeys(k.partition(" ")[0] for k in seen.missing)
+        f"{kind}: {short_list(_of(kind, seen.missing))}"
+        for kind in dict.fromkeys(k.partition(" ")[0] for k in seen.missing)
     )
     return Found(
         "critical",
@@ -78,14 +79,16 @@ def _start_due(cluster: Cluster) -> bool:
 def _uncertain(seen: RbacView) -> Verdict:
     if not seen.unsure:
         return Ok()
-    return CouldNotTell(f"{some(seen.unsure)}: missing or reduced, which may be right, because {seen.why_unsure}")
+    return CouldNotTell(f"{short_list(seen.unsure)}: missing or reduced, which may be right, because {seen.why_unsure}")
 
 
 def _opened(seen: RbacView) -> tuple[str, ...]:
     """Return a warning about the anonymous access that a restart of kube-apiserver would restore, if any."""
     if not seen.opened:
         return ()
-    return (f"also missing, and recreated by any restart of kube-apiserver: {some(seen.opened)} (anonymous requests)",)
+    return (
+        f"also missing, and recreated by any restart of kube-apiserver: {short_list(seen.opened)} (anonymous requests)",
+    )
 
 
 def _of(kind: str, keys: tuple[str, ...]) -> tuple[str, ...]:
@@ -109,7 +112,7 @@ def bootstrap_rules_missing(node: Node, cluster: Cluster) -> Verdict:
         "critical",
         "rules or subjects are missing in "
         f"{counted(seen.reduced, 'default role or binding', 'default roles or bindings')}",
-        (*(f"{key} lacks: {some(lacks)}" for key, lacks in list(seen.reduced.items())[:SHOWN]), seen.by),
+        (*(f"{key} lacks: {short_list(lacks)}" for key, lacks in list(seen.reduced.items())[:SHOWN]), seen.by),
         settling=_start_due(cluster),
     )
 
@@ -137,7 +140,7 @@ def autoupdate_off(node: Node, cluster: Cluster) -> Iterator[Verdict]:
             "and not restored by "
             "kube-apiserver (autoupdate is off)",
             (
-                *(f"{key} lacks: {some(lacks)}" for key, lacks in list(lacking.items())[:SHOWN]),
+                *(f"{key} lacks: {short_list(lacks)}" for key, lacks in list(lacking.items())[:SHOWN]),
                 'annotation rbac.authorization.kubernetes.io/autoupdate: "false"',
                 seen.by,
             ),
@@ -146,7 +149,7 @@ def autoupdate_off(node: Node, cluster: Cluster) -> Iterator[Verdict]:
         yield Found(
             "info",
             "newer versions of kube-apiserver do not update these default roles or bindings (autoupdate is off): "
-            f"{some(whole)}",
+            f"{short_list(whole)}",
             ('annotation rbac.authorization.kubernetes.io/autoupdate: "false"; nothing is missing in them',),
         )
     else:
@@ -167,14 +170,16 @@ def kubeadm_object_missing(node: Node, cluster: Cluster) -> Verdict:
         return seen
     if not seen.kubeadm:
         whys = " and ".join(dict.fromkeys(seen.undecided.values()))
-        return CouldNotTell(f"{some(tuple(seen.undecided))}: missing, which may be right: {whys}") if whys else Ok()
+        return (
+            CouldNotTell(f"{short_list(tuple(seen.undecided))}: missing, which may be right: {whys}") if whys else Ok()
+        )
     vital = [key for key in seen.kubeadm if key in _VITAL]
     refused = tuple(f"{line}: not allowed" for line in seen.facts.refused)
-    closed = (f"not recreated without consent to {JOIN_ACCESS}: {some(seen.closed)}",) if seen.closed else ()
+    closed = (f"not recreated without consent to {JOIN_ACCESS}: {short_list(seen.closed)}",) if seen.closed else ()
     return Found(
         "critical" if vital else "warning",
         f"{counted(seen.kubeadm, 'object that kubeadm created is', 'objects that kubeadm created are')} missing: "
-        f"{some(tuple(key.partition(' ')[2] for key in seen.kubeadm))}",
+        f"{short_list(tuple(key.partition(' ')[2] for key in seen.kubeadm))}",
         (*(f"{key}: missing" for key in seen.kubeadm[:SHOWN]), *closed, *refused, _BY_EVIDENCE),
     )
 
@@ -265,11 +270,11 @@ def aggregated_api_down(node: Node, cluster: Cluster) -> Verdict:
         return Ok()
     return Found(
         "warning",
-        f"{len(down)} aggregated APIs do not answer: {some(tuple(api.name for api in down))}",
+        f"{len(down)} aggregated APIs do not answer: {short_list(tuple(api.name for api in down))}",
         (
             *(f"APIService {api.name}: service {api.service}, Available: {api.available}" for api in down[:SHOWN]),
             *(
-                [f"namespaces that cannot be deleted until then: {some(facts.terminating)}"]
+                [f"namespaces that cannot be deleted until then: {short_list(facts.terminating)}"]
                 if facts.terminating
                 else []
             ),

@@ -8,7 +8,7 @@ from ..._inspect.runtime.runtime import CRICTL, RuntimeFacts
 from ..._inspect.runtime.runtimes import abilities
 from ...model import Cluster, Node, facts_of
 from ..edits.failure import RUNTIME, failure_of
-from ..edits.failure_rules import last_is, match
+from ..edits.failure_rules import match, match_last_line
 from ..edits.failures import with_reason
 from ..engine import CouldNotTell, Found, NotApplicable, Ok, Verdict, check
 from ..host.file_systems import stopped_by_corruption
@@ -132,7 +132,7 @@ def _orphaned(node: Node, cluster: Cluster) -> Verdict:
     if kubelet.healthy and (said := without_layer(node)):
         summary = "pods do not start, because Docker has lost the layers of their earlier containers"
         return Found("critical", summary, tuple(excerpt(line) for line in said[:3]))
-    if kubelet.healthy or not last_is("sandbox_lost", kubelet.log_tail):
+    if kubelet.healthy or not match_last_line("sandbox_lost", kubelet.log_tail):
         return Ok()
     summary = "the kubelet exits, because the runtime has a container whose sandbox is lost"
     return Found(

@@ -11,7 +11,7 @@ from ..etcd.etcd_log import holder
 from ..records import Section
 from ..text.logs import Line, lines, moment
 
-__all__ = ["Ending", "OnNode", "Run", "ending_of"]
+__all__ = ["Ending", "PathState", "Run", "ending_of"]
 
 _PATH = re.compile(r"^(\d+) (\S{10}) (/.*)$", re.MULTILINE)
 # What systemd says of a unit, in versions 219 and newer.
@@ -45,7 +45,7 @@ class Run:
 
 
 @dataclass(frozen=True)
-class OnNode:
+class PathState:
     """A path that exists."""
 
     # epoch seconds on the node
@@ -66,7 +66,7 @@ class Ending:
     # the newest first
     runs: tuple[Run, ...] = ()
     # the existing paths among those that the log and the flags name; empty if not read
-    paths: dict[str, OnNode] = field(default_factory=dict)
+    paths: dict[str, PathState] = field(default_factory=dict)
     # epoch seconds on the node
     now: int = 0
     # the process that listens on the port which the component found in use
@@ -80,7 +80,7 @@ def ending_of(section: Section, name: str, is_unit: bool) -> Ending:
         runs = tuple(_of_unit(lines(_text(section, name))))[::-1][:2]
     else:
         runs = tuple(_of_container(section, each) for each in (name, f"{name}.before") if each in section.outputs)
-    paths = {path: OnNode(int(at), mode) for at, mode, path in _PATH.findall(_text(section, f"{prefix}paths"))}
+    paths = {path: PathState(int(at), mode) for at, mode, path in _PATH.findall(_text(section, f"{prefix}paths"))}
     return Ending(runs, paths, section.number(f"{prefix}ending_at"), holder(section.value(f"{prefix}port_holder")))
 
 

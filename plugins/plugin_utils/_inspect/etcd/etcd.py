@@ -434,7 +434,7 @@ def _with_answers(facts: EtcdFacts, section: Section) -> EtcdFacts:
         last_members=etcd_gateway.peer_members(told.text) if (told := section.outputs.get("peer_members")) else (),
         linearizable=read.ok if read and not needs_login and read.http != 404 else _healthy(section),
         objects=etcd_gateway.count(objects) if objects else None,
-        data_hash=etcd_gateway.content(own) if (own := _reply(section, "hash")) else "",
+        data_hash=etcd_gateway.hash_of(own) if (own := _reply(section, "hash")) else "",
         hashes=hashes(section),
         hash_errors=hash_errors(section),
         newest=newest_objects(section),

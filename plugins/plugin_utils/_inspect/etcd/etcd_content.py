@@ -101,7 +101,7 @@ def position(text: str) -> Position | None:
 
 def hashes(section: Section) -> tuple[tuple[str, str], ...]:
     """Return the ID and hash of each member that sent a hash."""
-    return tuple((member, data) for member, answer in _answers(section) if (data := etcd_gateway.content(answer)))
+    return tuple((member, data) for member, answer in _answers(section) if (data := etcd_gateway.hash_of(answer)))
 
 
 def hash_errors(section: Section) -> tuple[tuple[str, str], ...]:
@@ -109,7 +109,7 @@ def hash_errors(section: Section) -> tuple[tuple[str, str], ...]:
     return tuple(
         (member, NO_HASH if answer.http == 404 else answer.error or "no answer")
         for member, answer in _answers(section)
-        if not etcd_gateway.content(answer)
+        if not etcd_gateway.hash_of(answer)
     )
 
 

@@ -16,9 +16,9 @@ __all__ = [
     "Status",
     "answered_by",
     "coded",
-    "content",
     "count",
     "difference",
+    "hash_of",
     "members",
     "peer_members",
     "reply",
@@ -188,26 +188,26 @@ def answered_by(answer: Reply) -> str:
     return str((answer.data.get("header") or {}).get("member_id") or "")
 
 
-def content(answer: Reply) -> str:
+def hash_of(answer: Reply) -> str:
     """Return "HASH@COMPACTED_REVISION" from a hash reply, or ""."""
     return f"{answer.data['hash']}@{answer.data.get('compact_revision')}" if "hash" in answer.data else ""
 
 
 def difference(answers: list[Reply]) -> str:
     """Return the hashes as text if two differ at the same compacted revision, which proves different data; else ""."""
-    found = {content(answer) for answer in answers} - {""}
+    found = {hash_of(answer) for answer in answers} - {""}
     compacted = [each.partition("@")[2] for each in found]
     return str(sorted(found)) if len(set(compacted)) < len(compacted) else ""
 
 
 def unproven(answers: list[Reply]) -> str:
     """Return why the hashes prove neither equal nor different data, or "" if they are conclusive."""
-    silent = [answer.error or f"HTTP {answer.http}" for answer in answers if not content(answer)]
+    silent = [answer.error or f"HTTP {answer.http}" for answer in answers if not hash_of(answer)]
     if difference(answers):
         return ""
     if silent or not answers:
         return f"a member sent no hash: {silent[0] if silent else 'none answers'}"
-    return "they have compacted up to different revisions" if len(set(map(content, answers))) > 1 else ""
+    return "they have compacted up to different revisions" if len(set(map(hash_of, answers))) > 1 else ""
 
 
 def count(answer: Reply) -> int | None:

@@ -14,7 +14,7 @@ from ..apiserver.webhooks import Blocked, Webhook, blocked, endpoints, webhooks
 from ..lists import Listed, read_lists, why_unread
 from ..pki.certificates import fingerprints
 from ..records import Section
-from .rbac_defaults import known, names_holder
+from .rbac_defaults import has_kubeadm_subject, known
 
 __all__ = ["AggregatedApi", "AuthConfig", "RbacFacts", "RbacObject", "parse"]
 
@@ -145,7 +145,7 @@ def _by_api(section: Section) -> dict[str, Any]:
         for item in _objects(listed):
             key = f"{kind} {_name(item['metadata'])}"
             created.append(str(item["metadata"].get("creationTimestamp") or ""))
-            if known(key) or names_holder(item):
+            if known(key) or has_kubeadm_subject(item):
                 objects[key] = _object(item)
     names = [
         f"{namespace}/{row[0]}"

@@ -15,15 +15,15 @@ __all__ = [
     "Defaults",
     "atoms",
     "certain_of",
-    "covered",
     "defaults_of",
+    "has_kubeadm_subject",
     "is_too_new",
     "known",
     "minor_of",
-    "names_holder",
     "of_kubeadm",
     "opens",
     "pairs_of",
+    "uncovered",
 ]
 
 _DATA = Path(__file__).parent / "bootstrap"
@@ -106,7 +106,7 @@ def _holders() -> frozenset[str]:
     return frozenset(subject["name"] for meaning in meanings for subject in meaning.get("subjects", ()))
 
 
-def names_holder(meaning: Meaning) -> bool:
+def has_kubeadm_subject(meaning: Meaning) -> bool:
     """Return whether a binding has a subject to which kubeadm gives rights, and so may replace kubeadm's binding."""
     return any(subject.get("name") in _holders() for subject in meaning.get("subjects") or ())
 
@@ -219,7 +219,7 @@ def _both(one: Meaning, other: Meaning) -> Meaning:
     if "roleRef" in one:
         return {**one, "subjects": [s for s in one.get("subjects", []) if s in other.get("subjects", [])]}
     rights = atoms(one)
-    return {"rules": [_rule(atom) for atom in sorted(rights.difference(covered(rights, atoms(other))))]}
+    return {"rules": [_rule(atom) for atom in sorted(rights.difference(uncovered(rights, atoms(other))))]}
 
 
 def _rule(atom: Atom) -> dict[str, list[str]]:
@@ -260,7 +260,7 @@ def atoms(meaning: Meaning) -> frozenset[Atom]:
     return frozenset(found)
 
 
-def covered(wanted: Iterable[Atom], given: frozenset[Atom]) -> tuple[Atom, ...]:
+def uncovered(wanted: Iterable[Atom], given: frozenset[Atom]) -> tuple[Atom, ...]:
     """Return the wanted rights that `given` does NOT cover, sorted. A star in `given` is a wildcard."""
     stars = [atom for atom in given if "*" in atom or (atom[0] == "url" and atom[1].endswith("*"))]
     return tuple(sorted(a for a in wanted if a not in given and not any(_includes(star, a) for star in stars)))

@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from ..._diagnose.network.lost_addresses import MOVE_ALL, former, is_listed_at_old, moves, outdated
+from ..._diagnose.network.lost_addresses import MOVE_ALL, former_addresses, is_listed_at_old, moves, outdated
 from ..._diagnose.node_gates import briefly
 from ..._diagnose.pki.ca_copies import foreign_copies, outdated_copies
 from ..._diagnose.pki.lost_keys import TO_NEW, TO_OLD
@@ -64,7 +64,7 @@ def _plan(node: Node, cluster: Cluster, findings: tuple[Finding, ...]) -> Planne
 
 
 def _is_behind(node: Node, cluster: Cluster) -> bool:
-    is_moving = node.is_master and former(node, cluster)
+    is_moving = node.is_master and former_addresses(node, cluster)
     has_old_ca = foreign_copies(node, cluster) or any(
         c.held.expired(cluster.now) for c in outdated_copies(node, cluster)
     )

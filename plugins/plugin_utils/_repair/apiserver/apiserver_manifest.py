@@ -9,7 +9,7 @@ from typing import Any
 from ..._inspect.records import FileFact
 from ...model import Cluster, Node
 from ..registry import Refuse
-from .apiserver_plan import asking_args, keep_keys, urging_args
+from .apiserver_plan import asking_args, kubelet_reset_args, refuse_if_last_keys
 
 __all__ = ["encoded", "replacing_args", "rewritable", "sha256"]
 
@@ -29,7 +29,7 @@ def rewritable(node: Node, cluster: Cluster, what: str) -> FileFact:
         raise Refuse(f"an earlier run moved the manifest of kube-apiserver away ({api.manifest_held})", later=True)
     if node.kubelet is not None and not node.kubelet.running:
         raise Refuse("the kubelet is not running, so it would not start the changed kube-apiserver", later=True)
-    keep_keys(node, cluster)
+    refuse_if_last_keys(node, cluster)
     return api.manifest
 
 
@@ -37,7 +37,7 @@ def replacing_args(node: Node, cluster: Cluster, manifest: FileFact, text: str) 
     """Return the arguments of apiserver_manifest.sh that replace the manifest with `text` and write no other file."""
     return {
         **asking_args(node),
-        **urging_args(node, cluster),
+        **kubelet_reset_args(node, cluster),
         **dict.fromkeys(("authn_file", "authn", "authn_sha256", "patch_file", "patch", "ca_key"), ""),
         "file": manifest.path,
         "sha256": sha256(manifest.content),

@@ -11,7 +11,7 @@ from urllib.parse import urlsplit
 from ..._diagnose.apiserver.working_apiservers import is_serving
 from ..._diagnose.controllers.controllers import is_rejected
 from ..._diagnose.edits.components import unit_of
-from ..._diagnose.encryption.encryption import last_keys
+from ..._diagnose.encryption.encryption import why_restart_loses_keys
 from ..._diagnose.kubelet.serving_csr import expected
 from ..._diagnose.pki.shared_keys import has_not_loaded, with_loaded
 from ..._diagnose.start_needs import lacks
@@ -25,13 +25,13 @@ from ..registry import Case, Planned, Refuse, StepKind, Undoing, register
 __all__ = [
     "asking_args",
     "common_server",
-    "keep_keys",
+    "kubelet_reset_args",
     "loopback",
     "own_url",
     "peer_url",
+    "refuse_if_last_keys",
     "restart_args",
     "same_host",
-    "urging_args",
 ]
 
 _APISERVER = "kube-apiserver"
@@ -121,9 +121,9 @@ def _is_non_loopback_ip(host: str) -> bool:
         return False
 
 
-def keep_keys(node: Node, cluster: Cluster) -> None:
+def refuse_if_last_keys(node: Node, cluster: Cluster) -> None:
     """Refuse, unless consent is given, to restart a kube-apiserver that may hold the last copy of an encryption key."""
-    if _KEYS not in cluster.allow and (why := last_keys(node, cluster)):
+    if _KEYS not in cluster.allow and (why := why_restart_loses_keys(node, cluster)):
         raise Refuse(why, _KEYS)
 
 
@@ -145,11 +145,11 @@ def restart_args(node: Node, cluster: Cluster, components: tuple[str, ...]) -> d
         **asking_args(node),
         "started": [str(_started(node, name)) for name in components],
         "working": "yes" if any(_works(node, cluster, name) for name in components) else "",
-        **urging_args(node, cluster),
+        **kubelet_reset_args(node, cluster),
     }
 
 
-def urging_args(node: Node, cluster: Cluster) -> dict[str, str]:
+def kubelet_reset_args(node: Node, cluster: Cluster) -> dict[str, str]:
     """Return the argument that tells kr_urge_kubelet whether it may restart the kubelet.
 
     The kubelet must be running and able to start again, and it must be safe for it to start etcd.
@@ -192,7 +192,7 @@ def _plan_restart(node: Node, cluster: Cluster, findings: tuple[Finding, ...]) -
         )
     if node.pki is not None and "etcd" in node.pki.not_loaded and not _works(node, cluster, "etcd"):
         raise Refuse("kube-apiserver would not become ready before etcd is restarted", later=True)
-    keep_keys(node, cluster)
+    refuse_if_last_keys(node, cluster)
     return Planned("restart kube-apiserver and wait until it is ready", restart_args(node, cluster, (_APISERVER,)))
 
 

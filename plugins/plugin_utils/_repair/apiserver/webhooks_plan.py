@@ -7,7 +7,7 @@ from collections.abc import Sequence
 from typing import Any
 
 from ..._diagnose.apiserver.webhooks import answered_again, hooks, unanswered
-from ..._diagnose.rbac.rbac import some
+from ..._diagnose.rbac.rbac import short_list
 from ..._inspect.apiserver.webhooks import IGNORED, Webhook
 from ...model import Cluster, Finding, Node
 from ..rbac.rbac_plan import admin_args
@@ -20,7 +20,7 @@ _GROUP = "/apis/admissionregistration.k8s.io/v1"
 
 def _plan_ignore(node: Node, cluster: Cluster, findings: tuple[Finding, ...]) -> Planned:
     dead = unanswered(cluster)
-    names = some(tuple(each.name for each in dead))
+    names = short_list(tuple(each.name for each in dead))
     return Planned(
         f"ignore the admission webhooks {names} until they answer again", _patches(node, dead, "Ignore", cluster)
     )
@@ -28,7 +28,7 @@ def _plan_ignore(node: Node, cluster: Cluster, findings: tuple[Finding, ...]) ->
 
 def _plan_restore(node: Node, cluster: Cluster, findings: tuple[Finding, ...]) -> Planned:
     back = answered_again(cluster)
-    names = some(tuple(each.name for each in back))
+    names = short_list(tuple(each.name for each in back))
     return Planned(
         f"set failurePolicy: Fail for the admission webhooks {names} again", _patches(node, back, "Fail", cluster)
     )

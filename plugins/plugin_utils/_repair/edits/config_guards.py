@@ -9,7 +9,7 @@ from dataclasses import dataclass, replace
 from difflib import SequenceMatcher
 from fnmatch import fnmatchcase
 
-from ..._diagnose.edits.setting_lines import said_in
+from ..._diagnose.edits.setting_lines import parse_lines
 from ..._inspect.edits.history import Form
 from . import config_harmless as harmless
 
@@ -130,7 +130,7 @@ def _only_in(settings: list[_Setting], others: list[_Setting]) -> list[_Setting]
 def _settings(form: Form, text: str) -> Iterator[_Setting]:
     """Yield the settings line by line, because the text as a whole may not parse."""
     joined = re.sub(r"""(?m)^( *- ["']?--[\w-]+)["']?\r?\n *- (?!["']?-)""", r"\1=", text)  # a value below its flag
-    for line in said_in(joined, form):
+    for line in parse_lines(joined, form):
         for part in _NEXT_SETTING.split(_COMMENT.sub("", line.text)):
             name, *values = _WORD.findall(part) or [""]
             only_holds_others = form in ("unit", "env") and not values and (name == "Environment" or name.isupper())

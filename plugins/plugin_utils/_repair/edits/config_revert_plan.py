@@ -6,22 +6,22 @@ import re
 from typing import Any
 
 from ..._diagnose.edits.changes import CHANGED_BEFORE, changes_of
-from ..._diagnose.edits.components import seen_of, unit_of
+from ..._diagnose.edits.components import failed_component, unit_of
 from ..._diagnose.edits.failure import COMPONENTS, RUNTIME, failure_of
 from ..._diagnose.kubelet.kubelet_exit import needed_to_start
 from ..._diagnose.kubelet.static_pods import upgraded
-from ..._diagnose.network.lost_addresses import former, lost, marked, moves_to
+from ..._diagnose.network.lost_addresses import former_addresses, lost, moves_to, unfinished_move
 from ..._diagnose.nodes.node_names import may_be_taken, reported_names
 from ..._diagnose.start_needs import is_running
 from ..._inspect.runtime.runtimes import abilities
 from ...model import Cluster, Finding, Node, once
-from ..apiserver.apiserver_plan import asking_args, keep_keys, urging_args
+from ..apiserver.apiserver_plan import asking_args, kubelet_reset_args, refuse_if_last_keys
 from ..etcd.etcd_start import start_problem, unheld, unheld_of_etcd, unheld_of_kubelet
 from ..kubelet.kubelet_flags import is_obsolete
 from ..registry import Case, Planned, Refuse, StepKind, Undoing, register
 from .config_syntax import parses
 from .config_usual import usual_flags, usual_lines
-from .config_ways import Trouble, Way, ways_of
+from .config_ways import ConfigProblem, RevertCandidate, revert_candidates
 from .hand_written import CONSENT, is_torn
 from .line_changes import Hunk, hunks, shown
 
@@ -61,19 +61,19 @@ _OF_ITS_OWN = frozenset(("kubelet_credential", "kubelet_checkpoint", "kubelet_cg
 
 
 @once
-def _trouble(cluster: Cluster, host: str, component: str) -> Trouble:
+def _trouble(cluster: Cluster, host: str, component: str) -> ConfigProblem:
     node = cluster.node(host)
     usual = usual_flags(node, component), tuple(usual_lines(node, component))
-    return Trouble(changes_of(cluster, node, component), failure_of(cluster, node, component), *usual)
+    return ConfigProblem(changes_of(cluster, node, component), failure_of(cluster, node, component), *usual)
 
 
 @once
-def _ways(cluster: Cluster, host: str, component: str) -> tuple[Way, ...]:
+def _ways(cluster: Cluster, host: str, component: str) -> tuple[RevertCandidate, ...]:
     """Return the reverts to try, or nothing if the component has another repair, which needs no consent."""
     node = cluster.node(host)
     if node.history is None or is_torn(cluster, node, component):
         return ()
-    if marked(node) or (former(node, cluster) and (moves_to(node, cluster) or not lost(node))):
+    if unfinished_move(node) or (former_addresses(node, cluster) and (moves_to(node, cluster) or not lost(node))):
         return ()  # the edits are part of a move to a new address
     kubelet = node.kubelet if component == "kubelet" else None
     if kubelet is not None and (is_obsolete(kubelet) or _OF_ITS_OWN & set(needed_to_start(node, cluster))):
@@ -83,15 +83,15 @@ def _ways(cluster: Cluster, host: str, component: str) -> tuple[Way, ...]:
         "/kubeadm-backup" in each.where for each in trouble.changes.references
     ):
         return ()  # upgrade_undo repairs this
-    return () if component in _NODE and _may_start(cluster, node, trouble) else ways_of(trouble)
+    return () if component in _NODE and _may_start(cluster, node, trouble) else revert_candidates(trouble)
 
 
-def _may_start(cluster: Cluster, node: Node, trouble: Trouble) -> bool:
+def _may_start(cluster: Cluster, node: Node, trouble: ConfigProblem) -> bool:
     """Return whether a unit is only stopped, or fails for a known reason that is not in its files."""
     failure = trouble.failure
     if failure is None or failure.is_own or not all(parses(each.form, each.text) for each in trouble.files.values()):
         return False
-    seen = seen_of(cluster, node, failure.component)
+    seen = failed_component(cluster, node, failure.component)
     return failure.rule is not None or (seen is not None and seen.is_stopped)
 
 
@@ -173,11 +173,11 @@ def _diff(cluster: Cluster, node: Node, component: str) -> list[str]:
     return lines
 
 
-def _hunks(trouble: Trouble, way: Way) -> dict[str, list[Hunk]]:
+def _hunks(trouble: ConfigProblem, way: RevertCandidate) -> dict[str, list[Hunk]]:
     return {path: hunks(trouble.files[path].text, text or "") for path, text in way.texts.items()}
 
 
-def _shown(trouble: Trouble, way: Way) -> list[str]:
+def _shown(trouble: ConfigProblem, way: RevertCandidate) -> list[str]:
     return [line for path, each in _hunks(trouble, way).items() for line in shown(path, each)]
 
 
@@ -201,7 +201,7 @@ def _check_start(node: Node, cluster: Cluster, component: str) -> str:
     elif not unit_of(node, component) and not kubelet.running:
         raise Refuse(f"the kubelet is not running, so it would not start {component}", later=True)
     if component == _API:
-        keep_keys(node, cluster)
+        refuse_if_last_keys(node, cluster)
     if component == "etcd":
         return unheld_of_etcd(node, cluster)
     return unheld_of_kubelet(node, cluster) if component == "kubelet" else ""
@@ -230,7 +230,7 @@ def _args(node: Node, cluster: Cluster, component: str) -> dict[str, Any]:
         "etcd_wal": etcd.wal_dir if etcd else "",
         "node": {
             **asking_args(node),
-            **urging_args(node, cluster),
+            **kubelet_reset_args(node, cluster),
             "component": component,
             "unit": unit,
             "program": (abilities(unit).program or unit) if component == RUNTIME else component,
@@ -241,7 +241,7 @@ def _args(node: Node, cluster: Cluster, component: str) -> dict[str, Any]:
     }
 
 
-def _port(trouble: Trouble, way: Way, component: str) -> str:
+def _port(trouble: ConfigProblem, way: RevertCandidate, component: str) -> str:
     """Return the port on which the component must listen after this revert, or "" if no port is checked."""
     text = "\n".join(each or "" for each in {**{p: f.text for p, f in trouble.files.items()}, **way.texts}.values())
     if component == _API:

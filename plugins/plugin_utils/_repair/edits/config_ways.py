@@ -15,7 +15,7 @@ from .config_harmless import PROTECTION
 from .config_syntax import mended, parses, without_broken_lines
 from .line_changes import lines_of, text_of
 
-__all__ = ["Trouble", "Way", "ways_of"]
+__all__ = ["ConfigProblem", "RevertCandidate", "revert_candidates"]
 
 _MOST = 3  # the most ways to try; each may take a minute to fail
 _PLACES = 2  # the most places of a failure to try
@@ -31,7 +31,7 @@ _OPTIONAL = ("-", "resources.limits", "livenessProbe", "startupProbe", "readines
 
 
 @dataclass(frozen=True)
-class Way:
+class RevertCandidate:
     """One candidate revert: new contents for some files of a component."""
 
     title: str
@@ -42,7 +42,7 @@ class Way:
 
 
 @dataclass(frozen=True)
-class Trouble:
+class ConfigProblem:
     """All that is known about a component that may be badly configured."""
 
     changes: Changes
@@ -58,9 +58,9 @@ class Trouble:
         return {each.path: each for each in self.changes.files if each.state == "ok" and each.sha256 and each.text}
 
 
-def ways_of(trouble: Trouble) -> tuple[Way, ...]:
+def revert_candidates(trouble: ConfigProblem) -> tuple[RevertCandidate, ...]:
     """Return the reverts to try. Each one parses, and a guess only changes what is known to be harmless."""
-    files, found = trouble.files, list[Way]()
+    files, found = trouble.files, list[RevertCandidate]()
     for way in _all_reverts(trouble):
         texts = {path: _readable(files[path], text) for path, text in way.texts.items()}
         texts = {
@@ -77,7 +77,7 @@ def ways_of(trouble: Trouble) -> tuple[Way, ...]:
     return tuple(each for each in found if each in (*surest, *others))
 
 
-def _risks(trouble: Trouble, file: ConfigFile, text: str) -> list[str]:
+def _risks(trouble: ConfigProblem, file: ConfigFile, text: str) -> list[str]:
     """Return the settings that the new text changes, and that may protect the cluster or its data."""
     existing = [each.path for each in trouble.changes.files if each.state in ("ok", "withheld")]
     return risky_changes(file.form, file.text, text, trouble.failure.message if trouble.failure else "", existing)
@@ -100,7 +100,7 @@ def _readable(file: ConfigFile, text: str | None) -> str | None:
     return text if text is None or parses(file.form, text) else mended(file.form, text) or text
 
 
-def _all_reverts(trouble: Trouble) -> Iterator[Way]:
+def _all_reverts(trouble: ConfigProblem) -> Iterator[RevertCandidate]:
     """Yield every revert, unchecked, first the one that keeps most of the edit."""
     files, failure = trouble.files, trouble.failure
     places = [each for each in (failure.places if failure else ()) if _is_in(each, files)][:_PLACES]
@@ -130,12 +130,12 @@ def _is_in(place: Place, files: Mapping[str, ConfigFile]) -> bool:
     return place.file in files and 0 < place.line <= len(lines_of(files[place.file].text))
 
 
-def _guess(title: str, file: ConfigFile, text: str | None) -> Iterator[Way]:
+def _guess(title: str, file: ConfigFile, text: str | None) -> Iterator[RevertCandidate]:
     if text:
-        yield Way(title, {file.path: text})
+        yield RevertCandidate(title, {file.path: text})
 
 
-def _keep_flag(trouble: Trouble, file: ConfigFile, place: Place) -> Iterator[Way]:
+def _keep_flag(trouble: ConfigProblem, file: ConfigFile, place: Place) -> Iterator[RevertCandidate]:
     """Yield the guesses that keep the flag: mount its file, correct its spelling, or drop an item of its list."""
     at, message = place.line - 1, trouble.failure.message if trouble.failure else ""
     named = [
@@ -150,7 +150,7 @@ def _keep_flag(trouble: Trouble, file: ConfigFile, place: Place) -> Iterator[Way
         yield from _guess(f"take back a part of {place.key} in {file.path}", file, text)
 
 
-def _reset_or_remove(trouble: Trouble, file: ConfigFile, place: Place) -> Iterator[Way]:
+def _reset_or_remove(trouble: ConfigProblem, file: ConfigFile, place: Place) -> Iterator[RevertCandidate]:
     """Yield the guess that gives a usual flag its usual value, or that removes another flag or setting."""
     at, key = place.line - 1, place.key
     if usual := trouble.flags.get(key):
@@ -161,7 +161,7 @@ def _reset_or_remove(trouble: Trouble, file: ConfigFile, place: Place) -> Iterat
         yield from _guess(f"take back {key} in {file.path}", file, guesses.without(file.form, file.text, at, key))
 
 
-def _revert_setting(trouble: Trouble, place: Place) -> Iterator[Way]:
+def _revert_setting(trouble: ConfigProblem, place: Place) -> Iterator[RevertCandidate]:
     """Yield the revert of just this flag or setting to the best reference in which it differs.
 
     If that leaves half of an edit to one protection, also yield the revert of the whole file.
@@ -180,9 +180,13 @@ def _revert_setting(trouble: Trouble, place: Place) -> Iterator[Way]:
         text, whole = text or _reverted(file.text, [*here, *meant]), _reverted(file.text, own)
         # Half of an edit has never run: OIDC without its required claim lets everybody in.
         has_run = not risky_changes(file.form, whole, text)
-        yield Way(f"take back {place.key or f'line {place.line}'} in {file.path}", {file.path: text}, has_run)
+        yield RevertCandidate(
+            f"take back {place.key or f'line {place.line}'} in {file.path}", {file.path: text}, has_run
+        )
         if not has_run and len({_topic(each) for each in _risks(trouble, file, whole)}) == 1:
-            yield Way(f"return {file.path} to {_source(reference)}", {file.path: whole}, is_known_to_work=True)
+            yield RevertCandidate(
+                f"return {file.path} to {_source(reference)}", {file.path: whole}, is_known_to_work=True
+            )
         return
 
 
@@ -204,7 +208,7 @@ def _one_flag_back(text: str, difference: Difference, place: Place) -> str | Non
     return guesses.with_flag(text, place.line - 1, place.key, before[0] if before else "")
 
 
-def _revert_recent_files(trouble: Trouble) -> Iterator[Way]:
+def _revert_recent_files(trouble: ConfigProblem) -> Iterator[RevertCandidate]:
     """Yield the revert of all recently changed files, each to its best reference."""
     files, by_file = trouble.files, dict[str, list[Difference]]()
     references: dict[str, Reference] = {}
@@ -221,10 +225,10 @@ def _revert_recent_files(trouble: Trouble) -> Iterator[Way]:
         for path, own in by_file.items()
     }
     sources = " and ".join(dict.fromkeys(_source(each) for each in references.values()))
-    yield Way(f"return {' and '.join(texts)} to {sources}", texts, is_known_to_work=True)
+    yield RevertCandidate(f"return {' and '.join(texts)} to {sources}", texts, is_known_to_work=True)
 
 
-def _is_trusted(trouble: Trouble, reference: Reference, difference: Difference) -> bool:
+def _is_trusted(trouble: ConfigProblem, reference: Reference, difference: Difference) -> bool:
     """Return whether a line may be taken back although the component does not complain about that line."""
     lines, file = f"{difference.old or ''}\n{difference.new or ''}", trouble.files[difference.file]
     if _OF_ETCD.search(lines):
@@ -238,7 +242,7 @@ def _is_trusted(trouble: Trouble, reference: Reference, difference: Difference) 
     )
 
 
-def _loses_protection(trouble: Trouble, file: ConfigFile, text: str) -> bool:
+def _loses_protection(trouble: ConfigProblem, file: ConfigFile, text: str) -> bool:
     return any(PROTECTION.search(each) for each in _risks(trouble, file, text))
 
 

@@ -6,13 +6,13 @@ from collections.abc import Mapping
 from dataclasses import replace
 from typing import Any
 
-from ..._diagnose.encryption.encryption import encryption_of, meaning, ranges, rules_at, truth, unknown
+from ..._diagnose.encryption.encryption import encryption_of, meaning, proven_config, ranges, rules_at, unknown
 from ..._diagnose.etcd import etcd_membership
 from ..._diagnose.etcd.etcd_access import no_reference
 from ..._inspect.encryption.encryption import Candidate, EncryptionFacts, EncryptionProof
 from ...codec import from_plain, to_plain
 from ...model import Cluster, Finding, Node
-from ..apiserver.apiserver_plan import keep_keys, restart_args
+from ..apiserver.apiserver_plan import refuse_if_last_keys, restart_args
 from ..edits.hand_written import CONSENT
 from ..etcd.etcd_args import peer_args
 from ..registry import Case, Planned, Refuse, StepKind, Undoing, critical, register
@@ -26,7 +26,7 @@ def _plan_sync(node: Node, cluster: Cluster, findings: tuple[Finding, ...]) -> P
         raise Refuse(
             "kube-apiserver on this node has no --encryption-provider-config: add this flag to its manifest first"
         )
-    found = truth(cluster)
+    found = proven_config(cluster)
     if found.candidate is None:
         raise Refuse(f"the right encryption configuration could not be determined: {found.why}")
     peer = etcd_membership.reference(cluster)
@@ -44,7 +44,7 @@ def _put_args(
     node: Node, facts: EncryptionFacts, path: str, source: Candidate | None, cluster: Cluster
 ) -> dict[str, Any]:
     """Return the arguments of EncryptionClient.put for a master. Refuses if its API server cannot be restarted."""
-    keep_keys(node, cluster)
+    refuse_if_last_keys(node, cluster)
     mode, owner = _owned(facts, source, cluster)
     return {
         **restart_args(node, cluster, ("kube-apiserver",)),
@@ -69,7 +69,7 @@ def _owned(facts: EncryptionFacts, source: Candidate | None, cluster: Cluster) -
 
 def _not_mixed(finding: Finding, node: Node, cluster: Cluster) -> bool:
     """Return False if the masters wrote with different keys, so that no single configuration is right."""
-    found = truth(cluster)
+    found = proven_config(cluster)
     return found.candidate is not None or not found.mixed
 
 
@@ -81,7 +81,7 @@ def _has_text(finding: Finding, node: Node, cluster: Cluster) -> bool:
 
 def _is_proven(finding: Finding, node: Node, cluster: Cluster) -> bool:
     """Return whether the node has the proven configuration, so that only its modification time suggests a restart."""
-    found = truth(cluster).candidate
+    found = proven_config(cluster).candidate
     return found is not None and meaning(rules_at(node, cluster)) == meaning(found.rules)
 
 

@@ -110,9 +110,9 @@ class _Rewrite(EncryptionClient):
             raise StepRefused(
                 "no_base", "no control plane node encrypts new records with a local key, so there is none to keep"
             )
-        self.keep = making.keeper(self.base) or self.keep
+        self.keep = making.write_key_of(self.base) or self.keep
         self.opened = opened
-        self.everywhere = all(making.keeper(c) == self.keep for c in candidates if c.current and c.rules)
+        self.everywhere = all(making.write_key_of(c) == self.keep for c in candidates if c.current and c.rules)
 
     def _settle_accident(self, record: Record, key: bytes, keep: bytes) -> str:
         """Re-encrypt one record directly in etcd, and return a line for the report.

@@ -39,7 +39,7 @@ def _why(node: Node, cluster: Cluster) -> dict[str, Any]:
 
 def _peer(node: Node, cluster: Cluster) -> Node | None:
     """Choose the peer of a step: a member that reaches a quorum, else the usable one with the most data."""
-    if known := view.equals(cluster, without=node.name):
+    if known := view.quorum_members(cluster, without=node.name):
         return next((n for n in known if not is_short_of_room(n, _SNAPSHOTS)), known[0])
     good = [n for n in cluster.etcd_hosts if n.name != node.name and view.condition(n, cluster).state == "good"]
     return max(good, key=lambda n: (member_of(n).status is not None, member_of(n).db_used), default=None)

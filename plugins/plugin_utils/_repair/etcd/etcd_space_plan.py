@@ -8,7 +8,7 @@ from typing import Any
 
 from ..._diagnose.etcd.etcd_access import no_reference
 from ..._diagnose.etcd.etcd_corruption import agreement, alarmed
-from ..._diagnose.etcd.etcd_membership import equals
+from ..._diagnose.etcd.etcd_membership import quorum_members
 from ..._diagnose.host.file_systems import disk_with
 from ..._diagnose.sizes import human
 from ...model import Cluster, Finding, Node
@@ -61,7 +61,7 @@ def _plan(node: Node, cluster: Cluster, findings: tuple[Finding, ...]) -> Planne
 def _readers(node: Node, cluster: Cluster) -> list[Node]:
     """Return the members that will serve requests when this step runs."""
     if alarmed(cluster, "CORRUPT") is None:
-        return equals(cluster)
+        return quorum_members(cluster)
     try:
         plan_disarm(node, cluster, ())
     except Refuse as no:

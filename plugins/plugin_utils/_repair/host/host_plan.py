@@ -19,7 +19,7 @@ from ...model import LAYERS, Cluster, Finding, Node, facts_of
 from ..etcd.etcd_start import unheld, unheld_of_kubelet
 from ..registry import Case, Planned, Refuse, StepKind, Undoing, register
 
-__all__ = ["DISK_SPACE", "SERVICE_START", "SWAP_OFF", "runtime_runs"]
+__all__ = ["DISK_SPACE", "SERVICE_START", "SWAP_OFF", "with_running_runtime"]
 
 # Enough that the kubelet neither evicts pods (10 %) nor collects images (15 %).
 _TARGET_SHARE = 0.15
@@ -295,7 +295,7 @@ def _effect_services(node: Node, args: Mapping[str, Any]) -> Node:
     if RESOLVER_UNIT in start and node.kubelet is not None:
         needs = replace(node.kubelet.needs, resolver_state="ok", errors=())
         node = replace(node, kubelet=replace(node.kubelet, needs=needs))
-    return runtime_runs(node) if host.runtime_unit in start else node
+    return with_running_runtime(node) if host.runtime_unit in start else node
 
 
 def _serviced(unit: Unit, started: bool) -> Unit:
@@ -304,7 +304,7 @@ def _serviced(unit: Unit, started: bool) -> Unit:
     return replace(unit, enabled="enabled", result="success", active=active)
 
 
-def runtime_runs(node: Node) -> Node:
+def with_running_runtime(node: Node) -> Node:
     """Predict the node's facts after its container runtime has started."""
     if node.host is not None:
         units = tuple(

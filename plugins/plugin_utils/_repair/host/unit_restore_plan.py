@@ -7,7 +7,7 @@ from dataclasses import replace
 from typing import Any
 
 from ..._diagnose.node_gates import briefly
-from ..._diagnose.nodes.backups import of_when, or_backup, saved_file
+from ..._diagnose.nodes.backups import describe_backup, or_backup, saved_file
 from ..._diagnose.nodes.node_values import swaps_of
 from ..._diagnose.pods.pod_needs import damaged_units, donors, is_local_unit
 from ..._inspect.etcd.etcd import EtcdFacts
@@ -34,7 +34,7 @@ def _plan_units(node: Node, cluster: Cluster, findings: tuple[Finding, ...]) -> 
             "swaps": {},
             "held": [etcd.unit],
         }
-        return Planned(f"restore {briefly(etcd.empty_files)} from {of_when(cluster)}", args)
+        return Planned(f"restore {briefly(etcd.empty_files)} from {describe_backup(cluster)}", args)
     files = damaged_units(node, cluster)
     paths, local = [file.path for file in files], [file.path for file in files if is_local_unit(file.path)]
     if local and COPY_SECRET not in cluster.allow:

@@ -6,7 +6,7 @@ from collections.abc import Mapping
 from dataclasses import replace
 from typing import Any
 
-from ..._diagnose.nodes.node_names import certified
+from ..._diagnose.nodes.node_names import certified_names
 from ..._inspect.kubelet.kubelet import KubeletFacts
 from ...model import Cluster, Finding, Node, facts_of
 from ..registry import Planned
@@ -16,7 +16,7 @@ __all__ = ["effect_host_name", "plan_host_name"]
 
 def plan_host_name(node: Node, cluster: Cluster, findings: tuple[Finding, ...]) -> Planned:
     """Plan to restore the host name in the kubelet's certificate. The check has ruled out another owner."""
-    name = certified(facts_of(node, KubeletFacts))[0]
+    name = certified_names(facts_of(node, KubeletFacts))[0]
     return Planned(f"restore the host name {name}", {"name": name})
 
 

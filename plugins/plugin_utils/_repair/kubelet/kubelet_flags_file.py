@@ -9,8 +9,8 @@ from dataclasses import replace
 from typing import Any
 
 from ..._diagnose.controllers.leases import kubelet_version
-from ..._diagnose.network.lost_addresses import OF_PODS
-from ..._diagnose.nodes.node_names import certified, name_to_sign
+from ..._diagnose.network.lost_addresses import POD_INTERFACES
+from ..._diagnose.nodes.node_names import certified_names, name_to_sign
 from ..._inspect.kubelet.kubelet import KubeletFacts
 from ..._inspect.rbac.rbac_defaults import minor_of
 from ...model import Cluster, Finding, Node, facts_of
@@ -38,7 +38,7 @@ def plan_flags_file(node: Node, cluster: Cluster, findings: tuple[Finding, ...])
     peers = [n for n in alike if n.is_master == node.is_master] or alike
     if not peers:
         raise Refuse(f"no other node with this version and container runtime has {kubelet.flags_env.path}: {_BY_HAND}")
-    own = [a for on, a in kubelet.addresses if a not in kubelet.floating and not on.startswith(OF_PODS)]
+    own = [a for on, a in kubelet.addresses if a not in kubelet.floating and not on.startswith(POD_INTERFACES)]
     args: dict[str, Any] = {
         "path": kubelet.flags_env.path,
         "peers": [n.name for n in peers[:_ASKED]],
@@ -52,7 +52,7 @@ def plan_flags_file(node: Node, cluster: Cluster, findings: tuple[Finding, ...])
 def _as_certified(node: Node) -> Node:
     """Return the node as named by its certificate, if it has one name: the damaged file may have set that name."""
     kubelet = facts_of(node, KubeletFacts)
-    names = certified(kubelet)
+    names = certified_names(kubelet)
     if len(names) != 1:
         return node
     sources = tuple(f"{source}={names[0]}" for source in ("client certificate", "--hostname-override"))

@@ -32,7 +32,7 @@ from .kubelet_checkpoint import effect_checkpoint, plan_checkpoint
 from .kubelet_flags import effect_flags, plan_cgroup, plan_flags
 from .kubelet_flags_file import effect_flags_file, plan_flags_file
 
-__all__ = ["NO_RESTART", "by_credential", "moved", "plan_own_start", "plan_start", "together"]
+__all__ = ["NO_RESTART", "moved", "moved_by_credential", "plan_if_startable", "plan_own_start", "plan_start"]
 
 NO_RESTART = "the kubelet is running, but could not start again after this repair"
 
@@ -103,7 +103,7 @@ def moved(key: str) -> Callable[[Node, Mapping[str, Any]], list[str]]:
     return lambda node, args: [str(p) for p in (args[key] if isinstance(args[key], list) else [args[key]])]
 
 
-def by_credential(node: Node, args: Mapping[str, Any]) -> list[str]:
+def moved_by_credential(node: Node, args: Mapping[str, Any]) -> list[str]:
     """List the files that kubelet_credential replaces: leaked credentials, the link, and a kubeconfig without it."""
     kubelet = facts_of(node, KubeletFacts)
     renamed = [str(args["kubeconfig"])] if kubelet.kubeconfig_cert not in ("", kubelet.current_pem) else []
@@ -120,12 +120,12 @@ _STOPPED: dict[str, Plan] = {
     "kubelet_config": guarded(plan_config, _CONFIG),
     "kubelet_flags_file": guarded(plan_flags_file, _CONFIG),
     "kubelet_kubeconfig": guarded(plan_kubeconfig, _CONFIG),
-    "kubelet_credential": guarded(plan_credential, by_credential),
+    "kubelet_credential": guarded(plan_credential, moved_by_credential),
     "kubelet_checkpoint": guarded(plan_checkpoint, _CHECKPOINT),
 }
 
 
-def together(own: str) -> Plan:
+def plan_if_startable(own: str) -> Plan:
     """Return the plan function of the kind `own`, made to refuse if the kubelet could not start afterwards.
 
     So a running kubelet is not stopped in vain, and a stopped one is not partially repaired.
@@ -166,13 +166,13 @@ def _ends_apiserver(args: Mapping[str, Any]) -> bool:
     return bool(args["dead_etcd"])
 
 
-_CREDENTIAL = together("kubelet_credential")
+_CREDENTIAL = plan_if_startable("kubelet_credential")
 register(
     StepKind(
         "kubelet_flags",
         "kubelet",
         6,
-        together("kubelet_flags"),
+        plan_if_startable("kubelet_flags"),
         effect_flags,
         answers=("kubelet.flag_rejected",),
         scripts="kubelet_lib.sh kubelet_flags.sh",
@@ -194,7 +194,7 @@ register(
         "kubelet_cgroup",
         "kubelet",
         7,
-        together("kubelet_cgroup"),
+        plan_if_startable("kubelet_cgroup"),
         effect_flags,
         answers=("kubelet.cgroup_outdated", Case("kubelet.cgroup_driver", when=_exits)),
         scripts="kubelet_lib.sh kubelet_driver.sh kubelet_setting.sh",
@@ -215,7 +215,7 @@ register(
         "host_name",
         "kubelet",
         8,
-        together("host_name"),
+        plan_if_startable("host_name"),
         effect_host_name,
         answers=("kubelet.host_name_changed",),
         scripts="kubelet_lib.sh host_name.sh",
@@ -235,7 +235,7 @@ register(
         "kubelet_config",
         "kubelet",
         10,
-        together("kubelet_config"),
+        plan_if_startable("kubelet_config"),
         effect_config,
         answers=(Case("kubelet.config_missing", when=critical),),
         scripts="named.sh kubelet_lib.sh kubelet_config.sh",
@@ -262,7 +262,7 @@ register(
         "kubelet_flags_file",
         "kubelet",
         12,
-        together("kubelet_flags_file"),
+        plan_if_startable("kubelet_flags_file"),
         effect_flags_file,
         answers=("kubelet.config_missing",),
         moves=_CONFIG,
@@ -284,7 +284,7 @@ register(
         "kubelet_kubeconfig",
         "kubelet",
         20,
-        together("kubelet_kubeconfig"),
+        plan_if_startable("kubelet_kubeconfig"),
         effect_kubeconfig,
         answers=("kubelet.kubeconfig_missing",),
         scripts="kubelet_lib.sh kubelet_kubeconfig.sh",
@@ -321,7 +321,7 @@ register(
             Case("kubelet.embedded_admin_credential", when=_is_in_use),
         ),
         signs=True,
-        moves=by_credential,
+        moves=moved_by_credential,
         then="kubelet_start",
         undo=Undoing("never", "the cluster did not accept the earlier credentials"),
         doc="""Issue a new client certificate for a kubelet.
@@ -338,7 +338,7 @@ register(
         "kubelet_checkpoint",
         "kubelet",
         50,
-        together("kubelet_checkpoint"),
+        plan_if_startable("kubelet_checkpoint"),
         effect_checkpoint,
         answers=("kubelet.checkpoint_broken",),
         scripts="kubelet_lib.sh kubelet_checkpoint.sh",

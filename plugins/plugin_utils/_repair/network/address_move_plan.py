@@ -11,28 +11,28 @@ from ..._diagnose.etcd import etcd_membership as view
 from ..._diagnose.etcd.etcd_servers import hosts_of, users_of
 from ..._diagnose.network.lost_addresses import (
     MOVE_ALL,
-    OF_PODS,
+    POD_INTERFACES,
     clients_of,
     flags_with,
-    former,
+    former_addresses,
     holder,
     likely_address,
     lost,
-    marked,
     move_begun,
     move_consent,
     moved_url,
     moves,
     moves_to,
     outdated,
+    unfinished_move,
 )
 from ..._diagnose.node_gates import briefly
-from ..._diagnose.nodes.node_names import holds, reported_names
+from ..._diagnose.nodes.node_names import owns_address, reported_names
 from ..._diagnose.unfinished import MOVED, with_mark
 from ..._inspect.etcd.etcd import EtcdFacts
 from ..._inspect.kubelet.kubelet import KubeletFacts
 from ...model import Cluster, Finding, Node, facts_of
-from ..apiserver.apiserver_plan import keep_keys
+from ..apiserver.apiserver_plan import refuse_if_last_keys
 from ..etcd.etcd_args import member_of, own_args, peer_args
 from ..etcd.etcd_plan import quorum_peer
 from ..etcd.etcd_start import start_problem, unheld
@@ -87,10 +87,10 @@ def _movable_member(node: Node, cluster: Cluster) -> EtcdFacts:
     if etcd.manifest is None or api.manifest is None or not (etcd.parses and api.parses):
         raise Refuse("only a node with static pods of etcd and kube-apiserver is moved: give it its old address back")
     if not etcd.manifest_held and etcd.wal_files and view.condition(node, cluster).state not in view.LOST:
-        if not count.possible and not marked(node) and view.reference(cluster) is None:
+        if not count.possible and not unfinished_move(node) and view.reference(cluster) is None:
             known = f"{len(count.good)} of {count.voters} are usable, needed: {count.needed}"
             raise Refuse(f"the etcd members would have no quorum: {known}. Give the node its old address back")
-    elif count.good and not marked(node):  # if all data is lost, the restore writes a new list of members
+    elif count.good and not unfinished_move(node):  # if all data is lost, the restore writes a new list of members
         raise Refuse(
             f"the etcd member of {node.name} has no usable data: give the node its old address back, "
             "or run kubeadm reset and join on it"
@@ -101,7 +101,7 @@ def _movable_member(node: Node, cluster: Cluster) -> EtcdFacts:
 def _moves_alone(node: Node, cluster: Cluster, old: str) -> bool:
     """Return whether the cluster works without this node. If so, snapshot and member list come before its files."""
     count = view.quorum(cluster)
-    others = [name for name in count.good if name != node.name and not former(cluster.node(name), cluster)]
+    others = [name for name in count.good if name != node.name and not former_addresses(cluster.node(name), cluster)]
     # By the address at which etcd listens, the next run knows that such a move is unfinished.
     is_untouched = old in hosts_of(member_of(node).peer_urls) and any(each.component == "etcd" for each in lost(node))
     is_alone = not moves(cluster) and not clients_of(old, node, cluster)
@@ -110,7 +110,7 @@ def _moves_alone(node: Node, cluster: Cluster, old: str) -> bool:
 
 def _addresses(node: Node, cluster: Cluster) -> tuple[str, str]:
     """Return the node's old and new address. Refuse unless only this node has the new one, and the move is allowed."""
-    (old, *more), allowed = former(node, cluster), moves_to(node, cluster)
+    (old, *more), allowed = former_addresses(node, cluster), moves_to(node, cluster)
     new, *others = allowed or [likely_address(node, old)]
     if more or others or ":" in old:
         raise Refuse(
@@ -121,10 +121,15 @@ def _addresses(node: Node, cluster: Cluster) -> tuple[str, str]:
             f"it is unknown which address {node.name} has instead of {old}: allow {move_consent(node, 'NEW_ADDRESS')}"
         )
     interfaces = [name for name, address in facts_of(node, KubeletFacts).addresses if address == new]
-    if not holds(node, new) or all(name.startswith(OF_PODS) for name in interfaces):
+    if not owns_address(node, new) or all(name.startswith(POD_INTERFACES) for name in interfaces):
         raise Refuse(f"{new} is not an address of {node.name}, or it is a virtual IP, or belongs to the pod network")
     if who := next(
-        (n.name for n in cluster.masters if n is not node and (holds(n, old) or new in former(n, cluster))), ""
+        (
+            n.name
+            for n in cluster.masters
+            if n is not node and (owns_address(n, old) or new in former_addresses(n, cluster))
+        ),
+        "",
     ):
         raise Refuse(
             f"{node.name} and {who} have exchanged an address: give one of them an address that was not in use"
@@ -134,7 +139,7 @@ def _addresses(node: Node, cluster: Cluster) -> tuple[str, str]:
     if problem := own_name_problem(node, cluster):
         raise Refuse(problem)
     if not allowed:
-        is_one_of_many = sum(bool(former(each, cluster)) for each in cluster.nodes) > 1
+        is_one_of_many = sum(bool(former_addresses(each, cluster)) for each in cluster.nodes) > 1
         consent = MOVE_ALL if is_one_of_many else move_consent(node, new)
         raise Refuse(f"{node.name} can be moved from {old} to {new}, if it keeps that address", consent)
     return old, new
@@ -142,7 +147,7 @@ def _addresses(node: Node, cluster: Cluster) -> tuple[str, str]:
 
 def _allowed_moves(cluster: Cluster) -> dict[str, str]:
     """Map old to new address for all control plane nodes whose move has consent: they move at the same time."""
-    both = ((former(node, cluster), moves_to(node, cluster)) for node in cluster.masters)
+    both = ((former_addresses(node, cluster), moves_to(node, cluster)) for node in cluster.masters)
     return {old[0]: new[0] for old, new in both if len(old) == len(new) == 1}
 
 
@@ -152,7 +157,7 @@ def _file_args(node: Node, cluster: Cluster, swaps: Mapping[str, str]) -> dict[s
     if kubelet.running and (why := start_problem(node, cluster)):
         raise Refuse(why)
     if node.is_master:
-        keep_keys(node, cluster)
+        refuse_if_last_keys(node, cluster)
     names = {name for each in cluster.masters for name in (each.name, *reported_names(each))}
     return {
         "old": list(swaps),
@@ -213,7 +218,7 @@ def _followed(node: Node, args: Mapping[str, Any]) -> Node:
 
 
 def _plan_follow(node: Node, cluster: Cluster, findings: tuple[Finding, ...]) -> Planned:
-    if former(node, cluster):
+    if former_addresses(node, cluster):
         raise Refuse("this node has another address itself, and must be moved first", later=True)
     found = outdated(node, cluster)
     args = {**_file_args(node, cluster, found), "do": "move", "stopped": list(_CONTROLLERS * node.is_master)}

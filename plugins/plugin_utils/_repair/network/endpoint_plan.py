@@ -5,7 +5,7 @@ from __future__ import annotations
 from typing import Any
 
 from ..._diagnose.network.connections import balancer_pods
-from ..._diagnose.nodes.node_names import holds
+from ..._diagnose.nodes.node_names import owns_address
 from ..._inspect.kubelet.kubelet import KubeletFacts
 from ...model import Cluster, Finding, Node, facts_of
 from ..registry import Planned, Refuse, StepKind, Undoing, register
@@ -51,7 +51,7 @@ def _uses_ipvs(cluster: Cluster) -> bool:
 def _own_address(node: Node, name: str, cluster: Cluster) -> str:
     """Return this control plane node's address if each such node maps the name to itself in /etc/hosts, else ""."""
     others = [(n, n.kubelet.endpoint) for n in cluster.masters if n.kubelet is not None and n.kubelet.endpoint]
-    own = [holds(n, each.address) for n, each in others if each and (each.name, each.source) == (name, "hosts")]
+    own = [owns_address(n, each.address) for n, each in others if each and (each.name, each.source) == (name, "hosts")]
     is_custom = _uses_ipvs(cluster) or (len(own) > 1 and all(own))
     return node.apiserver.address if is_custom and node.is_master and node.apiserver is not None else ""
 

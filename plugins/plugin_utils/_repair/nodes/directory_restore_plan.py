@@ -9,9 +9,9 @@ from typing import Any
 
 from ..._diagnose.controllers.leases import kubelet_version
 from ..._diagnose.edits.mirror_manifest import manifest_of
-from ..._diagnose.nodes.backups import backup_hint, of_when, saved
+from ..._diagnose.nodes.backups import backup_hint, describe_backup, saved
 from ..._diagnose.nodes.lost_directory import ca_key_holders, has_lost_directory
-from ..._diagnose.nodes.node_names import holds
+from ..._diagnose.nodes.node_names import owns_address
 from ..._diagnose.pki.lost_keys import TO_NEW
 from ..._inspect.kubelet.kubelet import KubeletFacts
 from ..._inspect.text.manifests import CONTROL_PLANE
@@ -28,7 +28,7 @@ _CONSEQUENCES = ("apiserver.manifest_broken", "etcd.manifest_broken", "kubelet.n
 def _plan(node: Node, cluster: Cluster, findings: tuple[Finding, ...]) -> Planned:
     kubelet, archived = facts_of(node, KubeletFacts), _archived(node, cluster)
     texts = dict.fromkeys(archived, "") or _mirrored(node, cluster)
-    source = of_when(cluster) if archived else "the mirror pods in the data of etcd"
+    source = describe_backup(cluster) if archived else "the mirror pods in the data of etcd"
     if _GENERATED not in cluster.allow:
         reason, consents = f"the manifests can come from {source}, and admin.conf is made again", [_GENERATED, _ADMIN]
         if ca_key_holders(cluster) == [] and saved(node, cluster) is None:
@@ -48,7 +48,7 @@ def _plan(node: Node, cluster: Cluster, findings: tuple[Finding, ...]) -> Planne
 def _archived(node: Node, cluster: Cluster) -> list[str]:
     """Return the paths of the manifests in the backup, unless the node has moved or was upgraded since."""
     machine, version = saved(node, cluster), kubelet_version(node, cluster).removeprefix("v")
-    if machine is None or not holds(node, *(each[1] for each in machine.addresses)):
+    if machine is None or not owns_address(node, *(each[1] for each in machine.addresses)):
         return []
     if not any(was and version.startswith(was) for path, was in machine.programs.items() if path.endswith("/kubelet")):
         return []

@@ -15,7 +15,7 @@ from urllib.parse import urlsplit
 
 from ansible.errors import AnsibleError
 
-from ..._backup.successor import Request, Successor, without_powers
+from ..._backup.successor import Request, Successor, without_privileged_keys
 from ..._diagnose.nodes.backup_lacks import may_start_empty
 from ..._diagnose.nodes.node_values import address_swaps
 from ..._diagnose.nodes.services import BESIDE, EVENTS, NOT_FROM_PEERS, SETTINGS
@@ -56,7 +56,7 @@ def apply(work: Work, step: Step) -> Iterator[Part]:
     )
     yield work.outcome(answer, step.title)
     if "masters" not in machine.roles:
-        files = without_powers(files, machine, ("etcd-ca",) * is_saved)
+        files = without_privileged_keys(files, machine, ("etcd-ca",) * is_saved)
     if not is_saved:
         files = _adapted(work, step, machine, files, answer)
     yield work.outcome(work.pipe(PUT, _put_args(machine, files, step.args["source"])), step.title)

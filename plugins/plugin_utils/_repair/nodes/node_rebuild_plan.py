@@ -12,9 +12,9 @@ from ..._diagnose.etcd.etcd_membership import reference
 from ..._diagnose.network.lost_addresses import MOVE_ALL, moves_to
 from ..._diagnose.node_gates import clock_problem, is_blank
 from ..._diagnose.nodes.backup_lacks import lacks_of
-from ..._diagnose.nodes.backups import backup_hint, of_when, other_backups, restore_consent, saved
+from ..._diagnose.nodes.backups import backup_hint, describe_backup, other_backups, restore_consent, saved
 from ..._diagnose.nodes.machines import unfit
-from ..._diagnose.nodes.node_names import holds
+from ..._diagnose.nodes.node_names import owns_address
 from ..._diagnose.pki.identity import CAS, ca_of, dispute
 from ..._inspect.backup import BACKUP, Machine
 from ...model import LAYERS, Cluster, Finding, Node
@@ -51,7 +51,9 @@ def _plan(node: Node, cluster: Cluster, findings: tuple[Finding, ...]) -> Planne
         args = {**common, **_backup_args(machine), "source": BACKUP}
         if MOVE_ALL in cluster.allow or moves_to(node, cluster):  # address_move follows
             args["addresses"] = []
-        return Planned(f"rebuild {node.name} from {of_when(cluster)}", args, _consent(node, cluster, is_saved=True))
+        return Planned(
+            f"rebuild {node.name} from {describe_backup(cluster)}", args, _consent(node, cluster, is_saved=True)
+        )
     if peer is None:
         lacks = ", and the backup does not have it" if cluster.backup is not None else ""
         raise Refuse(
@@ -75,7 +77,7 @@ def _consent(node: Node, cluster: Cluster, is_saved: bool = False) -> str:
         lacks = lacks_of(cluster.backup.index.machines) if cluster.backup is not None else []
         notes = "".join(f". Note: {each}" for each in lacks[:5])
         raise Refuse(
-            f"no machine of the control plane has its data. The cluster can return to {of_when(cluster)}:"
+            f"no machine of the control plane has its data. The cluster can return to {describe_backup(cluster)}:"
             " all later changes are lost, and"
             f" pods that were created since are stopped{notes}{other_backups(cluster.backup)}",
             whole,
@@ -125,7 +127,9 @@ def _node_name(node: Node, cluster: Cluster) -> str:
     """Return the name of the Node object at the host's address, which has its labels and taints, or ""."""
     beats = heartbeats(cluster)
     objects = (each for master in cluster.masters if beats and master.controllers for each in master.controllers.nodes)
-    return next((each.name for each in objects if node.login in each.addresses or holds(node, *each.addresses)), "")
+    return next(
+        (each.name for each in objects if node.login in each.addresses or owns_address(node, *each.addresses)), ""
+    )
 
 
 def _shared_manifests(peer: Node, cluster: Cluster) -> list[str]:

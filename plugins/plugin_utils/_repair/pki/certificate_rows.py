@@ -17,7 +17,7 @@ from ..._diagnose.pki.certificates import (
     managed,
     needs_renewal,
     renew_within_on,
-    soon,
+    renewal_threshold,
 )
 from ..._diagnose.pki.identity import dispute
 from ..._diagnose.pki.signers import life_of, signer_elsewhere, with_remote_keys
@@ -59,7 +59,9 @@ def rows_of(node: Node, cluster: Cluster) -> tuple[dict[str, str], dict[str, Ref
     for cert in managed(node):
         try:
             row = _row(cert, node, cluster, with_remote_keys(node, cluster))
-            rows[cert.name] = row.line(soon(cert, renew_within_on(node, cluster)).days, days_of(cert, node, cluster))
+            rows[cert.name] = row.line(
+                renewal_threshold(cert, renew_within_on(node, cluster)).days, days_of(cert, node, cluster)
+            )
         except Refuse as no:
             refused[cert.name] = no
     return rows, refused

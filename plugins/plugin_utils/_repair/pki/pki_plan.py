@@ -17,7 +17,7 @@ from ..._diagnose.pki.certificates import (
     authority_of,
     authority_problem,
     broken,
-    future,
+    is_not_yet_valid,
     lost_admin_conf,
     managed,
     needs_renewal,
@@ -79,7 +79,7 @@ def _plan_renew(node: Node, cluster: Cluster, findings: tuple[Finding, ...]) -> 
         title += f", with new names: {'; '.join(f'{name}: {_bare(new)}' for name, new in added.items())}"
     if problems:
         title += f", except {', '.join(problems)}: {'; '.join(dict.fromkeys(problems.values()))}"
-    unusable = (c.name for c in chosen if broken(c) or future(c, now) or is_foreign(c, node))
+    unusable = (c.name for c in chosen if broken(c) or is_not_yet_valid(c, now) or is_foreign(c, node))
     args = {
         "rows": [rows[c.name] for c in chosen],
         "command": command,
@@ -119,7 +119,7 @@ def _health_args(node: Node, cluster: Cluster, chosen: list[Cert]) -> dict[str, 
     Both are skipped if the node's control plane is down already. An API server that could not be queried is not down.
     """
     facts, api, now = facts_of(node, PkiFacts), node.apiserver, cluster.now
-    if any(broken(c) or c.expired(now) or future(c, now) or _locks_out(c, node) for c in managed(node)):
+    if any(broken(c) or c.expired(now) or is_not_yet_valid(c, now) or _locks_out(c, node) for c in managed(node)):
         return {"working": ""}
     if (unasked := _why_health_unknown(node)) and not waits_for_etcd(node, cluster):
         raise Refuse(

@@ -17,7 +17,7 @@ from ..._inspect.text.scalars import integer
 from ..._inspect.text.yaml_text import dump_yaml
 from ...codec import for_yaml
 
-__all__ = ["COMPONENTS", "KubeadmConfigError", "Seen", "compare", "describe", "text_of"]
+__all__ = ["COMPONENTS", "KubeadmConfigError", "MasterSettings", "compare", "describe", "text_of"]
 
 COMPONENTS = ("kube-apiserver", "kube-controller-manager", "kube-scheduler", "etcd")
 _IMAGE = re.compile(r"(?P<repository>.+)/(?P<name>[^/:]+):(?P<tag>[^:@]+)$")
@@ -36,7 +36,7 @@ class KubeadmConfigError(ValueError):
 
 
 @dataclass(frozen=True)
-class Seen:
+class MasterSettings:
     """The manifests and settings of one master, from which the configuration is reconstructed."""
 
     # the version that the node's kubeadm writes, such as kubeadm.k8s.io/v1beta4
@@ -93,7 +93,7 @@ def _image(pod: Mapping[str, Any], component: str) -> re.Match[str]:
     return found
 
 
-def describe(seen: Seen) -> dict[str, Any]:
+def describe(seen: MasterSettings) -> dict[str, Any]:
     """Build the minimal ClusterConfiguration of this cluster; compare() adds the remaining settings."""
     image = _image(seen.pod("kube-apiserver"), "kube-apiserver")
     tls = seen.flag("kube-apiserver", "tls-cert-file")
@@ -133,7 +133,7 @@ def _first_service_ip(subnets: str) -> str:
     return f"{head}.{int(last) + 1}" if dot and last.isdigit() else ""
 
 
-def _etcd(seen: Seen) -> dict[str, Any]:
+def _etcd(seen: MasterSettings) -> dict[str, Any]:
     if "etcd" in seen.manifests:
         return {"local": {"dataDir": seen.flag("etcd", "data-dir", "/var/lib/etcd")}}
     flags = {"caFile": "etcd-cafile", "certFile": "etcd-certfile", "keyFile": "etcd-keyfile"}
@@ -141,7 +141,7 @@ def _etcd(seen: Seen) -> dict[str, Any]:
     return {"external": {"endpoints": seen.flag("kube-apiserver", "etcd-servers").split(","), **files}}
 
 
-def text_of(config: Mapping[str, Any], seen: Seen) -> str:
+def text_of(config: Mapping[str, Any], seen: MasterSettings) -> str:
     """Return kubeadm's input as YAML: the ClusterConfiguration, and an InitConfiguration that is not stored."""
     node = {
         "apiVersion": seen.api_version,
@@ -156,7 +156,7 @@ def text_of(config: Mapping[str, Any], seen: Seen) -> str:
 
 
 def compare(
-    config: Mapping[str, Any], seen: Seen, generated: Mapping[str, str]
+    config: Mapping[str, Any], seen: MasterSettings, generated: Mapping[str, str]
 ) -> tuple[dict[str, Any], tuple[str, ...], tuple[str, ...]]:
     """Compare the running manifests with those that kubeadm generated from `config`, by component.
 

@@ -10,7 +10,7 @@ from ..._transport.answer import Answer
 from ...model import Step
 from ..step_report import Part
 from ..work import StepRefused, Work
-from .kubeadm_config import COMPONENTS, KubeadmConfigError, Seen, compare, describe, text_of
+from .kubeadm_config import COMPONENTS, KubeadmConfigError, MasterSettings, compare, describe, text_of
 
 __all__ = ["apply"]
 
@@ -22,7 +22,7 @@ def apply(work: Work, step: Step) -> Iterator[Part]:
     shown = work.pipe("api.sh kubeadm_config_seen.sh", args)
     yield work.outcome(shown, step.title)
     values = shown.values
-    seen = Seen(
+    seen = MasterSettings(
         values.get("version", ""),
         _manifests(shown),
         work.host,
@@ -46,7 +46,9 @@ def apply(work: Work, step: Step) -> Iterator[Part]:
     yield done.then(Part(lines=tuple(f"{note}: {'; '.join(items)}" for note, items in notes.items() if items)))
 
 
-def _proven(work: Work, seen: Seen, args: dict[str, Any], title: str) -> tuple[dict[str, Any], tuple[str, ...]]:
+def _proven(
+    work: Work, seen: MasterSettings, args: dict[str, Any], title: str
+) -> tuple[dict[str, Any], tuple[str, ...]]:
     """Return a configuration from which kubeadm generates the running manifests, and the settings it cannot hold."""
     config = describe(seen)
     lacked: tuple[str, ...] = ()
@@ -67,6 +69,6 @@ def _manifests(answer: Answer) -> dict[str, str]:
     return {c: base64.b64decode(answer.values[c]).decode() for c in COMPONENTS if c in answer.values}
 
 
-def _with(args: dict[str, Any], config: dict[str, Any], seen: Seen) -> dict[str, Any]:
+def _with(args: dict[str, Any], config: dict[str, Any], seen: MasterSettings) -> dict[str, Any]:
     text = base64.b64encode(text_of(config, seen).encode()).decode()
     return {**args, "config": text, "etcd": "yes" if "etcd" in seen.manifests else ""}

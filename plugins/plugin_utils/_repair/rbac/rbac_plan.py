@@ -9,12 +9,12 @@ from typing import Any
 from ..._diagnose.etcd.etcd_membership import reference
 from ..._diagnose.pki.auth_config import missing_authorities
 from ..._diagnose.pki.identity import CAS, dispute
-from ..._diagnose.rbac.rbac import SHOWN, RbacView, some, view
+from ..._diagnose.rbac.rbac import SHOWN, RbacView, short_list, view
 from ..._inspect.kubelet.kubelet import settings_in
 from ..._inspect.rbac.rbac_defaults import Meaning
 from ..._inspect.text.flags import flag_values
 from ...model import Cluster, Finding, Node
-from ..apiserver.apiserver_plan import asking_args, common_server, keep_keys, restart_args
+from ..apiserver.apiserver_plan import asking_args, common_server, refuse_if_last_keys, restart_args
 from ..registry import Case, Planned, Refuse, StepKind, Undoing, critical, register
 
 __all__ = ["admin_args"]
@@ -72,7 +72,7 @@ def _plan_bootstrap(node: Node, cluster: Cluster, findings: tuple[Finding, ...])
         raise Refuse(_SILENT, later=True)
     if node.etcd is not None and node.etcd.linearizable is False and reference(cluster) is None:
         raise Refuse("no etcd member reaches a quorum, so kube-apiserver would not start again", later=True)
-    keep_keys(node, cluster)
+    refuse_if_last_keys(node, cluster)
     args = restart_args(node, cluster, ("kube-apiserver",))
     others = [m for m in cluster.masters if m.name != node.name and m.apiserver is not None and m.apiserver.listening]
     gap = "" if others else " (there is no other one, so the API is unavailable meanwhile)"
@@ -113,7 +113,7 @@ def _plan_objects(node: Node, cluster: Cluster, findings: tuple[Finding, ...]) -
         kubelet_config=node.kubelet.config.path if node.kubelet and node.kubelet.config else "",
     )
     names = tuple(dict.fromkeys(key.partition(" ")[2] for key in seen.kubeadm))
-    return Planned(f"recreate objects of kubeadm: {some(names)}", args)
+    return Planned(f"recreate objects of kubeadm: {short_list(names)}", args)
 
 
 def _plan_auth_config(node: Node, cluster: Cluster, findings: tuple[Finding, ...]) -> Planned:

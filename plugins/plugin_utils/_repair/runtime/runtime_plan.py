@@ -20,7 +20,7 @@ from ..._inspect.runtime.runtime import RuntimeFacts
 from ...model import Cluster, Finding, Node, facts_of
 from ..edits.hand_written import is_hand_written, need_consent
 from ..etcd.etcd_start import unheld
-from ..host.host_plan import runtime_runs
+from ..host.host_plan import with_running_runtime
 from ..registry import Case, Planned, Refuse, StepKind, Undoing, critical, register
 
 __all__ = ["RUNTIME_CONFIG", "RUNTIME_START", "plan_database"]
@@ -109,7 +109,7 @@ def _effect_config(node: Node, args: Mapping[str, Any]) -> Node:
     config = FileFact(
         str(args.get("path", "")), "ok", len(content.encode()), str(args.get("mode", "")), content=content
     )
-    return runtime_runs(
+    return with_running_runtime(
         replace(node, runtime=replace(facts_of(node, RuntimeFacts), config=config, config_problem="", config_fault=""))
     )
 
@@ -191,7 +191,7 @@ def plan_database(node: Node, cluster: Cluster, findings: tuple[Finding, ...]) -
 def _effect_database(node: Node, args: Mapping[str, Any]) -> Node:
     if node.kubelet is not None:
         node = replace(node, kubelet=replace(node.kubelet, needs=replace(node.kubelet.needs, errors=(), pods=Pods())))
-    return runtime_runs(replace(node, runtime=replace(facts_of(node, RuntimeFacts), crashes=())))
+    return with_running_runtime(replace(node, runtime=replace(facts_of(node, RuntimeFacts), crashes=())))
 
 
 register(
@@ -289,7 +289,7 @@ def _effect_start(node: Node, args: Mapping[str, Any]) -> Node:
     facts = facts_of(node, RuntimeFacts)
     shim = replace(facts.shim_unit, active="active", result="success") if facts.shim_unit else None
     runs = facts.shim_runs or bool(args.get("shim"))
-    return runtime_runs(replace(node, runtime=replace(facts, shim_unit=shim, shim_runs=runs)))
+    return with_running_runtime(replace(node, runtime=replace(facts, shim_unit=shim, shim_runs=runs)))
 
 
 def _by_a_start(finding: Finding, node: Node, cluster: Cluster) -> bool:

@@ -26,7 +26,7 @@ with suppress(ImportError):  # ansible-core depends on it; only ansible-test imp
     from cryptography.hazmat.primitives import hashes, serialization
     from cryptography.hazmat.primitives.asymmetric import rsa
 
-__all__ = ["Keyring", "KeyringError", "printed_rules"]
+__all__ = ["Keyring", "KeyringError", "fingerprinted_rules"]
 
 
 class KeyringError(Exception):
@@ -116,7 +116,9 @@ class Keyring:
         for (host, path), content in self._files.items():
             current = self._current[host] == path
             try:
-                found.append(Candidate(host, path, current, printed_rules(_document(content)), union=MARK in content))
+                found.append(
+                    Candidate(host, path, current, fingerprinted_rules(_document(content)), union=MARK in content)
+                )
             except ConfigRefused:
                 # The check that reads it without keys reports the reason; this message could contain a key.
                 found.append(Candidate(host, path, current, problem="kube-apiserver does not accept it"))
@@ -128,7 +130,7 @@ class Keyring:
         for content in self._files.values():
             try:
                 document = _document(content)
-                printed_rules(document)
+                fingerprinted_rules(document)
             except ConfigRefused:
                 continue
             for provider, secret in _secrets(document):
@@ -144,7 +146,7 @@ def _document(content: bytes) -> Any:
     return read_document(content.decode("utf-8", errors="replace"))
 
 
-def printed_rules(document: Any) -> tuple[Rule, ...]:
+def fingerprinted_rules(document: Any) -> tuple[Rule, ...]:
     """Return a configuration's rules with fingerprints for keys, as the probe does. Raise ConfigRefused if invalid."""
     return rules_of(_fingerprinted(document))
 

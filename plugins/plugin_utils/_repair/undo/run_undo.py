@@ -24,7 +24,7 @@ from .object_undo import object_changes
 from .undo import CERTIFICATES, FileChange, Undo, changes_of, objects_of, title_of, undo_of, with_etcd
 from .undo_by_time import completed
 
-__all__ = ["SCRIPTS", "apply", "kept", "read", "undo_in", "words"]
+__all__ = ["SCRIPTS", "apply", "describe_changes", "kept", "read", "undo_in"]
 
 SCRIPTS = "kubelet_lib.sh run_undo.sh"
 _OBJECTS = "api.sh x509.sh admin.sh object_lib.sh object_undo.sh"
@@ -186,7 +186,7 @@ def _certificates(work: Work, step: Step, cluster: Cluster) -> Iterator[Part]:
         work.KIND = own
 
 
-def words(undo: Undo) -> list[str]:
+def describe_changes(undo: Undo) -> list[str]:
     """Describe each change that the undo makes."""
     found = ["restore the earlier certificates of the control plane"] if undo.certificates else []
     found += [

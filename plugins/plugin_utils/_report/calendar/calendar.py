@@ -9,7 +9,7 @@ from datetime import datetime, timedelta
 from typing import Literal
 
 from ..._diagnose.node_gates import expected_down
-from ..._diagnose.pki.certificates import future, renew_within, rotation_is_late, soon
+from ..._diagnose.pki.certificates import is_not_yet_valid, renew_within, renewal_threshold, rotation_is_late
 from ..._inspect.pki.certificates import Cert
 from ..._inspect.pki.pki import PkiFacts
 from ...model import Cluster, Node
@@ -209,9 +209,9 @@ def _state(cert: Cert, now: datetime, within: timedelta, owner: Owner) -> tuple[
         return "expired", reason
     if reason:
         return "unreadable", reason
-    if future(cert, now):
+    if is_not_yet_valid(cert, now):
         return "not_yet_valid", f"it is not valid before {cert.not_before:%Y-%m-%d %H:%M} UTC"
-    if cert.not_after is None or cert.not_after - now > soon(cert, within):
+    if cert.not_after is None or cert.not_after - now > renewal_threshold(cert, within):
         return "ok", ""
     on_time = owner.who == KUBELET and not rotation_is_late(cert, now)
     return ("ok" if on_time else "near"), ""

@@ -12,7 +12,7 @@ from ..._diagnose.pki.certificates import (
     authority_problem,
     broken,
     expires_with_its_ca,
-    future,
+    is_not_yet_valid,
     needs_renewal,
     renew_within,
 )
@@ -135,7 +135,7 @@ def of_shown(served: Served) -> Owner:
 def of_client(cert: Cert, kubelet: KubeletFacts, cluster: Cluster) -> Owner:
     """Return who renews the kubelet's client certificate."""
     keyless = _no_signer(cluster)
-    if unusable(cert) or cert.expired(cluster.now) or future(cert, cluster.now):
+    if unusable(cert) or cert.expired(cluster.now) or is_not_yet_valid(cert, cluster.now):
         return Owner(OPERATOR, keyless) if keyless else Owner(REPAIR)
     if not kubelet.rotates:
         return Owner(OPERATOR, keyless) if keyless else Owner(RENEW, "rotateCertificates is off")

@@ -9,7 +9,7 @@ from ..changes_text import diff_of
 from ..node_ranges import NodeNames
 from ..what_changed import NodeChanges
 
-__all__ = ["Moment", "Past", "pasts"]
+__all__ = ["Moment", "Past", "change_timelines"]
 
 _DIFFERENCES = 60  # the most differences to show for one file
 
@@ -31,7 +31,7 @@ class Past(NamedTuple):
     moments: list[Moment]
 
 
-def pasts(nodes: Iterable[NodeChanges], names: NodeNames) -> list[Past]:
+def change_timelines(nodes: Iterable[NodeChanges], names: NodeNames) -> list[Past]:
     """Return one timeline per group of nodes with the same changes, leaving out nodes without any."""
     alike: dict[tuple[object, ...], tuple[list[Moment], list[str]]] = {}
     for node in nodes:

@@ -25,7 +25,7 @@ from ..next_steps import next_steps
 from ..report import end, not_attempted, repairs_title, tone, verdict
 from ..terminal import command, plain
 from ..what_changed import what_changed
-from .changes import Past, pasts
+from .changes import Past, change_timelines
 from .expiries import Expiries, expiries
 from .overview import Overview, overview
 from .timeline import Timeline, timeline
@@ -128,7 +128,7 @@ def page_of(
         to_do=[(text, _shell(words)) for text, words in next_steps(judgement, cluster, done or (), inside, again)],
         cluster=overview(*observed, writer.names),
         problems=writer.problems(judgement),
-        changes=pasts(what_changed(*observed), writer.names),
+        changes=change_timelines(what_changed(*observed), writer.names),
         forecast=writer.forecast(judgement.forecast) if judgement.forecast else [],
         unknown=writer.could_not_tell(judgement),
         plan=plan,

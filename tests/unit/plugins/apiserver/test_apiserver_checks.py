@@ -27,7 +27,7 @@ from ansible_collections.kuberevive.cluster.plugins.plugin_utils._inspect.pki.pk
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._repair.apiserver.apiserver_plan import restart_args
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._repair.plan import plan
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._repair.registry import KINDS, Planned, Refuse, load
-from ansible_collections.kuberevive.cluster.plugins.plugin_utils._repair.restarts import secured
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._repair.restarts import guard_restart
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils.model import Refusal, Step
 
 
@@ -106,7 +106,7 @@ def test_no_backoff_is_ended_by_stopping_a_kubelet_for_good(can_start: bool) -> 
     load()
     kubelet = replace(parsed_kubelet(running=True), config_kind_ok=can_start)
     given = cluster(m1={"apiserver": held_back(), "kubelet": kubelet})
-    assert isinstance(secured(work.planned("kubelet_backoff_reset", {}), given, (), ()), Step) is can_start
+    assert isinstance(guard_restart(work.planned("kubelet_backoff_reset", {}), given, (), ()), Step) is can_start
     assert bool(restart_args(given.node("m1"), given, ("kube-apiserver",))["may_reset"]) is can_start
 
 
@@ -115,7 +115,7 @@ def test_no_backoff_is_ended_by_a_kubelet_that_would_be_another_node(change: dic
     load()
     healthy = captured("current", "healthy")
     given = changed(healthy, "m1", "kubelet", **change)
-    assert isinstance(secured(work.planned("kubelet_backoff_reset", {}), given, (), ()), Refusal)
+    assert isinstance(guard_restart(work.planned("kubelet_backoff_reset", {}), given, (), ()), Refusal)
     assert [restart_args(c.node("m1"), c, ("kube-apiserver",))["may_reset"] for c in (healthy, given)] == ["yes", ""]
 
 

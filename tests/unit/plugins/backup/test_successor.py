@@ -17,7 +17,10 @@ from ansible_collections.kuberevive.cluster.plugins.plugin_utils._backup.pems im
     keys_in,
     pair_problems,
 )
-from ansible_collections.kuberevive.cluster.plugins.plugin_utils._backup.successor import Successor, without_powers
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._backup.successor import (
+    Successor,
+    without_privileged_keys,
+)
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._inspect.backup import Machine, Pair
 
 NOW = datetime.now(timezone.utc)
@@ -143,7 +146,7 @@ def test_a_worker_gets_no_key_of_an_administrator_or_a_ca(group):
         "/sa.key": pair("CN=nobody")[1],
         "/proxy.conf": kubeconfig(*pair("CN=system:kube-proxy")),
     }
-    kept = without_powers([(entry(path, data), data) for path, data in files.items()], Machine("w1"))
+    kept = without_privileged_keys([(entry(path, data), data) for path, data in files.items()], Machine("w1"))
     assert [each.path for each, _ in kept] == ["/ca.crt", "/proxy.conf"]
 
 

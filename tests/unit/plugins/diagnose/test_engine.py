@@ -185,7 +185,7 @@ def test_a_finding_has_the_first_repair_that_is_for_it(kinds: dict[str, registry
         Finding("host.c", "m1", "info", "c"),
         Finding("host.d", "elsewhere", "critical", "d"),
     )
-    answered = registry.answered(cluster(node("m1")), findings)
+    answered = registry.with_repairs(cluster(node("m1")), findings)
     named = [("early", "host.a"), ("late", ""), ("early", ""), ("", ""), ("", "")]
     assert [(f.repair, f.consent) for f in answered] == named
 
@@ -196,7 +196,7 @@ def test_a_choice_of_repair_that_fails_is_reported_and_costs_no_other(kinds: dic
 
     kinds["late"] = replace(kinds["late"], answers=(registry.Case("host.a", when=crash), "host.b"))
     findings = (Finding("host.a", "m1", "critical", "a"), Finding("host.b", "m1", "critical", "b"))
-    first, second = registry.answered(cluster(node("m1")), findings)
+    first, second = registry.with_repairs(cluster(node("m1")), findings)
     assert first.repair == ""
     assert "the repair for this finding could not be determined: ZeroDivisionError: by mistake" in first.evidence[-1]
     assert second.repair == "late"

@@ -18,7 +18,10 @@ from ansible_collections.kuberevive.cluster.plugins.plugin_utils._repair.edits.c
     usual_flags,
     usual_lines,
 )
-from ansible_collections.kuberevive.cluster.plugins.plugin_utils._repair.edits.config_ways import Trouble, ways_of
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._repair.edits.config_ways import (
+    ConfigProblem,
+    revert_candidates,
+)
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._repair.edits.hand_written import main_file
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._repair.edits.line_changes import (
     NotApplicable,
@@ -45,7 +48,10 @@ def ways(component, text, key="", message="", *, differences=(), source="mirror_
     references = (Reference(source, "m2", ("/f",), tuple(differences)),) if differences else ()
     changes = Changes((file, *files), references=references, recent=("/f",))
     usual = usual_flags(node, component), tuple(usual_lines(node, component))
-    return [way.texts["/f"] for way in ways_of(Trouble(changes, Failure(component, message, places=places), *usual))]
+    return [
+        way.texts["/f"]
+        for way in revert_candidates(ConfigProblem(changes, Failure(component, message, places=places), *usual))
+    ]
 
 
 def line_of(text, word):

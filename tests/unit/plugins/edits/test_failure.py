@@ -9,7 +9,7 @@ from builders.captured import captured, changed
 
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._diagnose.edits.failure_conditions import EXAMINATIONS
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._diagnose.edits.failure_rules import Rule, match, rules
-from ansible_collections.kuberevive.cluster.plugins.plugin_utils._inspect.edits.ending import Ending, OnNode, Run
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._inspect.edits.ending import Ending, PathState, Run
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._run.judgement import judged
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils.model import Cluster, Finding
 
@@ -29,7 +29,7 @@ def _first(message: str, file_changed: int = -100) -> Finding:
     api = cluster.node("m1").apiserver
     text = api.manifest.content.replace("- kube-apiserver\n", f"- kube-apiserver\n    - --token-auth-file={TOKENS}\n")
     run = Run((f'"command failed" err="{message}"',), api.now - 1, api.now, 1)
-    ending = Ending((run,), {TOKENS: OnNode(api.now + file_changed, "-rw-------")})
+    ending = Ending((run,), {TOKENS: PathState(api.now + file_changed, "-rw-------")})
     manifest = replace(api.manifest, content=text)
     down = changed(cluster, "m1", "apiserver", listening=False, started=0, manifest=manifest, ending=ending)
     return judged(down).findings[0]

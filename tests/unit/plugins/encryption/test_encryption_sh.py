@@ -29,7 +29,7 @@ from ansible_collections.kuberevive.cluster.plugins.plugin_utils._repair.encrypt
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._repair.transfer.keyring import (
     Keyring,
     KeyringError,
-    printed_rules,
+    fingerprinted_rules,
 )
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._transport.answer import Answer
 
@@ -243,7 +243,7 @@ def test_the_union_opens_everything_and_the_single_key_only_its_own() -> None:
     keyring._current["m1"] = "f"
     base = making.base_of(keyring.candidates(), opened)
     assert base is not None
-    keep = making.keeper(base)
+    keep = making.write_key_of(base)
     assert keep == ("aescbc", "key1", prints[KEY])
     content = making.transition_config(keyring.document("m1", "f"), opened, keys)
     keyring._files["m1", "f"] = content
@@ -252,7 +252,7 @@ def test_the_union_opens_everything_and_the_single_key_only_its_own() -> None:
     reported = [(p.kind, [k.fingerprint for k in p.keys]) for p in again.rules[0].providers]
     assert reported == [("aescbc", [prints[KEY]]), ("aescbc", [prints[OTHER]]), ("identity", [])]
     assert making.transition_config(keyring.document("m1", "f"), opened, keys) == content
-    left = printed_rules(yaml.safe_load(making.final_config(keyring.document("m1", "f"), keep)))
+    left = fingerprinted_rules(yaml.safe_load(making.final_config(keyring.document("m1", "f"), keep)))
     assert [(p.kind, len(p.keys)) for p in left[0].providers] == [("aescbc", 1), ("identity", 0)]
 
 
@@ -260,7 +260,7 @@ def test_the_key_that_stays_is_one_of_that_name() -> None:
     document = yaml.safe_load(configuration(KEY))
     aescbc = document["resources"][0]["providers"][0]["aescbc"]["keys"]
     aescbc.append({"name": "key2", "secret": aescbc[0]["secret"]})
-    left = printed_rules(
+    left = fingerprinted_rules(
         yaml.safe_load(making.final_config(document, ("aescbc", "key2", hashlib.sha256(KEY).hexdigest())))
     )
     assert [k.name for k in left[0].providers[0].keys] == ["key2"]

@@ -12,9 +12,9 @@ from builders.parsed import parsed_apiserver, parsed_etcd, parsed_kubelet, parse
 from builders.plans import tried
 
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._diagnose.encryption.encryption import (
-    last_keys,
+    proven_config,
     ranges,
-    truth,
+    why_restart_loses_keys,
 )
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._inspect.encryption.encryption import (
     Candidate,
@@ -144,7 +144,7 @@ def test_a_key_that_is_only_in_a_copy_beside_it() -> None:
 def test_mixed_keys_need_consent_and_explain_themselves_by_the_differing_one() -> None:
     reported = (rules(A), rules(A), rules(B))
     seen = cluster(proof({A: 40, B: 3}, *reported), *reported)
-    assert truth(seen).mixed
+    assert proven_config(seen).mixed
     found, output, _ = outcome(seen)
     assert found == {"key_differs@m3", "mixed_keys@m1"}
     assert "m3" not in output  # nothing is copied over a key that something was written with
@@ -214,7 +214,10 @@ def test_a_key_that_was_not_read_may_be_the_one_of_the_closed_records() -> None:
     assert all("none of the keys that were read decrypts 500 records" in output[host] for host in output)
     unusual = proof({A: 3}, rules(A), rules(A), closed_count=500)
     unusual = replace(unusual, candidates=(*unusual.candidates, Candidate("m3", PATH, True, problem="no")))
-    assert "m3: /data/kubernetes/secrets.conf cannot be parsed" in truth(cluster(unusual, rules(A), rules(A), None)).why
+    assert (
+        "m3: /data/kubernetes/secrets.conf cannot be parsed"
+        in proven_config(cluster(unusual, rules(A), rules(A), None)).why
+    )
 
 
 @pytest.mark.parametrize(
@@ -223,8 +226,8 @@ def test_a_key_that_was_not_read_may_be_the_one_of_the_closed_records() -> None:
 def test_what_a_plugin_encrypts_or_nothing_encrypts_has_to_be_readable_as_well(other: KeyRecords) -> None:
     bare = (Rule(("secrets",), (Provider("aescbc", (Key("key1", A),)),)),)
     reported = (bare, bare, rules(B))
-    assert truth(cluster(proof({A: 40}, *reported), *reported)).candidate is not None
-    found = truth(cluster(proof({A: 40}, *reported, others=(other,)), *reported))
+    assert proven_config(cluster(proof({A: 40}, *reported), *reported)).candidate is not None
+    found = proven_config(cluster(proof({A: 40}, *reported, others=(other,)), *reported))
     assert found.candidate is None
     assert found.mixed
 
@@ -252,7 +255,7 @@ def test_what_a_union_would_not_do_justice_to_is_not_merged(
 ) -> None:
     known = proof({A: 40, B: 3}, *reported, others=others)
     seen = cluster(known, *reported, allow=("apiserver.encryption_mixed_keys",))
-    assert truth(seen).mixed
+    assert proven_config(seen).mixed
     _, refusals = plan(seen, judge(seen, ("apiserver",))[0])
     assert [why in r.reason for r in refusals if r.kind == "encryption_rewrite"] == [True]
 
@@ -378,8 +381,8 @@ def test_an_api_server_that_may_have_the_only_copy_of_a_key_is_not_restarted() -
     closed = proof({A: 40}, rules(A), rules(A), rules(B), closed_count=7)
     for known, refused in ((closed, True), (replace(closed, closed_count=0), False), (None, True)):
         subject = Cluster(nodes, NOW, encryption=known)
-        assert ("only this process may still have their key" in last_keys(lost, subject)) is refused
-        assert last_keys(nodes[0], subject) == ""
+        assert ("only this process may still have their key" in why_restart_loses_keys(lost, subject)) is refused
+        assert why_restart_loses_keys(nodes[0], subject) == ""
         bootstrap = tried(registry.KINDS["rbac_bootstrap"].plan, lost, subject)
         assert isinstance(bootstrap, registry.Refuse) is refused
         saved = replace(subject, allow=frozenset(("apiserver.encryption_keys_lost",)))

@@ -8,7 +8,7 @@ from pathlib import Path
 from builders.probe_functions import probe_section, tool
 
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._inspect.etcd.etcd_content import Resource, resources
-from ansible_collections.kuberevive.cluster.plugins.plugin_utils._inspect.etcd.etcd_gateway import content, reply, split
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._inspect.etcd.etcd_gateway import hash_of, reply, split
 
 KEYS = {
     **{f"/registry/secrets/default/helm.{n}": 3000 for n in range(25)},
@@ -57,4 +57,4 @@ def test_an_error_of_curl_does_not_spoil_the_answer_before_it() -> None:
     error, first, rest = "curl: (7) Failed to connect", answer(1, 7), f"\n@http=000\n{answer(3, 8)}"
     for at in range(len(first) + 1):
         found = [reply(each) for each in split(f"{first[:at]}{error}\n{first[at:]}{rest}")]
-        assert [(content(each), each.error) for each in found] == [("7@5", ""), ("", error), ("8@5", "")], at
+        assert [(hash_of(each), each.error) for each in found] == [("7@5", ""), ("", error), ("8@5", "")], at

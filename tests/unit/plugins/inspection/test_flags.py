@@ -119,7 +119,7 @@ def test_a_flag_is_changed_with_the_word_behind_it(profile: str) -> None:
 def test_kubeadms_memory_is_reported_from_both_alike(profile: str) -> None:
     plain = manifests(cluster_of(captured_answers(profile)))
     seen = [
-        kubeadm_config.Seen("kubeadm.k8s.io/v1beta3", each_form, "m1", "https://lb:6443", "cluster.local", ())
+        kubeadm_config.MasterSettings("kubeadm.k8s.io/v1beta3", each_form, "m1", "https://lb:6443", "cluster.local", ())
         for each_form in (plain, {name: with_separate_values(text) for name, text in plain.items()})
     ]
     ranges = [s.flag("kube-apiserver", "service-cluster-ip-range") for s in seen]

@@ -22,7 +22,7 @@ from cryptography.x509.oid import ExtendedKeyUsageOID, NameOID
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._diagnose.kubelet.serving_csr import (
     Expected,
     approval,
-    newest_right,
+    newest_approvable,
     objection,
 )
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._inspect.kubelet.csr import (
@@ -123,7 +123,7 @@ def test_everything_else_is_left_alone(request_: ServingRequest, phrase: str) ->
 
 def test_the_newest_that_the_kubelet_still_waits_for_is_chosen() -> None:
     def chosen(*requests: ServingRequest, began: float = 10, seen: tuple[str, ...] = ()) -> str:
-        found = newest_right(requests, W1, NOW - dt.timedelta(minutes=began), NOW, seen)
+        found = newest_approvable(requests, W1, NOW - dt.timedelta(minutes=began), NOW, seen)
         return found.name if found else ""
 
     forged = asked(pem((x509.DNSName("api"),)), minutes=1, name="forged")

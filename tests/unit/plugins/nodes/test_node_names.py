@@ -16,8 +16,8 @@ from builders.plans import tried
 from builders.sh_files import sh_file
 
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._diagnose.nodes.node_names import (
-    holds,
     name_to_sign,
+    owns_address,
     taken,
 )
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._inspect.controllers.controllers import (
@@ -259,20 +259,24 @@ def outcomes(given: Cluster) -> dict[tuple[str, str], str]:
 
 def test_an_address_is_a_nodes_or_not_or_it_is_unknown() -> None:
     w1 = node("w1", addresses=(("eth0", "10.77.0.21"), ("eth0", "fd00::21")))
-    assert holds(w1, "10.77.0.21") is True
-    assert holds(w1, "10.77.0.22", "FD00:0::0021") is True
-    assert holds(w1, "10.77.0.22") is False
+    assert owns_address(w1, "10.77.0.21") is True
+    assert owns_address(w1, "10.77.0.22", "FD00:0::0021") is True
+    assert owns_address(w1, "10.77.0.22") is False
     cut = node("w1", addresses_cut=True)
-    assert (holds(cut, "10.77.0.21"), holds(cut, "10.77.0.22")) == (True, None)
-    assert holds(node("w1", addresses=()), "10.77.0.21") is None
-    assert holds(Node("w1", ("workers",)), "10.77.0.21") is None
+    assert (owns_address(cut, "10.77.0.21"), owns_address(cut, "10.77.0.22")) == (True, None)
+    assert owns_address(node("w1", addresses=()), "10.77.0.21") is None
+    assert owns_address(Node("w1", ("workers",)), "10.77.0.21") is None
 
 
 def test_a_virtual_ip_that_is_here_now_does_not_tell_who_its_holder_is() -> None:
     vip = "10.77.0.100"
     both = (("eth0", "10.77.0.12"), ("eth0", vip))
     m2 = node("worker-c", "m1", addresses=both, floating=(vip,))
-    assert (holds(m2, vip), holds(m2, "10.77.0.12", vip), holds(m2, "10.77.0.13")) == (None, True, False)
+    assert (owns_address(m2, vip), owns_address(m2, "10.77.0.12", vip), owns_address(m2, "10.77.0.13")) == (
+        None,
+        True,
+        False,
+    )
     # A Node object that was made while its kubelet saw the virtual IP first.
     given = cluster(node("m2"), m2, output=node_objects(NodeObject("m1", "True", addresses=(vip,)), *objects("m2")))
     assert f"{vip} on worker-c looks like a virtual IP" in name_to_sign(m2, given)[1]

@@ -11,7 +11,7 @@ import yaml
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._repair.rbac.kubeadm_config import (
     COMPONENTS,
     KubeadmConfigError,
-    Seen,
+    MasterSettings,
     compare,
     describe,
     text_of,
@@ -51,10 +51,10 @@ def mounted(component: str, path: str) -> str:
 
 
 GENERATED = {component: manifest(component) for component in COMPONENTS}
-SEEN = Seen("kubeadm.k8s.io/v1beta4", GENERATED, "m1", "https://api.example.org:6443", "cluster.local", NAMES)
+SEEN = MasterSettings("kubeadm.k8s.io/v1beta4", GENERATED, "m1", "https://api.example.org:6443", "cluster.local", NAMES)
 
 
-def seen(component: str, text: str) -> Seen:
+def seen(component: str, text: str) -> MasterSettings:
     return replace(SEEN, manifests={**GENERATED, component: text})
 
 
@@ -183,7 +183,7 @@ def test_what_no_configuration_keeps_is_named() -> None:
         (seen("kube-apiserver", manifest("kube-apiserver", "--tls-cert-file=")), "has no --tls-cert-file"),
     ],
 )
-def test_what_cannot_be_told(there: Seen, phrase: str) -> None:
+def test_what_cannot_be_told(there: MasterSettings, phrase: str) -> None:
     with pytest.raises(KubeadmConfigError, match=phrase):
         describe(there)
 

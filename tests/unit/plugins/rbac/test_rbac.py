@@ -21,9 +21,9 @@ from ansible_collections.kuberevive.cluster.plugins.plugin_utils._inspect.rbac.r
 )
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._inspect.rbac.rbac_defaults import (
     atoms,
-    covered,
     defaults_of,
     minor_of,
+    uncovered,
 )
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._inspect.records import Output, Section
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._repair.plan import plan
@@ -48,7 +48,7 @@ def test_between_two_versions_only_what_both_have_is_expected() -> None:
     for minor in (33, 36):
         there = defaults_of(minor).bootstrap
         assert set(defaults.bootstrap) <= set(there)
-        assert [k for k, m in defaults.bootstrap.items() if covered(atoms(m), atoms(there[k]))] == []
+        assert [k for k, m in defaults.bootstrap.items() if uncovered(atoms(m), atoms(there[k]))] == []
     assert set(defaults.bootstrap) == set(defaults_of(33).bootstrap) & set(defaults_of(36).bootstrap)
 
 
@@ -80,9 +80,11 @@ def test_minor_of_a_version(text: str, minor: int | None) -> None:
 
 def test_a_star_covers_every_word_in_its_place() -> None:
     all_of = frozenset([("res", "*", "*", "*", "*"), ("url", "*", "*")])
-    assert covered([("res", "apps", "deployments", "*", "get"), ("url", "/livez", "get")], all_of) == ()
+    assert uncovered([("res", "apps", "deployments", "*", "get"), ("url", "/livez", "get")], all_of) == ()
     some = frozenset([("res", "", "pods", "web", "get"), ("url", "/healthz/*", "get")])
-    lacks = covered([("res", "", "pods", "*", "get"), ("url", "/healthz/etcd", "get"), ("url", "/livez", "get")], some)
+    lacks = uncovered(
+        [("res", "", "pods", "*", "get"), ("url", "/healthz/etcd", "get"), ("url", "/livez", "get")], some
+    )
     assert lacks == (("res", "", "pods", "*", "get"), ("url", "/livez", "get"))
 
 

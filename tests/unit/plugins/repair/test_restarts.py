@@ -18,7 +18,7 @@ from ansible_collections.kuberevive.cluster.plugins.plugin_utils._diagnose.start
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._inspect.pods.pod_needs import NamedFile
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._inspect.records import FileFact
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._repair import registry
-from ansible_collections.kuberevive.cluster.plugins.plugin_utils._repair.restarts import RESTARTS, secured
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._repair.restarts import RESTARTS, guard_restart
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._repair.work import StepRefused
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._run.judgement import judged
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._sh.files import read_script, script_path
@@ -82,13 +82,13 @@ def test_a_healthy_master_lacks_nothing(situation):
 )
 def test_a_restart_is_refused_with_what_is_missing(kind, args, broken, said):
     step = planned(kind, args)
-    assert secured(step, healthy(), (), ()) == step
-    assert said in secured(step, broken(), (), ()).reason
+    assert guard_restart(step, healthy(), (), ()) == step
+    assert said in guard_restart(step, broken(), (), ()).reason
 
 
 def test_a_rolling_restart_minds_all_masters():
     cluster = without_file("m3", "kube-apiserver", "/etc/audit.yaml")
-    assert "kube-apiserver of m3" in secured(planned("encryption_rewrite", {}), cluster, (), ()).reason
+    assert "kube-apiserver of m3" in guard_restart(planned("encryption_rewrite", {}), cluster, (), ()).reason
 
 
 def test_the_missing_file_comes_before_the_restart():
@@ -108,8 +108,8 @@ def test_the_kubelet_keeps_running_after_that_repair_did_not_succeed(state):
 def test_only_the_repair_of_its_last_file_stops_the_kubelet():
     cluster = changed(healthy(), "m1", "kubelet", config_kind_ok=False, kubeconfig_problem="is missing")
     first, last = planned("kubelet_config", {}), planned("kubelet_kubeconfig", {})
-    assert secured(first, cluster, (), [last]).args == {"keeps_kubelet": True}
-    assert secured(last, cluster, [first], ()).args == {"relies_on": ["kubelet_config"]}
+    assert guard_restart(first, cluster, (), [last]).args == {"keeps_kubelet": True}
+    assert guard_restart(last, cluster, [first], ()).args == {"relies_on": ["kubelet_config"]}
 
 
 @pytest.mark.parametrize(("host", "state"), [("m1", "refused"), ("m1", "failed"), ("m2", "done")])

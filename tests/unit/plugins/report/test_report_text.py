@@ -179,7 +179,7 @@ def test_the_command_repeats_how_the_nodes_were_reached_and_no_secret(tmp_path: 
             '{"ansible_password": "hunter2", "kuberevive_renew_all": true}',
         ),
     }
-    assert rerun.of_options(options) == (
+    assert rerun.repair_command(options) == (
         *("ansible-playbook", "-i 'my hosts.yml'", "-i more.yml", "-l 'm1,w*'"),
         *("--ssh-common-args '-o ProxyJump=bastion'", "--become-method su", "-K"),
         *("-e @file.yml", "-e kuberevive_renew_within=9", """-e '{"kuberevive_renew_all": true}'"""),
@@ -197,7 +197,7 @@ def test_the_command_repeats_how_the_nodes_were_reached_and_no_secret(tmp_path: 
     ],
 )
 def test_the_command_names_a_playbook_that_makes_the_repair(book: str, command: str) -> None:
-    assert rerun.of_options({"args": (book,)})[-1] == command
+    assert rerun.repair_command({"args": (book,)})[-1] == command
 
 
 def test_at_the_end_stands_what_was_done_and_what_failed() -> None:

@@ -22,10 +22,10 @@ from ansible_collections.kuberevive.cluster.plugins.plugin_utils._repair.consent
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._repair.step_report import Part, StepReport
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._report import terminal
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._report.page.page import as_html, as_markdown, page_of
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._report.printed_plan import PrintedPlan
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._report.progress import event
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._report.report_text import as_text
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._report.runs_table import runs_table
-from ansible_collections.kuberevive.cluster.plugins.plugin_utils._report.told import Told
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._run.forecast import before_run
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._run.judgement import judged
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils.model import Cluster, Judgement
@@ -92,7 +92,7 @@ def test_the_end_of_a_run_repeats_nothing_of_its_plan(name: str, repairs: bool) 
     judgement, cluster = situation(name)
     done = made(judgement) if repairs else []
     first = as_text(judgement, cluster, show="plan", columns=999, is_last=False)
-    last = as_text(judgement, cluster, show="end", columns=999, done=done, told=Told.of(judgement))
+    last = as_text(judgement, cluster, show="end", columns=999, done=done, told=PrintedPlan.of(judgement))
     assert set(first.splitlines()) & set(last.partition("Next step:")[0].splitlines()) == {""}  # but for its command
     assert [step.title for step in judgement.steps if step.title in last] == []
     assert (first + last).count("Verdict: ") == 1
@@ -103,7 +103,7 @@ def test_the_end_of_a_run_repeats_nothing_of_its_plan(name: str, repairs: bool) 
 def test_a_consent_is_asked_for_again_when_repairs_have_pushed_it_off_the_screen() -> None:
     judgement, cluster = situation("refusing")
     done = [StepReport.of(planned("swap_off", {}), "done", Part(changed=True))]
-    text = flat(as_text(judgement, cluster, show="end", done=done, told=Told.of(judgement)))
+    text = flat(as_text(judgement, cluster, show="end", done=done, told=PrintedPlan.of(judgement)))
     assert meaning("etcd.member_stale_entry") in text
     assert "Still there, as described above: pki.ca_expired on m1, m2, m3;" in text
 

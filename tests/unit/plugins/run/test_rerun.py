@@ -28,7 +28,7 @@ OPTIONS = {"inventory": ["h.ini"], "extra_vars": ["kuberevive_allow=x kuberevive
 )
 def test_another_playbook(monkeypatch: pytest.MonkeyPatch, book: str, rollback: str) -> None:
     monkeypatch.chdir(ROOT)
-    again = rerun.of_options({**OPTIONS, "args": [book]})
+    again = rerun.repair_command({**OPTIONS, "args": [book]})
     words = rerun.another(again, "rollback", kuberevive_run="R")
     assert " ".join(words) == f"ansible-playbook -i h.ini {rollback} -e kuberevive_run=R"
 
@@ -36,7 +36,7 @@ def test_another_playbook(monkeypatch: pytest.MonkeyPatch, book: str, rollback: 
 def test_the_command(monkeypatch: pytest.MonkeyPatch) -> None:
     options = {"args": ["diagnose"], "become": True, "allow": ["a.b"]}
     monkeypatch.setenv(call.VARIABLE, call.Call("kuberevive", ["ops@[2001:db8::1]:22"], options, "").encoded())
-    again = rerun.of_options({"inventory": ["/temporary/hosts.yml"]})
+    again = rerun.repair_command({"inventory": ["/temporary/hosts.yml"]})
     nodes = "'ops@[2001:db8::1]:22' -b"
     assert " ".join(again) == f"kuberevive recover {nodes} --allow a.b"
     assert " ".join(rerun.allowing(again, {"c", "a.b"})) == f"kuberevive recover {nodes} --allow a.b,c"
@@ -57,4 +57,4 @@ def test_a_path_from_a_node_is_no_template() -> None:
 
 
 def test_a_value_that_looks_like_an_option() -> None:
-    assert "--ssh-common-args=-oProxyJump=b" in rerun.of_options({"ssh_common_args": "-oProxyJump=b"})
+    assert "--ssh-common-args=-oProxyJump=b" in rerun.repair_command({"ssh_common_args": "-oProxyJump=b"})

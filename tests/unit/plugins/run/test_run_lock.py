@@ -144,7 +144,7 @@ def test_what_is_no_valid_lock_is_nobodys(line: str) -> None:
 def test_while_another_run_repairs_the_cluster_nothing_is_changed_and_one_finding_says_why() -> None:
     other = Holder(NIGHT, "ops", "jump/1", "7:8", 300)
     cluster = replace(captured("current", "power-loss"), locked_by=other)
-    findings = registry.answered(cluster, judge(cluster)[0])
+    findings = registry.with_repairs(cluster, judge(cluster)[0])
     (said,) = (f for f in findings if f.code == "host.run_in_progress")
     assert (said.host, said.severity, said.summary) == ("m1", "warning", other.sentence)
     assert said.evidence[0].endswith(f"-e kuberevive_break_lock={NIGHT} removes it now")

@@ -69,7 +69,7 @@ def test_what_was_created_is_deleted(machine: Machine) -> None:
     signed = {"a": "new", "jws-kubeconfig-abcdef": "x"}
     assert planned(machine, shown(signed, "9"), named=()).objects == ()
     undo = planned(machine, shown(signed, "9"))
-    assert run_undo.words(undo) == [f"delete the object {INFO}, which did not exist"]
+    assert run_undo.describe_changes(undo) == [f"delete the object {INFO}, which did not exist"]
     answer, request = undone(machine, undo, (200, '{"kind":"Status"}'))
     assert request == ("DELETE", INFO, {"preconditions": {"uid": "u1", "resourceVersion": "9"}})
     assert (answer.done, answer.changed) == (True, True)
@@ -82,7 +82,7 @@ def test_what_was_created_is_deleted(machine: Machine) -> None:
 def test_what_was_changed_gets_its_first_content(machine: Machine, code: int, refused: str | None) -> None:
     assert patch(machine).done
     undo = planned(machine, shown({"a": "new"}))
-    assert (undo.back, run_undo.words(undo)) == ((), [f"restore the object {INFO}"])
+    assert (undo.back, run_undo.describe_changes(undo)) == ((), [f"restore the object {INFO}"])
     answer, request = undone(machine, undo, (code, shown({"a": "old"}, "8")[1]))
     metadata = {"name": "cluster-info", "uid": "u1", "resourceVersion": "7"}
     assert request == ("PUT", INFO, {"kind": "ConfigMap", "metadata": metadata, "data": {"a": "old"}})
@@ -122,7 +122,7 @@ def test_on_a_full_disk_the_records_are_kept_in_memory(machine: Machine) -> None
     (machine.root / "vault" / "run1" / "objects").symlink_to("/dev/full")
     assert patch(machine).done
     (machine.root / "vault" / "run1" / "objects").unlink()
-    assert run_undo.words(planned(machine, shown({"a": "new"}))) == [f"restore the object {INFO}"]
+    assert run_undo.describe_changes(planned(machine, shown({"a": "new"}))) == [f"restore the object {INFO}"]
 
 
 def test_the_administrators_keep_their_rights() -> None:

@@ -11,7 +11,7 @@ from ...._diagnose.etcd.etcd_stale_members import gone_hosts
 from ...._diagnose.etcd.salvage_text import losses, saved
 from ...._diagnose.network.lost_addresses import moves
 from ...._diagnose.node_gates import gone_consent
-from ...._diagnose.nodes.backups import backup_hint, of_when, other_backups, restore_consent
+from ...._diagnose.nodes.backups import backup_hint, describe_backup, other_backups, restore_consent
 from ...._diagnose.pki.certificate_names import ca_keys
 from ...._diagnose.pods.pod_needs import image_donors
 from ...._diagnose.rbac.rbac import START_EMPTY, started_empty
@@ -131,7 +131,7 @@ def _plan(node: Node, cluster: Cluster, findings: tuple[Finding, ...]) -> Planne
     args["certificates"] = _unusable(node, others if args["has_quorum"] else [], cluster)
     title = f"restore the etcd quorum from the {best.kind} on {node.name} alone"
     if best.is_archived:
-        title = f"restore etcd on {node.name} from {of_when(cluster)}"
+        title = f"restore etcd on {node.name} from {describe_backup(cluster)}"
     elif not best.path:
         title = f"start etcd on {node.name} as a new, empty cluster"
     elif is_split:

@@ -13,7 +13,7 @@ from ...._diagnose.etcd.etcd_replacement import heard
 from ...._diagnose.etcd.salvage_text import losses, saved
 from ...._inspect.etcd import etcd_gateway as gateway
 from ...._salvage.salvage import blank, examine
-from ...._salvage.stream import Hopeless
+from ...._salvage.stream import Unsalvageable
 from ...._transport.waiting import wait
 from ....model import Step
 from ...runtime.image_copy_apply import copy_held
@@ -84,12 +84,12 @@ def _salvaged(work: Work, step: Step, place: str) -> _Made:
         remains = examine(files_on(work, step.host, origin), keys_of(work))
         found = remains.summary()
         if found.gaps > step.args["salvaged"]["gaps"]:
-            raise Hopeless("more of it is destroyed than when it was inspected")
+            raise Unsalvageable("more of it is destroyed than when it was inspected")
         if found.is_unprotected and not step.args.get("unprotected"):
             why = "; ".join(found.key_problems) or "a key or a Node object is missing now"
-            raise Hopeless(f"not all of its objects can be kept from deletion ({why})")
+            raise Unsalvageable(f"not all of its objects can be kept from deletion ({why})")
         remains.write(found.revision + step.args["bump"], sender(work, path))
-    except Hopeless as error:
+    except Unsalvageable as error:
         raise StepRefused("changed", f"{origin} could not be salvaged, because {error}: run again") from None
     return {"database": path, "origin": origin}, [f"of {origin}, {saved(found)}", *losses(found)]
 

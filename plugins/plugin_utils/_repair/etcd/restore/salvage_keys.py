@@ -16,7 +16,7 @@ from ...._inspect.backup import BACKUP
 from ...._inspect.text.mounts import path_on_node
 from ...._inspect.text.yaml_text import first_yaml
 from ...._salvage.cipher import Keys, Wrapped
-from ...._salvage.wire import first, part
+from ...._salvage.wire import parse_message, part
 from ....model import Node
 from ...encryption.encryption_client import EncryptionClient
 from ...transfer.keyring import Keyring, KeyringError
@@ -92,7 +92,7 @@ def _ask(work: Work, keyring: Keyring, plugin: _Plugin, batch: Sequence[Wrapped]
     for wrapped, text in zip(batch, keyring.content(host, "/dev/fd/4").split(b":")[1:], strict=False):
         with suppress(ValueError):
             reply = base64.b64decode(text)
-            if key := reply[slice(*part(first(reply, (5, len(reply))), 1))]:
+            if key := reply[slice(*part(parse_message(reply, (5, len(reply))), 1))]:
                 found[wrapped] = key
     if not found:
         raise KeyringError(f"the KMS plugin at {plugin.socket} does not decrypt: see its log")

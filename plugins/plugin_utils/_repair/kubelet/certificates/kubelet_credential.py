@@ -10,7 +10,7 @@ from typing import Any
 from ...._diagnose.file_owners import leaked, named_below
 from ...._diagnose.node_gates import clock_problem
 from ...._diagnose.nodes.node_names import name_to_sign
-from ...._diagnose.pki.certificates import future
+from ...._diagnose.pki.certificates import is_not_yet_valid
 from ...._diagnose.pki.identity import dispute
 from ...._inspect.kubelet.kubelet import KubeletFacts
 from ...._inspect.pki.certificates import Cert
@@ -84,7 +84,7 @@ def _spare(kubelet: KubeletFacts, name: str, cluster: Cluster) -> Cert | None:
         and cert.common_name == f"system:node:{name}"
         and cert.organizations == ("system:nodes",)
         and not cert.expired(soon)
-        and not future(cert, cluster.now)
+        and not is_not_yet_valid(cert, cluster.now)
     ]
     return max(good, key=lambda c: str(c.not_after), default=None)
 

@@ -12,7 +12,7 @@ from dataclasses import dataclass
 from datetime import datetime, timezone
 from typing import Any
 
-from ...._diagnose.kubelet.serving_csr import Expected, approval, newest_right, objection, requests_of
+from ...._diagnose.kubelet.serving_csr import Expected, approval, newest_approvable, objection, requests_of
 from ...._inspect.kubelet.csr import ServingRequest, read_request
 from ....model import Step
 from ...etcd.etcd_client import PartFailed
@@ -79,7 +79,7 @@ def _ask(work: Work, args: dict[str, Any], title: str, seen: Collection[str] = (
     read = {line: read_request(line, api) for line in coded.values()}
     requests = [r for r in read.values() if r is not None]
     began = datetime.fromtimestamp(int(args["began"]), timezone.utc) if args.get("began") else None
-    chosen = newest_right(requests, _expected(args), began, datetime.now(timezone.utc), seen)
+    chosen = newest_approvable(requests, _expected(args), began, datetime.now(timezone.utc), seen)
     line = next((line for line, request in read.items() if chosen is not None and request == chosen), "")
     new = [r for r in requests_of(str(args["node_name"]), requests) if r.name not in seen]
     why = "; ".join(f"{r.name}: {objection(r, _expected(args)) or 'too old'}" for r in new) or "there is no new CSR"

@@ -6,7 +6,7 @@ from collections.abc import Mapping
 from datetime import timedelta
 from typing import Any
 
-from ...._diagnose.kubelet.serving_csr import expected, newest_right, waiting_of
+from ...._diagnose.kubelet.serving_csr import expected, newest_approvable, pending_csrs_of
 from ...._diagnose.pki.certificates import renew_within
 from ...._diagnose.witnesses import witnesses
 from ...._inspect.kubelet.kubelet import KubeletFacts
@@ -64,7 +64,7 @@ def _plan_approve(node: Node, cluster: Cluster, findings: tuple[Finding, ...]) -
     if not kubelet.healthy:
         raise Refuse("the kubelet is not healthy, so it does not request a certificate", later=True)
     _check_start(node, cluster, "the kubelet may have to be restarted to create a new CSR, but could not start again")
-    newest = newest_right(waiting_of(expects.node, cluster), expects, None, cluster.now, ())
+    newest = newest_approvable(pending_csrs_of(expects.node, cluster), expects, None, cluster.now, ())
     args = {
         "node_name": expects.node,
         "request": newest.name if newest is not None else "",

@@ -10,7 +10,7 @@ from ...._diagnose.apiserver.working_apiservers import is_serving
 from ...._diagnose.kubelet.static_pods import Shadow, own_manifests, running, shadows, upgraded
 from ...._inspect.kubelet.kubelet import KubeletFacts
 from ....model import Cluster, Finding, Node, facts_of
-from ...apiserver.apiserver_plan import asking_args, keep_keys, urging_args
+from ...apiserver.apiserver_plan import asking_args, kubelet_reset_args, refuse_if_last_keys
 from ...etcd.etcd_args import member_of
 from ...pki.trust.keys_reload_plan import quorum_args
 from ...registry import Case, Planned, Refuse, StepKind, Undoing, critical, register
@@ -39,10 +39,12 @@ def _plan(node: Node, cluster: Cluster, findings: tuple[Finding, ...]) -> Planne
         )
         raise Refuse(why, _SHADOWED)
     if "kube-apiserver" in names:
-        keep_keys(node, cluster)
+        refuse_if_last_keys(node, cluster)
     title = f"move {', '.join(copy.path for each in found for copy in each.copies)} out of the manifests directory"
     is_working = is_serving(node, cluster)
-    return Planned(title, {"pods": pods, "working": is_working, **asking_args(node), **urging_args(node, cluster)})
+    return Planned(
+        title, {"pods": pods, "working": is_working, **asking_args(node), **kubelet_reset_args(node, cluster)}
+    )
 
 
 def _etcd_args(shadow: Shadow, node: Node, cluster: Cluster) -> dict[str, Any]:
@@ -111,7 +113,9 @@ def _plan_undo(node: Node, cluster: Cluster, findings: tuple[Finding, ...]) -> P
             f"get the new images and finish the upgrade, or allow this repair to {title}", "kubelet.upgrade_undo"
         )
     return Planned(
-        title, {"rows": rows, "conf_dir": node.layout.conf_dir, **urging_args(node, cluster)}, "kubelet.upgrade_undo"
+        title,
+        {"rows": rows, "conf_dir": node.layout.conf_dir, **kubelet_reset_args(node, cluster)},
+        "kubelet.upgrade_undo",
     )
 
 

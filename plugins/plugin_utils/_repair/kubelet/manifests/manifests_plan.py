@@ -14,8 +14,8 @@ from ...._diagnose.controllers.leases import kubelet_version
 from ...._diagnose.etcd import etcd_membership
 from ...._diagnose.kubelet.static_pods import own_manifests, tag_of, versions
 from ...._diagnose.node_gates import briefly
-from ...._diagnose.nodes.backups import of_when, saved, saved_file
-from ...._diagnose.nodes.node_names import holds
+from ...._diagnose.nodes.backups import describe_backup, saved, saved_file
+from ...._diagnose.nodes.node_names import owns_address
 from ...._inspect.controllers.controllers import Controller
 from ...._inspect.records import FileFact
 from ...._inspect.text.manifests import address_pattern
@@ -110,13 +110,13 @@ def _saved(node: Node, cluster: Cluster, lost: dict[str, tuple[str, bool]], addr
         return None
     names = briefly([path.rpartition("/")[2] for path, __ in lost.values()])
     if _GENERATED not in cluster.allow:
-        raise Refuse(f"{names} can only come from {of_when(cluster)}, without later changes", _GENERATED)
+        raise Refuse(f"{names} can only come from {describe_backup(cluster)}, without later changes", _GENERATED)
     etcd = peer_args(node) if node.etcd is not None and node.etcd.linearizable else {}
     manifests = [
         {"component": component, "path": path, "size": _size(node, path), "peer": "", "archived": True, "etcd": etcd}
         for component, (path, __) in lost.items()
     ]
-    return Planned(f"restore {names} from {of_when(cluster)}", {"manifests": manifests}, _GENERATED)
+    return Planned(f"restore {names} from {describe_backup(cluster)}", {"manifests": manifests}, _GENERATED)
 
 
 def _sources(node: Node, cluster: Cluster, component: str) -> list[tuple[Node, FileFact]]:
@@ -229,7 +229,7 @@ def _own_address(node: Node) -> str:
     names = [
         name.removeprefix("IP:") for cert in certs if cert is not None for name in cert.sans if name.startswith("IP:")
     ]
-    return next((a for a in names if not ipaddress.ip_address(a).is_loopback and holds(node, a)), "")
+    return next((a for a in names if not ipaddress.ip_address(a).is_loopback and owns_address(node, a)), "")
 
 
 def _member_args(node: Node, address: str, cluster: Cluster) -> dict[str, Any]:

@@ -109,7 +109,7 @@ def test_what_was_written_since_is_only_given_up_by_name(revision: int, named: l
     subject = restored(revision)
     undo = run_undo.read(Nodes(subject), RUN, named, subject)  # type: ignore[arg-type]  # a test double
     assert undo.etcd == (("m1", "m2", "m3") if undone else ())
-    assert ("put the earlier etcd data of m1, m2, m3 back" in run_undo.words(undo)) is undone
+    assert ("put the earlier etcd data of m1, m2, m3 back" in run_undo.describe_changes(undo)) is undone
     kept = " ".join(run_undo.kept(undo))
     assert ("etcd was at revision 5000 then, and is at 6000 now" in kept) is not undone
     other = run_undo.read(Nodes(subject, "m2"), RUN, named, subject)  # type: ignore[arg-type]  # a test double

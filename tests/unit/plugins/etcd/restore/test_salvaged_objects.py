@@ -10,7 +10,7 @@ from builders.real_etcd import files_of
 from cryptography.hazmat.primitives.ciphers.aead import AESGCM
 
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._salvage.cipher import Keys
-from ansible_collections.kuberevive.cluster.plugins.plugin_utils._salvage.fresh import Fresh
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._salvage.fresh import FreshDatabase
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._salvage.objects import protection
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._salvage.salvage import examine
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._salvage.wire import coded
@@ -81,7 +81,9 @@ def test_a_pod_that_nothing_replaces_is_named_if_its_node_is_lost():
 def database(*versions):
     places = [n.to_bytes(8, "big") + b"_" + bytes(8) for n in range(2, len(versions) + 2)]
     values = [coded(1, key) + coded(3, n) + coded(5, value) for n, (key, value) in enumerate(versions, 2)]
-    return b"".join(Fresh(list(zip(places, map(len, values), strict=True)), {b"meta": {b"term": b"1"}}).data(values))
+    return b"".join(
+        FreshDatabase(list(zip(places, map(len, values), strict=True)), {b"meta": {b"term": b"1"}}).data(values)
+    )
 
 
 @pytest.mark.parametrize("garbage", [b'{"a":"' + random.Random(1).randbytes(99) + b'"}', b"k8s\0\x12\x7f", b"x", b""])

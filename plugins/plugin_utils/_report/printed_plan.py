@@ -10,11 +10,11 @@ from ..model import Finding, Judgement, Outcome, Refusal, Step
 from .entries import by_kind
 from .node_ranges import NodeNames
 
-__all__ = ["Told"]
+__all__ = ["PrintedPlan"]
 
 
 @dataclass(frozen=True)
-class Told:
+class PrintedPlan:
     """A record of the printed plan. It omits evidence and step arguments, to stay small for the run store."""
 
     sentences: frozenset[tuple[str, ...]] = frozenset()
@@ -24,7 +24,7 @@ class Told:
     ids: frozenset[str] = frozenset()
 
     @classmethod
-    def of(cls, judgement: Judgement) -> Told:
+    def of(cls, judgement: Judgement) -> PrintedPlan:
         """Record what the plan of this judgement prints."""
         said: tuple[Finding | Refusal | Outcome, ...] = (*judgement.findings, *judgement.refusals, *judgement.unknown)
         plan = tuple(frozenset(map(_key, same)) for same in by_kind(judgement.steps))
