@@ -120,7 +120,8 @@ def _conversion(node: Node, cluster: Cluster) -> Verdict:
         return Ok()
     return Found(
         "warning",
-        f"{short_list(tuple(each.kind for each in recent))} cannot be read, because the conversion webhook does not answer",
+        f"{short_list(tuple(each.kind for each in recent))} cannot be read,"
+        " because the conversion webhook does not answer",
         tuple(f"{each.kind}: start the pods behind {each.server or 'its service'}" for each in recent[:SHOWN]),
         settling=True,
     )
