@@ -109,9 +109,11 @@ class Unpacker:
             raise self._lacking(next(iter(self._left)))
 
     def _lacking(self, member: str) -> BackupError:
+        """Return the error for an archive that lacks `member`."""
         return BackupError(f"{self._name} is incomplete, because it lacks {member}: use another backup")
 
     def _next(self) -> tuple[Blob, Iterator[bytes]] | None:
+        """Return the next member and its content, both checked against the index, or None at the end."""
         with self._as_tar():
             info = self._tar.next()
         if info is None:
@@ -133,6 +135,7 @@ class Unpacker:
 
     @contextmanager
     def _as_tar(self) -> Iterator[None]:
+        """Turn a TarError in the block into a BackupError."""
         try:
             yield
         except tarfile.TarError as error:

@@ -106,10 +106,12 @@ class Bucket:
             self._client.complete_multipart_upload(**upload)
 
     def _of(self, name: str) -> dict[str, str]:
+        """Return the arguments with which boto3 addresses the object `name`."""
         return {"Bucket": self._bucket, "Key": self._prefix + name}
 
     @contextmanager
     def _errors(self, how: str) -> Iterator[None]:
+        """Turn a storage error in the block into a BackupError that says "could not be `how`"."""
         try:
             yield
         except self._expected as error:
@@ -141,6 +143,7 @@ class _Upload:
         return self._parts
 
     def _send(self) -> None:
+        """Upload the next part from the buffer."""
         part, self._waiting = self._waiting, self._waiting[_PART:]
         del part[_PART:]
         number = len(self._parts) + 1

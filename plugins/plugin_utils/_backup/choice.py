@@ -72,6 +72,7 @@ def _own(fitting: list[Receipt], traits: Traits, location: str) -> list[Receipt]
 def _alternatives(
     best: Receipt, own: list[Receipt], fitting: list[Receipt], traits: Traits
 ) -> Iterator[tuple[Receipt, str]]:
+    """Yield the backups that the operator may prefer to `best`, each with the reason."""
     lacking = set(traits.hosts) - set(best.hosts)
     for each in [each for each in own if each.is_proven and lacking & set(each.hosts)][-1:]:
         yield each, f"is older, but has the files of {', '.join(sorted(lacking & set(each.hosts)))}"
@@ -85,6 +86,7 @@ def _alternatives(
 
 
 def _doubt(receipt: Receipt, own: list[Receipt]) -> str:
+    """Say why a newer backup was not chosen."""
     if receipt.proof is None:
         return "has no receipt"
     return "not proven" if receipt in own else "may be of a copy of this cluster"

@@ -90,6 +90,7 @@ class Directory:
 
     @contextmanager
     def _errors(self, how: str) -> Iterator[None]:
+        """Turn an OSError in the block into a BackupError that says "could not be `how`"."""
         try:
             yield
         except OSError as error:

@@ -87,6 +87,7 @@ def _unsafe(machine: Machine) -> list[str]:
 
 
 def _read(kind: type[T], value: Any) -> T:
+    """Convert parsed JSON as _typed does, with a return type that the type checker knows."""
     found: T = _typed(kind, value)
     return found
 

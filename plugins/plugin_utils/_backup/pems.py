@@ -54,6 +54,7 @@ def keys_in(content: bytes) -> list[str]:
 
 
 def _keys(pems: bytes) -> Iterator[str]:
+    """Yield the public key's fingerprint for each readable public or private key in the PEM data."""
     for found in _KEY.finditer(pems):
         with suppress(ValueError, TypeError, UnsupportedAlgorithm):
             if found[1] == b"PUBLIC":

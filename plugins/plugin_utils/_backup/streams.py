@@ -48,6 +48,7 @@ class _Watched:
         """Do nothing: the file's owner flushes it."""
 
     def _call(self, method: Callable[[Any], Any], argument: Any) -> Any:
+        """Call the file's method, and record any exception in self.error before it propagates."""
         try:
             return method(argument)
         except Exception as error:
@@ -94,6 +95,7 @@ class _Checked:
 
 
 def _unreadable(name: str, error: BaseException) -> BackupError:
+    """Return the error for a failed decryption: a wrong key, or a damaged archive."""
     if "no matching keys" in str(error).lower():
         return BackupError(f"{name} was not encrypted for this key: give the right one in kuberevive_backup_key")
     return BackupError(f"{name} is cut off, was altered, or is no backup ({error}): use another one")

@@ -101,6 +101,7 @@ class Successor:
         return text.encode(errors="surrogateescape")
 
     def _common_name(self, name: str) -> str:
+        """Replace the model's name at the end of a common name with the successor's."""
         ending = next((old for old in self.swaps if re.search(rf"(^|[-:]){re.escape(old)}(@[0-9]+)?$", name)), "")
         return self.swaps[ending].join(name.rsplit(ending, 1)) if ending else name
 
@@ -112,6 +113,7 @@ class Successor:
         return not is_authority(certificate) and (lacks or any(self._common_name(each) != each for each in subject))
 
     def _issue(self, like: Any) -> _New:
+        """Generate a key, and request a certificate modelled on `like` with the successor's names."""
         old = like.public_key()
         key: Any = (
             ec.generate_private_key(old.curve)
@@ -159,6 +161,7 @@ def _extension(certificate: Any, kind: Any) -> Any:
 
 
 def _names(certificate: Any) -> Iterator[tuple[str, str]]:
+    """Yield the type and value of each DNS name and IP address in the certificate."""
     if names := _extension(certificate, x509.SubjectAlternativeName):
         yield from (("DNS", each) for each in names.get_values_for_type(x509.DNSName))
         yield from (("IP", str(ipaddress.ip_address(each))) for each in names.get_values_for_type(x509.IPAddress))

@@ -244,6 +244,7 @@ def _is_on_missing_mount(finding: Finding, cluster: Cluster) -> bool:
 
 
 def _order(finding: Finding, worst: Severity) -> tuple[int, int, int, str, str]:
+    """Return a finding's sort key: root causes first, then by severity, layer, code and host."""
     layer = finding.code.partition(".")[0].replace("network", "host")
     return (
         1 if finding.cause else 0,

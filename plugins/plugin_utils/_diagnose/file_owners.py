@@ -98,6 +98,7 @@ def _named(node: Node) -> Iterator[tuple[str, str]]:
 
 
 def _plain(path: str) -> str:
+    """Strip trailing slashes from any path but the root."""
     return path.rstrip("/") or "/"
 
 

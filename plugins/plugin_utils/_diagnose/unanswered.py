@@ -34,6 +34,7 @@ def explained(
     found = {(each.code, each.host): each.id for each in findings if each.severity == "critical"}
 
     def on(host: str, codes: Iterable[str]) -> str:
+        """Look up the first of `codes` that was found on the host, or return ""."""
         return next((found[code, host] for code in codes if (code, host) in found), "")
 
     silent = [on(master.name, (*_API_DOWN, "host.unreachable")) for master in cluster.masters]

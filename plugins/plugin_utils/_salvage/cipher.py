@@ -86,6 +86,7 @@ class Keys:
         return bool(found)
 
     def _data_key(self, wrapped: Wrapped) -> bytes:
+        """Return the unwrapped data key, or raise NoKey; note a key not yet asked for as wanted."""
         if wrapped not in self._data_keys:
             self._wanted.add(wrapped)
         if not self._data_keys.get(wrapped):
@@ -93,6 +94,7 @@ class Keys:
         return self._data_keys[wrapped]
 
     def _of_kms(self, name: bytes, value: bytes, record: Record) -> Opened:
+        """Decrypt a KMS value, by the plugin and version that its prefix names."""
         heads = {each: f"k8s:enc:kms:{record.version}:{each}:".encode() for each in self.plugins}
         plugin = max((each for each, head in heads.items() if value.startswith(head)), key=len, default=None)
         if plugin is None or record.version not in ("v1", "v2"):
@@ -101,6 +103,7 @@ class Keys:
         return _with_prefix(heads[plugin], of_version(plugin, name, value[len(heads[plugin]) :]))
 
     def _of_kms_v1(self, plugin: str, name: bytes, body: bytes) -> Opened:
+        """Decrypt a KMS v1 value, which consists of a length, the wrapped data key and the ciphertext."""
         end = 2 + int.from_bytes(body[:2], "big")
         if end >= len(body):
             raise Malformed
@@ -133,6 +136,8 @@ def _with_prefix(head: bytes, inner: Opened) -> Opened:
 
 
 def _cbc(key: bytes, name: bytes, body: bytes) -> Opened:
+    """Decrypt an AES-CBC value, or raise Malformed."""
+
     def seal(plain: bytes) -> bytes:
         start, fill = os.urandom(_BLOCK), _BLOCK - len(plain) % _BLOCK
         return start + Cipher(AES(key), CBC(start)).encryptor().update(plain + bytes([fill]) * fill)
@@ -145,6 +150,8 @@ def _cbc(key: bytes, name: bytes, body: bytes) -> Opened:
 
 
 def _gcm(key: bytes, name: bytes, body: bytes) -> Opened:
+    """Decrypt an AES-GCM value that is bound to its etcd key `name`, or raise Malformed."""
+
     def seal(plain: bytes) -> bytes:
         nonce = os.urandom(_NONCE)
         return nonce + AESGCM(key).encrypt(nonce, plain, name)
@@ -156,6 +163,7 @@ def _gcm(key: bytes, name: bytes, body: bytes) -> Opened:
 
 
 def _secretbox(key: bytes, name: bytes, body: bytes) -> Opened:
+    """Decrypt a secretbox value, or raise Malformed."""
     from nacl.exceptions import CryptoError  # noqa: PLC0415  # only clusters with secretbox need it
     from nacl.secret import SecretBox  # noqa: PLC0415
 

@@ -51,6 +51,7 @@ class _Bucket:
 
 
 def _pages(size: int) -> int:
+    """Return how many pages `size` bytes need."""
     return -(-size // _PAGE)
 
 
@@ -67,10 +68,12 @@ def _groups(sizes: Sequence[int], least: int) -> list[tuple[int, int]]:
 
 
 def _node(page: int, pages: int, kind: int, heads: Sequence[bytes], bodies: Iterable[bytes]) -> bytes:
+    """Encode a page header, element headers and their data, padded to `pages` pages."""
     return b"".join((HEAD.pack(page, kind, len(heads), pages - 1), *heads, *bodies)).ljust(pages * _PAGE, b"\0")
 
 
 def _branch(page: int, pages: int, children: Sequence[tuple[bytes, int]]) -> bytes:
+    """Encode a branch page from the key and page number of each child."""
     heads, after = [], 0
     for number, (key, child) in enumerate(children):
         heads.append(struct.pack("<IIQ", HEAD.size * (len(children) - number) + after, len(key), child))
@@ -107,6 +110,7 @@ class FreshDatabase:
         yield bytes(waiting) + digest.digest()
 
     def _parts(self, versions: Iterable[bytes]) -> Iterator[bytes]:
+        """Yield the file's pages in order: meta pages, free list, buckets, root bucket."""
         for page in (0, 1):
             meta = META.pack(MAGIC, 2, _PAGE, 0, self._top.root, 0, 2, self._top.end, page)
             yield _node(page, 1, _META, (), (meta, struct.pack("<Q", fnv(meta))))

@@ -191,6 +191,7 @@ def _change(kind: int, data: bytes, span: Span, base: int, depth: int) -> Reques
 
 
 def _txn(data: bytes, span: Span, base: int, depth: int) -> Request:
+    """Parse a transaction; return Unknown if its changes depend on an unsupported comparison."""
     compares, lists = list[Compare | None](), {2: list[Request](), 3: list[Request]()}
     for place, value, __ in fields(data, span):
         message = parse_message(data, part({0: value}, 0))

@@ -162,6 +162,8 @@ def _named(namespace: str, name: str) -> str:
 
 
 def _of_protobuf(data: bytes, is_volume: bool) -> _Object:
+    """Read an object's UID and owners, a pod's node and a volume's claim from protobuf."""
+
     def text(message: dict[int, int | Span], field: int) -> str:
         return data[slice(*part(message, field))].decode(errors="replace")
 
@@ -188,6 +190,7 @@ def _with_policy(volume: _Object, policy: str, uid: str, name: str) -> _Object:
 
 
 def _of_json(document: Mapping[str, Any], is_volume: bool) -> _Object:
+    """Read an object's UID and owners, a pod's node and a volume's claim from JSON."""
     kind = f"{document.get('apiVersion')} {document.get('kind')}"
     metadata, spec = document["metadata"], document["spec"] if is_volume or kind == "v1 PersistentVolume" else {}
     namespace, claim = str(metadata.get("namespace", "")), spec.get("claimRef") or {}

@@ -141,6 +141,7 @@ def inline(bucket: bytes, at: int) -> Leaf | None:
 
 
 def _meta(head: bytes, at: int) -> tuple[int, ...] | None:
+    """Return the fields of the meta page at offset `at`, or None if it is invalid."""
     body = head[at + HEAD.size :][: META.size + 8]
     if len(body) < META.size + 8 or int.from_bytes(body[-8:], "little") != fnv(body[:-8]):
         return None
@@ -159,6 +160,7 @@ def _page_size(head: bytes) -> int:
 
 
 def _branch(data: bytes, count: int, pages: int) -> Branch | None:
+    """Parse a branch page, or return None if its layout or key order is invalid."""
     children, end = [], HEAD.size * (1 + count)
     for at in range(HEAD.size, HEAD.size * (1 + count), HEAD.size):
         start, length, child = struct.unpack_from("<IIQ", data, at)
@@ -199,6 +201,7 @@ def _is_place(key: bytes) -> bool:
 
 
 def _is_head(data: bytes, at: int, place: int) -> bool:
+    """Return whether offset `at` has the header of a branch, leaf or free list page with the number `place`."""
     own, kind, __, __ = HEAD.unpack_from(data, at)
     return own == place and kind in (BRANCH, LEAF, 0x10)
 

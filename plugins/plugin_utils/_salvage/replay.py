@@ -197,6 +197,7 @@ class _Machine:
             self._write(list(self._chosen(request)), request)
 
     def _lease(self, request: Lease) -> None:
+        """Replay the grant of a lease, or its revocation, which deletes the attached keys."""
         if request.seconds is not None:
             self.leases[request.id] = request.seconds
             self._revoked.discard(request.id)
@@ -218,6 +219,7 @@ class _Machine:
         return self.floor >= self._tree.revision or self._gaps.meets(self.floor + 1, self.ceiling)
 
     def _item(self, key: bytes) -> Item | None:
+        """Return the key's current state, from the log or else from the database, or None."""
         return self._logged.get(key) or self._stored.get(key)
 
     def _chosen(self, request: Request) -> Iterator[Put | Delete]:
@@ -253,6 +255,7 @@ class _Machine:
         return is_compacted or (self._gaps.has(compare.number) and compare.number > (item.revision if item else 0))
 
     def _write(self, changes: list[Put | Delete], request: Request) -> None:
+        """Record the request's changes, except those that failed or that the database already reflects."""
         if any(isinstance(each, Put) and each.lease in self._revoked for each in changes):
             return
         compares = request.compares if isinstance(request, Txn) else ()

@@ -86,9 +86,11 @@ class Remains:
         return item.is_logged and not self.state.gaps.meets(item.revision + 1, END)
 
     def _is_newer(self, key: bytes, revision: int) -> bool:
+        """Return whether this revision is newer than the salvaged state of the key, or there is no such state."""
         return key not in self.state.items or self.state.items[key].revision < revision
 
     def _is_used(self, key: bytes, revision: int) -> bool:
+        """Return whether the salvage takes the key from this revision in the database."""
         item = self.state.items.get(key)
         return item is not None and not item.is_logged and item.revision == revision
 
@@ -101,6 +103,7 @@ class Remains:
             yield key, data
 
     def _ordered(self) -> list[tuple[bytes, Item, Value]]:
+        """Return the key, item and value of each existing object, sorted by the value's offset."""
         return sorted(
             ((key, item, item.value) for key, item in self.state.items.items() if item.value),
             key=lambda each: each[2].at,
@@ -136,6 +139,7 @@ class Remains:
         return 3 * value.size + 128 if self.protection.changes(key) else value.size
 
     def _protected(self, key: bytes, data: bytes) -> bytes:
+        """Return the value with any protection against deletion applied, encrypted as it was."""
         if not self.protection.changes(key):
             return data
         opened = self.keys.open(key, data)
@@ -237,6 +241,7 @@ def _revision_key(revision: int) -> bytes:
 
 
 def _names(keys: Iterable[bytes]) -> list[str]:
+    """Return the sorted object names of the keys, without the transient kinds."""
     return sorted(name_of(key) for key in keys if kind_of(key) not in _TRANSIENT)
 
 
@@ -245,4 +250,5 @@ def _volumes_first(name: str) -> tuple[bool, str]:
 
 
 def _some(names: list[str]) -> tuple[str, ...]:
+    """Return the first _LISTED names, followed by a count of any others."""
     return (*names[:_LISTED], f"{len(names) - _LISTED} more") if len(names) > _LISTED else tuple(names)

@@ -14,6 +14,7 @@ class Malformed(ValueError):
 
 
 def _varint(data: bytes, at: int, end: int) -> tuple[int, int]:
+    """Decode the varint at `at`, and return its value and the offset after it."""
     value = shift = 0
     while at < end and shift < 70:
         byte = data[at]
@@ -71,6 +72,7 @@ def coded(field: int, value: int | bytes) -> bytes:
 
 
 def _coded(value: int) -> bytes:
+    """Encode a number as a varint."""
     digits = bytearray()
     while value > 127:
         digits.append(value & 127 | 128)

@@ -61,6 +61,7 @@ def unserved(cluster: Cluster) -> frozenset[str]:
 
 
 def _essential(cluster: Cluster) -> list[Workload]:
+    """Return the workloads of essential add-ons that should have at least one pod."""
     workloads = (each for n in cluster.masters if n.controllers is not None for each in n.controllers.workloads or ())
     return [each for each in workloads if each.wanted and each.name in ESSENTIAL]
 

@@ -20,6 +20,7 @@ _ALSO = (
 
 
 def _facts(node: Node) -> ApiserverFacts | NotApplicable | CouldNotTell:
+    """Return the API server's facts, or the verdict that says why its probes cannot be judged."""
     facts = facts_of(node, ApiserverFacts)
     if facts.unit:
         return NotApplicable(
@@ -33,6 +34,7 @@ def _facts(node: Node) -> ApiserverFacts | NotApplicable | CouldNotTell:
 
 
 def _described(facts: ApiserverFacts, probes: tuple[Probe, ...]) -> Iterator[str]:
+    """Yield the evidence: what each failing probe causes, the restarts, and the last probe events."""
     for p in probes:
         end = f"the kubelet restarts it {p.seconds} s after its start" if p.kills else "it never becomes ready"
         yield f"{p.kind} probe {p.url}: {end}"

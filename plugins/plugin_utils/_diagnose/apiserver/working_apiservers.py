@@ -43,6 +43,7 @@ def waits_for_etcd(master: Node, cluster: Cluster) -> bool:
 
 
 def _has_no_etcd(master: Node, cluster: Cluster) -> bool:
+    """Return whether all etcd members that this master's API server may use are known to have failed."""
     uses_own = master.etcd is not None and master.etcd.here and not asks_others_too(master)
     hosts = (master,) if uses_own else cluster.etcd_hosts
     members = [host.etcd for host in hosts if host.etcd is None or host.etcd.here]
@@ -50,6 +51,7 @@ def _has_no_etcd(master: Node, cluster: Cluster) -> bool:
 
 
 def _has_failed(member: EtcdFacts | None) -> bool:
+    """Return whether the etcd member is known to be down or to fail linearizable reads."""
     if member is None:
         return False
     if member.listening is False:

@@ -116,6 +116,7 @@ def manifest_broken(node: Node, cluster: Cluster) -> Verdict:
 
 
 def _state(node: Node, name: str) -> str:
+    """Describe what is wrong with the controller's manifest."""
     each = facts_of(node, ControllersFacts).controller(name)
     if each is None or each.manifest is None:
         return "no manifest"
@@ -324,4 +325,5 @@ def _age(pulse: Pulse) -> str:
 
 
 def _clock(epoch: int) -> str:
+    """Format seconds since the epoch as a date and time in UTC."""
     return datetime.fromtimestamp(epoch, timezone.utc).strftime("%Y-%m-%d %H:%M:%SZ")

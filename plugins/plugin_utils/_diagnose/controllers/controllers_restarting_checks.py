@@ -24,6 +24,7 @@ _A_DAY = 4  # on average since the lease was created; nightly reboots of all nod
 
 
 def _steady(node: Node) -> bool:
+    """Return whether the node's API server has run for more than _STEADY seconds."""
     api = node.apiserver
     return api is not None and api.started > 0 and api.now - api.started > _STEADY
 

@@ -93,6 +93,7 @@ def changes_of(cluster: Cluster, node: Node, component: str) -> Changes:
 
 @once
 def _changes_of(cluster: Cluster, host: str, component: str) -> Changes:
+    """Collect the component's files, its recent events, and the references to compare the files with."""
     node = cluster.node(host)
     history = node.history or History()
     # The drop-in with which a repair holds a unit is no edit, and no reference has it.
@@ -118,6 +119,7 @@ def _changes_of(cluster: Cluster, host: str, component: str) -> Changes:
 
 
 def _events(history: History, component: str, recent: list[ConfigFile]) -> Iterator[Event]:
+    """Yield recent file changes, package changes and reboots, and when the component last worked and stopped."""
     yield from (Event(file.changed, "file", file.path, "" if file.state == "ok" else file.state) for file in recent)
     for each in history.packages:
         if is_recent(history, component, each.at):

@@ -105,6 +105,7 @@ def server_has_run_since(cluster: Cluster, node: Node, component: str, moment: i
 
 @once
 def _all_serve(cluster: Cluster) -> bool:
+    """Return whether the API servers of all masters serve."""
     return all(is_serving(m, cluster) for m in cluster.masters)
 
 
@@ -124,6 +125,7 @@ def _is_stopped(held: str, service: Unit | None) -> bool:
 
 
 def _runtime(node: Node) -> FailedComponent | None:
+    """Return the runtime's failure if it is not active, does not answer or refuses CRI calls, else None."""
     facts = node.runtime
     if facts is None:
         return None
@@ -140,6 +142,7 @@ def _runtime(node: Node) -> FailedComponent | None:
 
 
 def _kubelet(cluster: Cluster, facts: KubeletFacts) -> FailedComponent | None:
+    """Return the kubelet's failure if it is unhealthy or cut off from working API servers, else None."""
     file = _config(facts.config)
     if not facts.healthy:
         is_stopped = facts.active == "inactive" and facts.load != "bad-setting"
@@ -158,6 +161,7 @@ _GO_WORDS = {"refused": "connection refused", "timed out": "i/o timeout"}
 
 
 def _etcd(node: Node) -> FailedComponent | None:
+    """Return etcd's failure if the member is silent or its data is not mounted, else None."""
     facts = node.etcd
     if facts is None or not facts.here:
         return None
@@ -176,6 +180,7 @@ def _etcd(node: Node) -> FailedComponent | None:
 
 
 def _apiserver(node: Node) -> FailedComponent | None:
+    """Return the API server's failure if it does not listen or serve (a TLS error aside), else None."""
     facts = node.apiserver
     if facts is None or not facts.present or (facts.listening and (facts.serves or not facts.asked or facts.tls_error)):
         return None
@@ -189,6 +194,7 @@ def _apiserver(node: Node) -> FailedComponent | None:
 
 
 def _controller(cluster: Cluster, node: Node, each: Controller) -> FailedComponent | None:
+    """Return the controller's failure if it is down, cut off from the API or bound to exit again, else None."""
     is_stopped = _is_stopped(each.held, each.service)
     since = 0 if each.unit or node.controllers is None else node.controllers.kubelet_started
     log = each.log_tail if since < each.log_written else ()

@@ -61,6 +61,7 @@ def differences(
     is_exact = is_yaml(file.form) and parsed(file.text) is None
 
     def meaning(line: Line) -> tuple[object, ...]:
+        """Return the parts of the line that count in the comparison."""
         if is_exact:
             return line.lead, line.path[-1], line.value
         return "-" in line.lead, len(line.path), line.path[-1:], line.value

@@ -111,6 +111,7 @@ def _short(file: ConfigFile, path: str) -> str:
 
 
 def _of_toml(path: str, lines: list[Line]) -> Iterator[Place]:
+    """Yield the place of each setting and table header in a TOML file."""
     for line in lines:
         if line.value.startswith("="):
             yield Place(path, line.number, ".".join(line.path), line.value[1:].strip('"'))

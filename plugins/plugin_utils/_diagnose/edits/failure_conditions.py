@@ -47,10 +47,12 @@ class Result:
 
 
 def _nothing(case: Case) -> Result:
+    """Blame no line: the failure is not about the configuration."""
     return Result(False)
 
 
 def _setting(case: Case) -> Result:
+    """Confirm the rule without a further condition."""
     return Result(True, case.places)
 
 
@@ -87,6 +89,7 @@ def _mounts(case: Case) -> list[tuple[Place, Place]]:
 
 
 def _holds(directory: Place, path: str) -> bool:
+    """Return whether `path` is the directory that the setting names, or lies below it."""
     return f"{path}/".startswith(directory.value.rstrip("/") + "/")
 
 
@@ -168,6 +171,7 @@ def _server(case: Case) -> Result:
 
 
 def _memory(case: Case) -> Result:
+    """Confirm a rule about memory only if a configuration line was found for it."""
     return Result(bool(case.places), case.places)
 
 

@@ -54,10 +54,12 @@ def _plain(name: str) -> str:
 
 
 def _last(key: str) -> str:
+    """Return the last part of a dotted key."""
     return key.rpartition(".")[2]
 
 
 def _is_subject(place: Place, subject: str) -> bool:
+    """Return whether the error message's subject names this setting's key, a part of its value, or its port."""
     if not subject:
         return False
     if _plain(subject) == _plain(_last(place.key)) or place.key.endswith(f".{subject}"):

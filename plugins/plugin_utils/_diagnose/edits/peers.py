@@ -41,9 +41,11 @@ def candidates(cluster: Cluster, node: Node, history: History, problems: Collect
     """Map each broken or changed component to the other hosts on which it works, the most similar host first."""
 
     def unlike(other: Node) -> tuple[bool, ...]:
+        """Return a sort key that prefers peers with the same role, no problem and the same platform."""
         return other.is_master != node.is_master, other.name in problems, _platform(other) != _platform(node)
 
     def others(component: str) -> list[Node]:
+        """Return the other nodes on which the component works and can be compared."""
         kind = _platform(node)[0]  # the kubelet, too, is set up for its runtime
         nodes = (n for n in _working(cluster, component, node.is_etcd_only) if n.name != node.name)
         return [n for n in nodes if component in CONTROL_PLANE or kind in ("unknown", "none", _platform(n)[0])]
@@ -54,6 +56,7 @@ def candidates(cluster: Cluster, node: Node, history: History, problems: Collect
 
 
 def _platform(node: Node) -> tuple[str, str]:
+    """Return the node's kind of runtime and its kubelet version."""
     return node.runtime.kind if node.runtime else "unknown", node.kubelet.version if node.kubelet else ""
 
 

@@ -48,6 +48,7 @@ def parse_lines(text: str, form: Form) -> list[Line]:
 
 
 def _of_yaml(rows: list[tuple[int, str]]) -> Iterator[Line]:
+    """Parse numbered YAML rows into lines, deriving each key's path from the indentation."""
     above: list[tuple[int, str]] = []  # column and key; an item of a list has none
     for number, text in rows:
         found = _YAML_LINE.match(_COMMENT.sub("", text).rstrip())
@@ -58,6 +59,7 @@ def _of_yaml(rows: list[tuple[int, str]]) -> Iterator[Line]:
 
 
 def _of_settings(rows: list[tuple[int, str]], form: Form) -> Iterator[Line]:
+    """Parse numbered rows of key=value settings and section headers into lines."""
     table: tuple[str, ...] = ()
     for number, text in rows:
         bare = _COMMENT.sub("", text).strip()
@@ -74,6 +76,7 @@ def _of_settings(rows: list[tuple[int, str]], form: Form) -> Iterator[Line]:
 
 
 def _unquoted(value: str) -> str:
+    """Strip a YAML value's quotes, unless the value would then no longer be a string."""
     is_quoted = len(value) > 1 and value[0] == value[-1] and value[0] in "\"'"
     if not is_quoted:
         return value

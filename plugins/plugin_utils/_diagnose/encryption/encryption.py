@@ -78,6 +78,7 @@ def covers(rules: Sequence[Rule], opened: Iterable[KeyRecords]) -> bool:
 
 
 def _reads(rules: Sequence[Rule], opened: KeyRecords) -> bool:
+    """Return whether the rules have the provider and key that these records need."""
     wide = "*" in opened.resource
     fitting = [r for r in rules if wide or any(_includes(name, opened.resource) for name in r.resources)]
     providers = [p for rule in fitting for p in rule.providers if p.kind == opened.provider]
@@ -106,6 +107,7 @@ def ranges(rules: Iterable[Rule], prefix: str) -> dict[str, tuple[str, ...]]:
 
 
 def _places(resource: str) -> tuple[str, ...]:
+    """Return the paths below etcd's key prefix where the resource may be stored."""
     name, __, group = resource.partition(".")
     if resource in _PLACES:
         return (_PLACES[resource],)

@@ -179,6 +179,7 @@ def _api_started(node: Node) -> int:
 
 
 def _first(cluster: Cluster) -> Node | None:
+    """Return the first reachable master that has API server facts, or None."""
     return next((m for m in cluster.masters if m.reachable and m.apiserver is not None), None)
 
 

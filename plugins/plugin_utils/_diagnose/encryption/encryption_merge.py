@@ -162,6 +162,7 @@ def rewritten(name: str, value: bytes, key: bytes, keep: bytes, keep_name: str) 
 
 
 def _has(rule: Mapping[str, Any], opened: KeyRecords) -> bool:
+    """Return whether the rule contains the key that decrypts these records."""
     return any(
         key["name"] == opened.key_name and _fingerprint(key["secret"]) == opened.fingerprint
         for provider in rule["providers"]

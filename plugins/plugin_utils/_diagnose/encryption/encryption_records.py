@@ -183,6 +183,7 @@ class RecordCount:
                 self._try(resource, record)
 
     def _try(self, resource: str, record: Record) -> None:
+        """Try the keys on the record, and count it as decrypted, undecryptable or unparsable."""
         try:
             fits = opener(record, self._keys)
         except ValueError:
@@ -197,6 +198,7 @@ class RecordCount:
             self.closed.append(record.name)
 
     def _unparsable(self, name: str) -> None:
+        """Count an unparsable record, and list its name if the list has room."""
         self.unparsable_count += 1
         if len(self.unparsable) < _LISTED:
             self.unparsable.append(name)

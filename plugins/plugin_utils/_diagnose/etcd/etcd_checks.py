@@ -152,6 +152,7 @@ def member_data(node: Node, cluster: Cluster) -> Verdict:
 
 
 def _found(code: str, summary: str, seen: view.Condition, first: bool) -> Found:
+    """Build a critical finding about a member; with `first`, add its --initial-cluster flags as evidence."""
     facts = facts_of(seen.node, EtcdFacts)
     manifest = (
         f"--initial-cluster={','.join(facts.initial_cluster)} "
@@ -392,6 +393,7 @@ def _least_stable(cluster: Cluster) -> Node | None:
 
 
 def _changes_an_hour(node: Node, cluster: Cluster) -> float | None:
+    """Return the leader changes per hour since the member started, or None if unknown."""
     seen = node.etcd.fsyncs if node.etcd is not None else None
     if seen is None or not seen.started:
         return None

@@ -124,6 +124,7 @@ def is_asked_for(settings: Mapping[str, Any]) -> bool:
 
 
 def _serving(cluster: Cluster) -> dict[str, Status]:
+    """Return the status of each member that serves linearizable reads, by host."""
     return {n.name: n.etcd.status for n in cluster.etcd_hosts if n.etcd and n.etcd.status and n.etcd.linearizable}
 
 

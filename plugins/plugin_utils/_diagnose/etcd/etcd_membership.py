@@ -139,6 +139,7 @@ def _would_be_new(node: Node, cluster: Cluster) -> bool:
 
 
 def _without_manifest(node: Node, facts: EtcdFacts, cluster: Cluster) -> Condition:
+    """Return the condition of a node without etcd: "unknown" if it may be meant to have a member, else "none"."""
     if any(n.etcd is not None and n.etcd.here for n in cluster.etcd_hosts) and not has_no_member(node, cluster):
         return Condition(
             node, "unknown", ("there is no etcd manifest or unit on this node, but other control plane nodes have one",)
@@ -358,6 +359,7 @@ def _by_list(node: Node, facts: EtcdFacts, cluster: Cluster) -> Condition:
 
 
 def _used(facts: EtcdFacts) -> str:
+    """Describe how much of the database file is in use."""
     return f"{facts.db_used} bytes" if facts.db_used >= 0 else "an unknown part"
 
 

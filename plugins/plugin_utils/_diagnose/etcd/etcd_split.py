@@ -38,6 +38,7 @@ def wrong_cluster(cluster: Cluster) -> str:
 
 
 def _is_apart(node: Node, cluster: Cluster) -> bool:
+    """Return whether the node's member runs alone and its condition in this cluster is unknown."""
     return runs_alone(node, cluster) and condition(node, cluster).state == "unknown"
 
 

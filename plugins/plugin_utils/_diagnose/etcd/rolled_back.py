@@ -22,6 +22,7 @@ def older_than_others(node: Node, cluster: Cluster) -> tuple[str, ...]:
 
 
 def _older(node: Node, others: list[Node]) -> Iterator[str]:
+    """Describe which versions, certificates and encryption settings are older here than on all `others`."""
     for name, manifest in _MANIFESTS.items():
         own, theirs = _version(manifest(node)), [_version(manifest(n)) for n in others]
         if own and all(own < each for each in theirs):

@@ -13,6 +13,7 @@ _NAMES = 10
 
 
 def _some(names: Sequence[str]) -> str:
+    """Join the first names, and refer to report.json for the rest."""
     return ", ".join(names[:_NAMES]) + (", and others (see report.json)" if len(names) > _NAMES else "")
 
 

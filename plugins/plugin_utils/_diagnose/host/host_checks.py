@@ -49,6 +49,7 @@ def _disk_full(node: Node, cluster: Cluster) -> Verdict:
 
 
 def _full(host: HostFacts) -> Iterator[Verdict]:
+    """Yield a finding for each writable disk that is low on space."""
     for disk in host.disks:
         if disk.read_only or not (is_critical(disk) or is_low(disk)):
             continue
@@ -320,6 +321,7 @@ def _mounts(node: Node, cluster: Cluster) -> Verdict:
 
 
 def _absent(host: HostFacts) -> Iterator[Verdict]:
+    """Yield a finding for each expected mount that is missing."""
     for mount in host.absent_mounts:
         vital = _vital(host, mount.mount)
         consequence = "the data of this node is not there, so the node is not changed" if vital else ""
@@ -331,6 +333,7 @@ def _absent(host: HostFacts) -> Iterator[Verdict]:
 
 
 def _unmounted(mount: MissingMount) -> str:
+    """Describe a missing mount, and name the source that expects it."""
     if mount.source == "/etc/fstab":
         return f"{mount.mount} is in /etc/fstab, but not mounted"
     return f"{mount.mount} is not mounted; according to {mount.source}, {mount.device} should be mounted there"
@@ -359,6 +362,7 @@ def _services(node: Node, cluster: Cluster) -> Verdict:
 
 
 def _used(disk: Disk) -> str:
+    """Format the used share of the disk as a percentage."""
     return f"{100 - disk.free * 100 / disk.size:.0f} %"
 
 

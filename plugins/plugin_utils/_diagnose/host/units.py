@@ -64,6 +64,7 @@ def plane_units(node: Node) -> tuple[Unit, ...]:
 
 
 def _problem(unit: Unit) -> UnitProblem | None:
+    """Return the problem of a masked or disabled unit, or of a kubelet that systemd gave up on, else None."""
     running = unit.active == "active"
     if unit.masked:
         summary = f"{unit.name} is masked and is therefore not changed (to allow it: systemctl unmask {unit.name})"

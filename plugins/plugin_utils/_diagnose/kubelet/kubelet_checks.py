@@ -27,6 +27,7 @@ _MANIFEST = re.compile(r"\.(ya?ml|json|manifest)$")
 
 
 def _file(fact: FileFact) -> str:
+    """Describe a file as evidence: its path, link target and state."""
     link = f" -> {fact.link}" if fact.link else ""
     return f"{fact.path}{link}: {FILE_PROBLEMS.get(fact.state, fact.state)}"
 

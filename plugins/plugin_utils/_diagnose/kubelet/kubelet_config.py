@@ -51,6 +51,7 @@ def _ends_with_newline(kubelet: KubeletFacts) -> bool:
 
 
 def _outline(kubelet: KubeletFacts | None) -> _Outline:
+    """Return the configuration's top-level keys in order, with the whole line for those in _VITAL."""
     if kubelet is None or kubelet.config is None or not kubelet.config_kind_ok:
         return ()
     lines = _LINE.finditer(kubelet.config.content)

@@ -24,5 +24,6 @@ def has_damaged_flags(node: Node, cluster: Cluster) -> bool:
 
 @once
 def _versions_with_flags(cluster: Cluster) -> frozenset[str]:
+    """Return the kubelet versions of the nodes that have a usable kubeadm-flags.env."""
     nodes = (n for n in cluster.nodes if n.kubelet and n.kubelet.flags_env and n.kubelet.flags_env.usable)
     return frozenset(kubelet_version(n, cluster) for n in nodes)

@@ -128,10 +128,12 @@ def _cert_problem(cert: Cert, cluster: Cluster) -> tuple[str, bool]:
 
 
 def _expiry(cert: Cert, cluster: Cluster) -> str:
+    """Describe why the certificate is broken, or else when it expires."""
     return broken(cert).removeprefix(f"{cert.path} ") or f"not after {age(cert.not_after, cluster.now)}"
 
 
 def _pending(own: tuple[ServingRequest, ...], readable: bool) -> str:
+    """Describe the node's pending CSRs as evidence."""
     if not readable:
         return _UNASKED
     if not own:

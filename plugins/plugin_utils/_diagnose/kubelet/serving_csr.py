@@ -178,6 +178,7 @@ def _api_names(cluster: Cluster) -> frozenset[str]:
 
 
 def _servers(node: Node) -> set[str]:
+    """Return the API server hosts in the kubelet's kubeconfig and in admin.conf."""
     admin = node.pki.cert("admin.conf") if node.pki is not None else None
     servers = (node.kubelet.kubeconfig_server if node.kubelet is not None else "", admin.server if admin else "")
     return {canonical_address(re.sub(r"^https?://\[?|\]?(:\d+)?(/.*)?$", "", server)) for server in servers}
@@ -197,6 +198,7 @@ def waiting(cluster: Cluster) -> tuple[ServingRequest, ...] | None:
 
 @once
 def _by_user(cluster: Cluster) -> dict[str, list[ServingRequest]]:
+    """Group the pending requests by the user who made them."""
     found: dict[str, list[ServingRequest]] = {}
     for request in waiting(cluster) or ():
         found.setdefault(request.username, []).append(request)
@@ -277,6 +279,7 @@ def _pem_objection(pem: str, expects: Expected) -> str:
 
 
 def _key(csr: x509.CertificateSigningRequest) -> str:
+    """Return the objection to the type, curve or size of the request's key, or ""."""
     key = csr.public_key()
     if isinstance(key, ec.EllipticCurvePublicKey):
         return "" if key.curve.name in _CURVES else f"its key uses the curve {key.curve.name}"
@@ -309,6 +312,7 @@ def _extension_objection(csr: x509.CertificateSigningRequest, expects: Expected)
 
 
 def _foreign(name: x509.GeneralName, expects: Expected) -> str:
+    """Return why the alternative name does not count as this node's, or ""."""
     if isinstance(name, x509.DNSName):
         return "" if name.value in expects.names else f"{name.value[:80]!r} is not a name of this node"
     if isinstance(name, x509.IPAddress):

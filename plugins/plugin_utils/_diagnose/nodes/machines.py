@@ -109,10 +109,12 @@ def named_in(unit: str) -> tuple[list[str], list[str], list[str]]:
 
 
 def _shim(node: Node) -> str:
+    """Return the name of the CRI shim's unit, or ""."""
     return node.runtime.shim_unit.name if node.runtime is not None and node.runtime.shim_unit is not None else ""
 
 
 def _units(node: Node) -> tuple[str, ...]:
+    """Return the names of the units that the host runs for its cluster, without .service."""
     host = node.host
     if host is None:
         return ()

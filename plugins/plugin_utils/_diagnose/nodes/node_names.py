@@ -207,6 +207,7 @@ def may_be_taken(node: Node, name: str, cluster: Cluster) -> str:
 
 
 def _unread(node: Node) -> str:
+    """Say why the node's addresses are uncertain: they were not all read, or one looks like a virtual IP."""
     kubelet = node.kubelet
     if kubelet is not None and kubelet.addresses and not kubelet.addresses_cut:
         return f"{', '.join(kubelet.floating)} on {node.name} looks like a virtual IP"

@@ -152,6 +152,7 @@ def _unclaimed(cluster: Cluster) -> frozenset[str]:
 
 
 def _claimed(name: str, cluster: Cluster) -> bool:
+    """Return whether a host reports this node name or, if it reports none, has it in the inventory."""
     return any(
         name in reported_names(n) if reported_names(n) else same_host(n.name, name) for n in hosts_named(name, cluster)
     )

@@ -46,6 +46,7 @@ def _role_differs(node: Node, cluster: Cluster) -> Verdict:
 
 
 def _first_client(cluster: Cluster) -> Node | None:
+    """Return the first master that uses only etcd on other machines, or None."""
     return next((node for node in cluster.masters if uses_others(node)), None)
 
 

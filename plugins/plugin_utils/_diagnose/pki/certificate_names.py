@@ -56,6 +56,7 @@ def _addresses(node: Node, certificates: tuple[str, ...]) -> set[str]:
 
 
 def _names(node: Node, name: str) -> frozenset[str]:
+    """Return the alternative names of the node's certificate `name`, if it is readable."""
     cert = node.pki.cert(name) if node.pki is not None else None
     return frozenset(cert.sans) if cert is not None and cert.state == "ok" else frozenset()
 

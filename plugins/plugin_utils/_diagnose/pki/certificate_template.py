@@ -142,6 +142,7 @@ def _common_server(node: Node, cluster: Cluster, peers: list[Cert]) -> str:
 
 
 def _address(node: Node) -> str:
+    """Return the address of the node's API server, without port and brackets."""
     return facts_of(node, PkiFacts).apiserver.rpartition(":")[0].strip("[]")
 
 

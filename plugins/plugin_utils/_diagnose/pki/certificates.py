@@ -168,6 +168,7 @@ def unproven_copies(node: Node, cluster: Cluster) -> tuple[Cert, ...]:
 
 
 def _like_admin(node: Node, cluster: Cluster) -> list[Cert]:
+    """Return the certificates in users' kubeconfigs that have the subject of admin.conf."""
     admins = [c for n in (node, *cluster.masters) if n.pki for c in (n.pki.cert("admin.conf"),) if c and c.subject]
     users = [c for c in facts_of(node, PkiFacts).certs if c.kind == "user_kubeconfig"]
     return [c for c in users if admins and c.subject == admins[0].subject]
@@ -181,6 +182,7 @@ def stale_copies(node: Node, cluster: Cluster) -> tuple[Cert, ...]:
 
 
 def _lost(cert: Cert) -> bool:
+    """Return whether this is root's own kubeconfig, and it is empty or full of NUL bytes."""
     return cert.path == "/root/.kube/config" and cert.state in ("empty", "nul") and cert.keeper == "root"
 
 

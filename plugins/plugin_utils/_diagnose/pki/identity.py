@@ -163,6 +163,7 @@ def lost_ca(cluster: Cluster) -> Cert | None:
 
 
 def _authorities(cluster: Cluster, name: str) -> dict[str, Cert]:
+    """Return the candidates for the CA `name`, by the fingerprint of their public key."""
     cas = [*(ca_of(m, name) for m in cluster.masters), lost_ca(cluster) if name == "ca" else None]
     return {ca.public_sha256: ca for ca in cas if ca is not None}
 
@@ -196,6 +197,7 @@ def _unanimous(cluster: Cluster, name: str, witnesses: _Witnesses) -> _Witnesses
 
 
 def _kubelets(cluster: Cluster) -> Iterator[tuple[str, _Witnesses]]:
+    """Yield the kubelets' evidence for the cluster's CA: a reason, and the hosts that witness each key."""
     workers = [(w, w.kubelet) for w in cluster.workers if w.kubelet is not None]
     found = _signed(cluster, "ca", ((w, kubelet.client) for w, kubelet in workers))
     for key, hosts in found.items():
@@ -206,6 +208,7 @@ def _kubelets(cluster: Cluster) -> Iterator[tuple[str, _Witnesses]]:
 
 
 def _certificates(cluster: Cluster, name: str) -> Iterator[tuple[str, _Witnesses]]:
+    """Yield the evidence of the masters' certificates for a CA: a reason, and the hosts that witness each key."""
     masters = [(m, m.pki) for m in cluster.masters if m.pki is not None]
     if name == "etcd-ca":
         # A member that kubeadm init has made again is a quorum of its own.

@@ -38,6 +38,7 @@ def wanted_key(cluster: Cluster, name: str) -> str:
 
 
 def _only(keys: set[str]) -> str:
+    """Return the key if there is exactly one, else ""."""
     return next(iter(keys)) if len(keys) == 1 else ""
 
 

@@ -130,6 +130,7 @@ def user_kubeconfig_stale(node: Node, cluster: Cluster) -> Verdict:
 
 
 def _no_stale_copy(node: Node, cluster: Cluster) -> Verdict:
+    """Return the verdict when no user's kubeconfig was found stale: Ok only if all could be judged."""
     unproven = [c.path for c in unproven_copies(node, cluster)]
     if unproven:
         return CouldNotTell(f"it is unknown whether the CA of this cluster signed {', '.join(unproven)}")

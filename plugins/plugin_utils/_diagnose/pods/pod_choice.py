@@ -105,6 +105,7 @@ def _is_addon(pod: ListedPod, *apps: str) -> bool:
 
 
 def _is_in(pod: ListedPod, scope: Scope) -> bool:
+    """Return whether the pod is in the scope of the replacement; static and terminating pods never are."""
     if pod.kind == "Node" or pod.is_ending or pod.started is None or 0 < scope.before <= pod.started:
         return False
     if scope.what == "network":

@@ -118,6 +118,7 @@ def damaged_units(node: Node, cluster: Cluster) -> tuple[FileFact, ...]:
 
 
 def _is_turned_off(path: str, cluster: Cluster) -> bool:
+    """Return whether the unit file may be empty on purpose: it is an administrator's, and whole on no node."""
     return is_local_unit(path) and not path.endswith(".env") and path not in _whole_files(cluster)
 
 

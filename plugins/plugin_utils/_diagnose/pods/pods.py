@@ -121,6 +121,7 @@ def _obstacle(errors: tuple[StartError, ...], pods: Pods) -> Obstacle | None:
 
 
 def _has_started(pods: Pods, within: int) -> bool:
+    """Return whether a pod younger than `within` seconds got its own address and has started."""
     return pods.newest is not None and pods.newest < within
 
 

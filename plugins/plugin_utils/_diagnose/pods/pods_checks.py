@@ -75,6 +75,7 @@ def _stuck(node: Node, cluster: Cluster) -> Verdict:
 
 
 def _described(obstacle: Obstacle, is_first: bool) -> str:
+    """Describe which pods failed at which step and how often; add the error unless `is_first`."""
     pods, attempts = briefly([each.pod for each in obstacle.errors]), sum(each.count for each in obstacle.errors)
     return f"{pods}: {_STEPS[obstacle.errors[0].step]} in {attempts} attempts{'' if is_first else f': {obstacle.said}'}"
 

@@ -168,6 +168,7 @@ def _lacks(wanted: Meaning, there: RbacObject) -> tuple[str, ...]:
 
 
 def _described(atom: tuple[str, ...]) -> str:
+    """Describe one right, subject, aggregation rule or role reference for a message."""
     if atom[0] == "url":
         return f"{atom[2]} {atom[1]}"
     if atom[0] == "res":
@@ -179,6 +180,7 @@ def _described(atom: tuple[str, ...]) -> str:
 
 
 def _kubeadm(defaults: Defaults, facts: RbacFacts) -> tuple[str, ...]:
+    """Return kubeadm's default roles, bindings and ConfigMaps that the cluster lacks."""
     missing = [key for key in defaults.kubeadm if key not in facts.objects]
     maps = [name for name in defaults.config_maps if name not in facts.config_maps]
     return (*missing, *(f"ConfigMap {name}" for name in maps))

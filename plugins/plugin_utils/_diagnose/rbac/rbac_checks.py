@@ -26,6 +26,7 @@ _BY_EVIDENCE = (
 
 
 def _first(cluster: Cluster) -> Node | None:
+    """Return the first master whose API answers count and that has RBAC facts, or None."""
     return next((m for m in witnesses(cluster) if m.rbac is not None), None)
 
 
@@ -77,6 +78,7 @@ def _start_due(cluster: Cluster) -> bool:
 
 
 def _uncertain(seen: RbacView) -> Verdict:
+    """Return CouldNotTell if objects are missing or reduced that may rightly be so, else Ok."""
     if not seen.unsure:
         return Ok()
     return CouldNotTell(f"{short_list(seen.unsure)}: missing or reduced, which may be right, because {seen.why_unsure}")
@@ -92,6 +94,7 @@ def _opened(seen: RbacView) -> tuple[str, ...]:
 
 
 def _of(kind: str, keys: tuple[str, ...]) -> tuple[str, ...]:
+    """Return the names of the objects of this kind among keys of the form "Kind name"."""
     return tuple(key.partition(" ")[2] for key in keys if key.startswith(f"{kind} "))
 
 

@@ -38,6 +38,7 @@ _RENAMED_UNTIL = 24
 
 
 def _is_administrator(cert: Cert) -> bool:
+    """Return whether the certificate depends on the group kubeadm:cluster-admins for its rights."""
     return "kubeadm:cluster-admins" in cert.organizations and "system:masters" not in cert.organizations
 
 

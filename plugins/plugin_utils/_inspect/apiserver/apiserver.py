@@ -208,6 +208,7 @@ def _probe_fields(section: Section, manifest: FileFact | None, flags: tuple[str,
 
 
 def _health(text: str) -> dict[str, Any]:
+    """Parse curl's output into the status and failed checks of /readyz, and the TLS or other error."""
     codes = [int(code) for code in _CODE.findall(text)]
     curl = _CURL.findall(text)
     unable = _UNABLE.search(text)

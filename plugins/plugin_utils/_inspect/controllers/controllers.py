@@ -212,6 +212,7 @@ def _is_server_failure(section: Section, answers: bool | None) -> bool:
 
 
 def _unread(section: Section, lists: dict[str, list[Listed]]) -> dict[str, str]:
+    """Map each list that could not be read from the API to the reason."""
     leases = why_unread(read_lists(_text(section, "leases")))  # without them nothing else is kept
     whys = {name: leases or why_unread(each) for name, each in lists.items() if name in section.outputs}
     if not leases and lists["proxy"][0].code == 404:
@@ -371,5 +372,6 @@ def _with_reasons(nodes: list[NodeObject], output: Output | None, hanging: list[
 
 
 def _ready(status: str) -> str:
+    """Convert a node's STATUS column to the status of its Ready condition, or ""."""
     word = status.split(",", maxsplit=1)[0]
     return {"Ready": "True", "NotReady": "False", "Unknown": "Unknown"}.get(word, "")

@@ -89,6 +89,7 @@ def _text(section: Section, name: str) -> str:
 
 
 def _of_container(section: Section, name: str) -> Run:
+    """Parse one run of a container from its log and, if available, its status."""
     said = lines(_text(section, name))
     run = Run(tuple(line.text for line in said), began=_second(said[0]) if said else 0)
     try:
@@ -114,6 +115,7 @@ def _time(value: int | str) -> int:
 
 
 def _second(line: Line) -> int:
+    """Return the log line's time in seconds since the epoch, or 0."""
     return int(line.at.timestamp()) if line.at else 0
 
 

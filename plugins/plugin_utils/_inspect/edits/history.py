@@ -147,10 +147,12 @@ def _process(section: Section, component: str) -> Process:
 
 
 def _utc(text: str) -> int:
+    """Convert an ISO time in UTC to seconds since the epoch."""
     return int(datetime.fromisoformat(text).replace(tzinfo=timezone.utc).timestamp())
 
 
 def _packages(section: Section) -> Iterator[Package]:
+    """Yield the package changes that dpkg and rpm have recorded."""
     for found in filter(None, map(_DPKG.fullmatch, section.all("dpkg"))):
         old, new = (version.replace("<none>", "") for version in found.group(4, 5))
         with suppress(ValueError):  # a torn line

@@ -192,6 +192,7 @@ def rules_of(document: Any) -> tuple[Rule, ...]:
 
 
 def _list(entry: Any, key: str, where: str) -> list[Any]:
+    """Return the list under `key`, or raise ConfigRefused if it is missing or empty."""
     value = entry.get(key) if isinstance(entry, dict) else None
     if not isinstance(value, list) or not value:
         raise ConfigRefused(f"{where} has no list '{key}'")

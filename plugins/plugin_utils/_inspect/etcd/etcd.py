@@ -289,6 +289,7 @@ def _with_unit_flags(facts: EtcdFacts, section: Section) -> EtcdFacts:
 
 
 def _with_values(facts: EtcdFacts, flags: dict[str, str]) -> EtcdFacts:
+    """Add the values of etcd's flags to the facts."""
     return replace(
         facts,
         name=flags.get("name", ""),
@@ -335,6 +336,7 @@ def _list(text: str) -> tuple[str, ...]:
 
 
 def _with_data(facts: EtcdFacts, section: Section) -> EtcdFacts:
+    """Add the state of the data directory, the WAL and the database to the facts."""
     states = [section.value(key, "not inspected") for key in ("data_state", "member_state", "wal_state")]
     unreadable = next((s for s in states if s not in ("ok", "missing")), "")
     directory = section.value("data_dir", facts.data_dir)
@@ -451,6 +453,7 @@ def _healthy(section: Section) -> bool | None:
 
 
 def _reply(section: Section, name: str) -> etcd_gateway.Reply | None:
+    """Return etcd's reply to the request `name`, or None if the probe has none."""
     output = section.outputs.get("answers" if name in _ASKED else name)
     if output is None:
         return None

@@ -69,6 +69,7 @@ def newest_objects(section: Section) -> Newest | None:
 
 
 def _name(key: str) -> str:
+    """Decode a base64 etcd key and strip /registry/."""
     return base64.b64decode(key).decode(errors="replace").removeprefix("/registry/")
 
 
@@ -130,6 +131,7 @@ def resources(lines: Iterable[str]) -> tuple[Resource, ...]:
 
 
 def _resources(lines: Iterable[str]) -> Iterator[Resource]:
+    """Yield each resource with its number of objects and a total size estimated from samples."""
     for line in lines:
         number, __, rest = line.partition(" ")
         sizes, __, path = rest.partition(" ")

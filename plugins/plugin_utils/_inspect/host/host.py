@@ -251,6 +251,7 @@ def _disks(section: Section) -> tuple[Disk, ...]:
 
 
 def _with_errors(disk: Disk, section: Section) -> Disk:
+    """Add the file system's error count and the time of its last error to the disk."""
     for name, *numbers in (line.split(" ") for line in section.all("disk_errors")):
         if name == disk.device.rpartition("/")[2] and len(numbers) == 2 and all(each.isdecimal() for each in numbers):
             return replace(disk, errors=int(numbers[0]), last_error=int(numbers[1]))
@@ -349,6 +350,7 @@ def _unescaped(unit: str) -> str:
 
 
 def _pair(line: str) -> tuple[str, str]:
+    """Split a line into mount point and device."""
     mount, __, device = line.partition(" ")
     return mount, device
 

@@ -32,6 +32,7 @@ def older_names(
 
 
 def _name(common: str) -> str:
+    """Return the node name in a certificate's common name, or ""."""
     if common.startswith(NODE_PREFIX):
         return common.removeprefix(NODE_PREFIX)
     made = _SELF_MADE.fullmatch(common)

@@ -292,6 +292,7 @@ def _unit(section: Section) -> dict[str, str]:
 
 
 def _active_for(section: Section, unit: dict[str, str]) -> int | None:
+    """Return the seconds since the unit last became active, or None if unknown."""
     since, up = unit.get("ActiveEnterTimestampMonotonic", ""), section.number("uptime", -1)
     return max(0, up - int(since) // 1_000_000) if since.isdigit() and int(since) and up >= 0 else None
 
@@ -310,6 +311,7 @@ def _cert(section: Section, path: str, key_path: str, authorities: Authorities) 
 def _client(
     section: Section, file: FileFact, login: Kubeconfig | None, cert_dir: str, authorities: Authorities
 ) -> Cert | None:
+    """Return the kubelet's client certificate, from its kubeconfig or from a file."""
     user = login.user if login is not None else User()
     if user.embedded is not None:
         read = cert_of_kubeconfig(file.path, "kubeconfig", file, section.files, authorities=authorities)
@@ -401,6 +403,7 @@ def _admin_credentials(section: Section, client: Cert | None, cert_dir: str) -> 
 
 
 def _log(section: Section) -> tuple[str, ...]:
+    """Return the last 20 error lines of the kubelet's journal."""
     output = section.outputs.get("journal")
     said = [line.text.strip() for line in lines(output.text if output else "")]
     return tuple(excerpt(line) for line in said if _ERROR.search(line))[-20:]

@@ -42,6 +42,7 @@ def checkpoints(section: Section, log: Sequence[str]) -> tuple[Checkpoint, ...]:
 
 
 def _outdated(each: Checkpoint, last: str) -> str:
+    """Return OUTDATED if the log text `last` rejects this state file as outdated, else ""."""
     words = _OUTDATED.get(each.path.rpartition("/")[2])
     return OUTDATED if words is not None and words.search(last) else ""
 

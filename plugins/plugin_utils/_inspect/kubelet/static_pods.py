@@ -43,6 +43,7 @@ def static_pods(section: Section) -> tuple[StaticPod, ...]:
 
 
 def _own_content(file: FileFact) -> str:
+    """Return the file's content if it is named after a control plane component, else ""."""
     return file.content if file.path.rpartition("/")[2].startswith(CONTROL_PLANE) else ""
 
 

@@ -58,6 +58,7 @@ def parse_pods(lines: Sequence[str]) -> list[ListedPod]:
 
 
 def _first(row: _Row, key: str) -> str:
+    """Return the first value of `key` without unprintable characters, or ""."""
     return "".join(filter(str.isprintable, row.get(key, [""])[0]))
 
 

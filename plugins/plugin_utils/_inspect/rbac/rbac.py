@@ -253,6 +253,7 @@ def _is_list(text: str) -> bool:
 
 
 def _by_etcd(text: str) -> dict[str, Any]:
+    """Return the default objects and ConfigMaps that etcd's keys name, as fields of the facts; {} if unread."""
     lists = read_lists(text, 8)
     if why_unread(lists):
         return {}

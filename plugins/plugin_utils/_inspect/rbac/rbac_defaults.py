@@ -71,6 +71,7 @@ def minor_of(version: str) -> int | None:
 
 @cache
 def _captured() -> dict[int, Defaults]:
+    """Load the recorded defaults, by minor version."""
     found = {}
     for path in sorted(_DATA.glob("1.*.json")):
         minor = int(path.stem.removeprefix("1."))
@@ -82,11 +83,13 @@ def _captured() -> dict[int, Defaults]:
 
 
 def _keyed(kinds: Mapping[str, Mapping[str, Meaning]]) -> dict[str, Meaning]:
+    """Flatten objects grouped by kind into one map with keys of the form "Kind name"."""
     return {f"{kind} {name}": meaning for kind, items in kinds.items() for name, meaning in items.items()}
 
 
 @cache
 def _names() -> frozenset[str]:
+    """Return "Kind name" of each default role and binding of any recorded version."""
     return frozenset(key for defaults in _captured().values() for key in (*defaults.bootstrap, *defaults.kubeadm))
 
 
@@ -102,6 +105,7 @@ def of_kubeadm(key: str) -> Meaning:
 
 @cache
 def _holders() -> frozenset[str]:
+    """Return the names of the subjects of kubeadm's bindings in any recorded version."""
     meanings = (meaning for data in _captured().values() for meaning in data.kubeadm.values())
     return frozenset(subject["name"] for meaning in meanings for subject in meaning.get("subjects", ()))
 
@@ -187,6 +191,7 @@ def pairs_of(minor: int) -> tuple[tuple[str, str], ...]:
 
 
 def _since(key: str) -> int:
+    """Return the minor version that introduced the object, or 0 if _SINCE does not list it."""
     return _SINCE.get(key.partition(" ")[2], 0)
 
 
@@ -200,6 +205,7 @@ def opens(meaning: Meaning) -> bool:
 
 
 def _common(one: Defaults, other: Defaults) -> Defaults:
+    """Return the defaults that two versions have in common."""
     return replace(
         one,
         bootstrap=_shared(one.bootstrap, other.bootstrap),
@@ -214,6 +220,7 @@ def _shared(one: Mapping[str, Meaning], other: Mapping[str, Meaning]) -> dict[st
 
 
 def _both(one: Meaning, other: Meaning) -> Meaning:
+    """Reduce a binding to the subjects, or a role to the rights, that both versions have."""
     if one == other:
         return one
     if "roleRef" in one:
@@ -230,6 +237,7 @@ def _rule(atom: Atom) -> dict[str, list[str]]:
 
 
 def _suffixed(defaults: Defaults, minor: int) -> Defaults:
+    """Append the minor version to the names of the kubelet's configuration objects, as older kubeadm does."""
     own = f"{_KUBELET}-1.{minor}"
     kubeadm = json.loads(json.dumps(dict(defaults.kubeadm)).replace(_KUBELET, own))
     maps = tuple(name.replace(_KUBELET, own) for name in defaults.config_maps)
@@ -267,6 +275,7 @@ def uncovered(wanted: Iterable[Atom], given: frozenset[Atom]) -> tuple[Atom, ...
 
 
 def _includes(given: Atom, wanted: Atom) -> bool:
+    """Return whether the right `given` covers the right `wanted`, wildcards included."""
     if given[0] != wanted[0] or len(given) != len(wanted):
         return False
     pairs = list(zip(given, wanted, strict=True))[1:]

@@ -185,6 +185,7 @@ def problem_of(config: FileFact) -> str:
 
 
 def _fault_of(config: FileFact, is_active: bool = False) -> tuple[_Fault, str]:
+    """Return the kind and description of the configuration file's fault, or two empty strings."""
     if config.state == "missing" or (config.state == "ok" and not config.content):
         return "", ""
     if config.state != "ok":
@@ -233,6 +234,7 @@ def _not_loaded(output: Output | None) -> str:
 
 
 def _answers(asked: Output | None) -> bool | None:
+    """Return whether the runtime answered its client, or None if there is no client or it timed out."""
     if asked is None or asked.rc in (-1, 124, 137, 143):  # no client on the node, or timeout(1) ended it
         return None
     return asked.rc == 0
@@ -261,6 +263,7 @@ def _containers(section: Section, kind: str, asked: Output | None) -> tuple[Cont
 
 
 def _running(kind: str, text: str) -> set[str]:
+    """Return the IDs of the running containers in the runtime's listing."""
     if kind == "docker":
         rows = (line.split(" ", 2) for line in text.splitlines())
         return {row[0] for row in rows if len(row) == 3 and row[2].startswith("Up")}
@@ -269,12 +272,14 @@ def _running(kind: str, text: str) -> set[str]:
 
 
 def _from_docker(kind: str, asked: Output | None) -> list[tuple[str, str]]:
+    """Return the name and ID of each static pod's container that Docker lists."""
     if kind != "docker" or asked is None or asked.rc != 0:
         return []
     return _of_static_pods(_DOCKER.match(line) for line in asked.text.splitlines())
 
 
 def _from_logs(section: Section) -> list[tuple[str, str]]:
+    """Return the name and ID of each static pod's container that has a log link."""
     return _of_static_pods(_LINK.match(line) for line in section.all("log"))
 
 

@@ -105,4 +105,5 @@ def _search(check: SiteCheck, lines: list[str]) -> list[str]:
 
 
 def _quoted(lines: list[str]) -> tuple[str, ...]:
+    """Expand tabs and cut the lines to the width at which a finding quotes them."""
     return tuple(line.expandtabs()[:_WIDTH] for line in lines)

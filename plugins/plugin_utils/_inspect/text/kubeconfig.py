@@ -83,6 +83,7 @@ def read_kubeconfig(file: FileFact, context_name: str = "") -> Kubeconfig | None
 
 @lru_cache(maxsize=4)
 def _loaded(text: str) -> Any:
+    """Return the parsed YAML, or None if it is invalid."""
     try:
         return load_yaml(text)
     except (yaml.YAMLError, ValueError):

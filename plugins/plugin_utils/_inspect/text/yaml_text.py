@@ -32,6 +32,7 @@ def _with_scalars(base: Any, dropped: tuple[str, ...] = ()) -> Any:
 
 
 def _as_kubernetes(base: Any) -> Any:
+    """Derive a loader from `base` that reads booleans and numbers as Kubernetes does."""
     loader = _with_scalars(base, ("int", "float", "value"))
     loader.add_constructor(f"{_TAG}bool", lambda self, node: YAML_BOOLEANS.get(self.construct_scalar(node)))
     loader.add_constructor(f"{_TAG}int", lambda self, node: number(self.construct_scalar(node)))
