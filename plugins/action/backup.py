@@ -94,6 +94,7 @@ class ActionModule(StepBase):
         return {}
 
     def _make(self) -> dict[str, Any]:
+        """Make and store a backup, prune the outdated ones, and return the task's result."""
         self._check()
         cluster, place = self._cluster(), self._location()[0]
         days, weeks = self._option("keep_days", "count", 7), self._option("keep_weeks", "count", 4)
@@ -174,6 +175,7 @@ class ActionModule(StepBase):
         return {"path": f"{place.location}/{name}"}
 
     def _verify(self) -> dict[str, Any]:
+        """Check a stored backup, and repeat its trial if possible. Raises BackupError if it is not proven."""
         result, cluster = self._open(), self._cluster()
         peer = None if self._task.check_mode else reference(cluster)
         with unpacked(self) as unpacker:
@@ -196,5 +198,6 @@ class ActionModule(StepBase):
 
 
 def _tell(sentences: list[str]) -> None:
+    """Print the sentences to the terminal."""
     for line in (line for sentence in sentences for line in event("", "", plain(sentence))):
         Display().display(line.text)

@@ -88,6 +88,7 @@ class ActionModule(StepBase):
     def _write(
         self, path: Path, found: tuple[Machine, ...], inspected: list[Node], has_api: bool, unread: str
     ) -> dict[str, Any]:
+        """Write the inventory of the machines found, never over an existing file, and return the task's result."""
         called = call.current()
         is_temporary = called is not None and called.options["args"] != ["make-inventory"]
         nothing = "The cluster was not found" if is_temporary else "No inventory was written"

@@ -85,6 +85,7 @@ class ActionModule(StepBase):
         return _unchanged(message)
 
     def _fresh(self, proof: EncryptionProof | None) -> bool:
+        """Return whether the proof can be reused: it succeeded, is within max_age, and no step has run since."""
         if proof is None or proof.why:
             return False
         age = (datetime.now(timezone.utc) - proof.at).total_seconds()
@@ -103,6 +104,7 @@ class ActionModule(StepBase):
         ]
 
         def silent() -> str:
+            """Return "" if one of the etcd members answers a read, else the reason to keep waiting."""
             with suppress(AnsibleError, StepRefused):
                 if any(each.reads([each.args["peer_endpoint"]], 3)[0].ok for each in asked):
                     return ""
@@ -111,6 +113,7 @@ class ActionModule(StepBase):
         return bool(asked) and not wait(_START, silent)
 
     def _keys(self, client: EncryptionClient, node: Node) -> None:
+        """Fetch the node's encryption keys into the keyring, or note why they could not be read."""
         facts = encryption_of(node)
         if not node.reachable:
             client.keyring.unread[node.name] = "the node is unreachable"
@@ -124,6 +127,7 @@ class ActionModule(StepBase):
 def _records(
     client: EncryptionClient, node: Node, encrypted: list[EncryptionFacts], cluster: Cluster
 ) -> EncryptionProof:
+    """Read the encrypted resources from the node's etcd, and return the proof of which keys decrypt them."""
     now = datetime.now(timezone.utc)
     unread = tuple(f"{host}: {why}" for host, why in client.keyring.unread.items())
     candidates: tuple[Candidate, ...] = ()

@@ -220,6 +220,7 @@ def _painted(text: str, tone: Tone) -> str:
 
 
 def _small(judgement: Judgement, cluster: Cluster, steps: list[Step]) -> dict[str, Any]:
+    """Return the plan and a summary of the findings as plain data for the playbooks."""
     per_host: dict[str, list[dict[str, Any]]] = {}
     for step in steps:
         alone = registry.KINDS[step.kind].is_alone(step.args)
@@ -239,6 +240,7 @@ def _small(judgement: Judgement, cluster: Cluster, steps: list[Step]) -> dict[st
 
 
 def _waiting(judgement: Judgement, cluster: Cluster, done: list[StepReport], phases: list[str]) -> dict[str, Any]:
+    """Return the result fields that tell the playbooks whether waiting can still help, and what is awaited."""
     findings = settling.expected(judgement.findings, cluster)
     cannot_settle = report.cannot_settle(replace(judgement, findings=findings))
     return {
@@ -251,6 +253,7 @@ def _waiting(judgement: Judgement, cluster: Cluster, done: list[StepReport], pha
 
 
 def _unknown(judgement: Judgement) -> list[dict[str, Any]]:
+    """Return the checks that had no result, as plain data."""
     return [{"code": o.code, "host": o.host, "why": o.why, "vital": bool(o.vital)} for o in judgement.unknown]
 
 

@@ -39,6 +39,7 @@ class ActionModule(StepBase):
         return {"changed": False, **to_plain(canary)}
 
     def _is_wanted(self) -> bool:
+        """Return whether to start the canary pod; with if_repaired, only after a completed step on this host."""
         if not boolean(self._task.args.get("if_repaired", False)):
             return True
         return any(step.host == self.host and step.state == "done" for step in self.store.steps())

@@ -50,6 +50,7 @@ class ActionModule(StepBase):
         return answer.values
 
     def _run(self, name: str, text: str) -> dict[str, Any]:
+        """Return one run's size, its repairs and whether each can be undone, from the node's answer."""
         size, __, packed = text.partition(" ")
         kib = int(size) if size.isdigit() else 0
         if packed.startswith("! "):

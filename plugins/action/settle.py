@@ -84,10 +84,12 @@ class ActionModule(StepBase):
                 self.say("wait", f"waiting for {waits}, {left} s left")
 
     def _wants(self, option: str, default: bool) -> bool:
+        """Return the value of a boolean option of the task."""
         wanted = self._task.args.get(option, default)
         return bool(boolean(str(wanted).lower()))
 
     def _result(self, answer: Answer, took: int) -> dict[str, Any]:
+        """Store the canary's result, print what is still awaited, and return the task's result."""
         waits = answer.values.get("waits", "")
         canary = answer.values.get("canary", "")
         if not answer.done:

@@ -109,6 +109,7 @@ def _not_running(seen: dict[str, str]) -> PodCanary | None:
 
 
 def _cells(row: str) -> dict[int, str]:
+    """Return the cells of a JSON table row by column number, or nothing if the row does not parse."""
     try:
         return dict(enumerate(map(str, json.loads(row))))
     except ValueError:

@@ -149,6 +149,7 @@ def _inspect(
 
 
 def _is_gone(action: Any, host: str, task_vars: Mapping[str, Any]) -> bool:
+    """Return whether kuberevive_allow declares that the host is gone."""
     return gone_consent(host) in (setting(action._templar, task_vars, "kuberevive_allow") or ())
 
 

@@ -54,6 +54,7 @@ def with_obstacles(judgement: Judgement, found: Obstacles) -> Judgement:
     """Add the pods to each question. A refusal with an obstacle names it and asks nothing, as do its dependants."""
 
     def told(refusal: Refusal) -> Refusal:
+        """Return the refusal with the node's obstacle in place of the question, or with the affected pods added."""
         obstacle, pods = found.get((refusal.host, refusal.consent), _Found())
         if obstacle:
             return replace(refusal, reason=obstacle, consent="", diff=())

@@ -49,6 +49,7 @@ def history_of(action: Any, task_vars: Mapping[str, Any], cluster: Cluster, host
 
 
 def _for_each(hosts: Sequence[str], do: Callable[[str], object]) -> None:
+    """Call the function for each host, in parallel batches."""
     for first in range(0, len(hosts), _AT_ONCE):
         in_parallel(hosts[first : first + _AT_ONCE], do)
 

@@ -70,6 +70,7 @@ def _defined(action: Any, task_vars: Mapping[str, Any]) -> dict[str, list[SiteCh
 
 
 def _ask(action: Any, task_vars: Mapping[str, Any], host: str, checks: list[SiteCheck]) -> list[SiteResult]:
+    """Run the site checks on the host and return their results."""
     adopt_factor(action, task_vars)
     script = site_probe(checks, overrides_of(action, host, task_vars), scaled(1))
     # The task's own connection is not used, because judge may be delegated to the controller.

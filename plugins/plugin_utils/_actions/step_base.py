@@ -287,6 +287,7 @@ class StepBase(ActionBase):
         """Run a read-only script, and stream its output to `take`."""
 
         def named(output: Iterator[bytes]) -> Iterator[bytes]:
+            """Pass the output on, and name the host in the error if its connection is lost."""
             try:
                 yield from output
             except AnsibleConnectionFailure as error:  # take may be talking to another host
@@ -316,6 +317,7 @@ class StepBase(ActionBase):
             self._busy = before
 
     def _keep_lock(self, seconds: int) -> None:
+        """Renew the run's lock if this step holds it, and ignore a refusal."""
         if self._has_lock:
             with suppress(StepRefused):  # a step that has begun is finished in any case
                 self.lock(seconds)

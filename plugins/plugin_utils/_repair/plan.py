@@ -62,6 +62,7 @@ def rounds(steps: Iterable[Step]) -> list[list[str]]:
 def _decide_all(
     cluster: Cluster, wanted: dict[tuple[str, str], tuple[Finding, ...]]
 ) -> tuple[list[Step], list[Refusal]]:
+    """Plan each wanted repair, by host and kind, and return the steps and the refusals."""
     steps: list[Step] = []
     refusals: list[Refusal] = []
     for (host, kind), grouped in wanted.items():
@@ -107,6 +108,7 @@ def _with_consent(
 
 @once
 def _allowing(cluster: Cluster, names: frozenset[str]) -> Cluster:
+    """Return the cluster with these consents added."""
     return replace(cluster, allow=cluster.allow | names)
 
 
@@ -176,5 +178,6 @@ def _by_step(findings: tuple[Finding, ...]) -> dict[tuple[str, str], tuple[Findi
 
 
 def _rank(step: Step) -> tuple[int, int, str]:
+    """Return the step's sort key: its phase, the order of its kind, its host."""
     kind = registry.KINDS[step.kind]
     return (registry.PHASES.index(step.phase), kind.order, step.host)

@@ -80,6 +80,7 @@ def _in_vain(step: Step, cluster: Cluster) -> Refusal | None:
 
 
 def _with_causes(finding: Finding | None, known: dict[str, Finding]) -> Iterator[Finding]:
+    """Yield the finding, then each cause in turn up to the root cause."""
     seen: set[str] = set()
     while finding is not None and finding.id not in seen:
         seen.add(finding.id)

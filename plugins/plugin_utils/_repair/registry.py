@@ -242,6 +242,7 @@ def with_repairs(cluster: Cluster, findings: Iterable[Finding]) -> tuple[Finding
 
 
 def _answered(finding: Finding, cases: list[tuple[str, Case]], cluster: Cluster) -> Finding:
+    """Return the finding with its repair and its consent, each from the first case that applies."""
     try:
         node = cluster.node(finding.host)
         repair = next((kind for kind, case in cases if case.when(finding, node, cluster)), "")

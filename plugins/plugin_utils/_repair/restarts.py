@@ -18,6 +18,7 @@ _KUBELET, _API = "kubelet", "kube-apiserver"
 
 
 def _all(components: _Components, *kinds: str) -> dict[str, _Components]:
+    """Map each of the repair kinds to the same components."""
     return dict.fromkeys(kinds, components)
 
 

@@ -21,6 +21,7 @@ def has_helped(work: Work, suspected: Mapping[str, str]) -> bool:
     gone: list[set[str]] = [set()]
 
     def attempt() -> str:
+        """Inspect again, and return "" once a suspected finding has been absent twice in a row."""
         left = {f.code for f in work.findings_now() if f.host == work.host and f.cause in ("", suspected.get(f.code))}
         gone.append(set(suspected) - left)
         return "" if gone[-1] & gone[-2] else "the findings stay"

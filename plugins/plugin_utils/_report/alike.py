@@ -58,6 +58,7 @@ class Wording:
 
 
 def _unnamed(word: str, names: set[str]) -> str:
+    """Replace a node's name in the word with "0", so that the messages of different nodes compare equal."""
     name = word.strip(_MARKS)
     return word.replace(name, "0") if name in names else word
 

@@ -114,6 +114,7 @@ class Writer:
     def _problem(
         self, number: int, roots: list[tuple[Finding, tuple[Finding, ...]]], stuck: Collection[tuple[str, str]]
     ) -> Entry:
+        """Return the numbered entry for a group of root causes and the findings that they explain."""
         findings = [root for root, __ in roots]
         one = findings[0]
         severity = "" if one.severity == "critical" else f" ({one.severity})"
@@ -286,6 +287,7 @@ class Writer:
 
 
 def _because(unknown: Collection[Outcome]) -> str:
+    """Return a sentence that names the findings because of which these checks had no result."""
     causes = sorted({each.cause.partition("@")[0] for each in unknown})
     return f"{counted(unknown, 'check')} had no result because of {', '.join(causes)}."
 
@@ -305,4 +307,5 @@ def _by_repair(refusals: Collection[Refusal]) -> list[list[Refusal]]:
 
 
 def _codes(refusals: Iterable[Refusal]) -> str:
+    """Return the start of the refusals' entry: their finding codes, then " on "."""
     return f"{', '.join(dict.fromkeys(code for each in refusals for code in each.codes))} on "

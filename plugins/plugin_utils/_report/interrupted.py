@@ -35,6 +35,7 @@ def left_behind() -> list[Line]:
 
 
 def _was_killed(directory: Path) -> bool:
+    """Return whether the run in the directory began to repair from this machine, and its process is gone."""
     try:
         machine = (directory / "machine").read_text(encoding="utf-8")
     except OSError:

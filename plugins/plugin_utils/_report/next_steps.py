@@ -188,6 +188,7 @@ def _for_refusal(no: Refusal, cluster: Cluster, again: Collection[str]) -> NextS
 
 
 def _asking(what: str, consent: str, cluster: Cluster, again: Collection[str]) -> NextStep:
+    """Return the next step that asks for a consent, with the command that gives it."""
     text = f"Read why the repair of {what} needs your consent. If you agree, run:"
     return NextStep(text, rerun.allowing(again, {*cluster.allow, *names_in(consent)}))
 

@@ -54,6 +54,7 @@ def _hosts(keys: Iterable[tuple[str, ...]]) -> list[str]:
 
 
 def _key(item: Finding | Refusal | Outcome | Step | StepReport) -> tuple[str, ...]:
+    """Return the fields that identify an item, with its host first."""
     if isinstance(item, Finding):
         return item.host, item.code, item.severity, item.summary
     if isinstance(item, Refusal):

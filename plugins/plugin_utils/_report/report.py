@@ -66,6 +66,7 @@ def end(judgement: Judgement, would: int, done: Collection[StepReport] = (), rep
 
 
 def _end(judgement: Judgement, would: int, done: Collection[StepReport], repairs: bool) -> tuple[str, str]:
+    """Return how the run ended, such as "broken" or "healthy", and the message that explains it."""
     if judgement.critical:
         causes = _root_causes(judgement)
         return (
@@ -122,6 +123,7 @@ def skipped(judgement: Judgement, done: Collection[StepReport]) -> list[Step]:
 
 
 def _untried(judgement: Judgement, done: Collection[StepReport]) -> list[Step]:
+    """Return the planned steps that were not attempted."""
     tried = {(step.kind, step.host) for step in done}
     return [step for step in judgement.steps if (step.kind, step.host) not in tried]
 
@@ -169,6 +171,7 @@ def save(
 
 
 def _means(consent: str) -> str:
+    """Return the explanations of all the consents that the text names."""
     return ". ".join(filter(None, map(meaning, names_in(consent))))
 
 
@@ -259,6 +262,7 @@ def verdict(judgement: Judgement, cluster: Cluster) -> str:
 
 
 def _verdict(judgement: Judgement, cluster: Cluster) -> str:
+    """Return the one-sentence summary of the cluster's health, or of the forecast."""
     critical = len(judgement.critical)
     warnings = counted([f for f in judgement.findings if f.severity == "warning"], "warning")
     seen = _seen(cluster)

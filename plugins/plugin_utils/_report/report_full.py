@@ -54,6 +54,7 @@ def in_full(
 
 
 def _expected(title: str, findings: Collection[Finding]) -> Iterator[Line]:
+    """Yield the title and one line for each finding, or nothing if there are no findings."""
     if findings:
         yield from (Line(""), Line(title))
     yield from (Line(f"  {each.host}  {each.code}: {each.summary}") for each in findings)
@@ -94,6 +95,7 @@ def _unproven(unproven: Collection[Outcome]) -> Iterator[Line]:
 
 
 def _reason(group: list[Outcome]) -> str:
+    """Return why a group of checks had no result, and on which hosts."""
     if group[0].lacks:
         return f"no {group[0].lacks} on {', '.join(dict.fromkeys(host for o in group for host in o.on))}"
     return f"{', '.join(dict.fromkeys(o.host for o in group))}: {group[0].why}"
@@ -124,6 +126,7 @@ def _plan(title: str, steps: Collection[Step], inside: Collection[str]) -> Itera
 
 
 def _refused(refusals: Collection[Refusal], cluster: Cluster, again: Collection[str]) -> Iterator[Line]:
+    """Yield the section of refused repairs, with their diffs and how to give consent."""
     if refusals:
         yield from (Line(""), Line("Refused:"))
     for refusal in refusals:
@@ -141,6 +144,7 @@ def _allowing(consent: str, cluster: Cluster, again: Collection[str]) -> Iterato
 
 
 def _done(done: Collection[StepReport], cluster: Cluster, again: Collection[str]) -> Iterator[Line]:
+    """Yield the section of attempted repairs, with their results and backups."""
     yield Line(repairs_title(done))
     if not done:
         return

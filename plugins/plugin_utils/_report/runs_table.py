@@ -39,6 +39,7 @@ def runs_table(by_host: Mapping[str, Sequence[Mapping[str, Any]]], columns: int)
 
 
 def _rows(hosts: Mapping[str, Mapping[str, Any]], names: NodeNames) -> list[tuple[str, ...]]:
+    """Return one run's rows: the hosts, whether the repair can be undone, and the repair."""
     repairs: dict[tuple[str, str], list[str]] = {}
     for host, run in hosts.items():
         for repair, undo in (run["undo"] or {"no repair": "nothing to undo"}).items():

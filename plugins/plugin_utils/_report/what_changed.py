@@ -77,6 +77,7 @@ def what_changed(judgement: Judgement, cluster: Cluster) -> list[NodeChanges]:
 
 
 def _of_node(cluster: Cluster, node: Node, history: History) -> NodeChanges:
+    """Return the node's events, oldest first, and its changed files, newest first."""
     down = broken(cluster, node)
     every = {name: changes_of(cluster, node, name) for name in history.files}
     # Leave out the starts and stops of components that work.
@@ -107,6 +108,7 @@ def _utc(second: int) -> datetime:
 
 
 def _words(event: Event) -> str:
+    """Describe the event in a short phrase."""
     return {
         "file": f"{event.subject} was {'removed' if event.detail == 'missing' else 'changed'}",
         "package": f"package {event.subject}: {event.detail}",

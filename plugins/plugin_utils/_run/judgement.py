@@ -62,6 +62,7 @@ def findings_before_and_after(cluster: Cluster, step: Step) -> tuple[list[Findin
     """Return the findings that the step is planned for, and those that --check predicts to remain after it."""
 
     def own(subject: Cluster) -> list[Finding]:
+        """Return the findings that have the step's host and one of its codes."""
         return [f for f in findings_of(subject)[0] if f.host == step.host and f.code in step.codes]
 
     return own(cluster), own(predict(cluster, [step]))

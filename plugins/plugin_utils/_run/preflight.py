@@ -161,6 +161,7 @@ def _variables(own: Mapping[str, Mapping[str, object]]) -> list[str]:
 
 
 def _too_old(package: str, version: str, oldest: tuple[int, ...]) -> list[str]:
+    """Return a list with one error message if the version is below the oldest supported, else an empty list."""
     if tuple(int(p) for p in version.split(".")[:2] if p.isdigit()) >= oldest:
         return []
     wanted = ".".join(map(str, oldest))

@@ -43,6 +43,7 @@ def expected(findings: Iterable[Finding], cluster: Cluster) -> tuple[Finding, ..
     has_changed = has_repaired(cluster)
 
     def may_pass(finding: Finding) -> bool:
+        """Return whether the finding may still go away by itself."""
         node = nodes.get(finding.host)
         if node is None:  # outside --limit
             return has_changed or any(is_starting(cluster, each) for each in cluster.masters[:1])
@@ -107,6 +108,7 @@ def repaired(cluster: Cluster, steps: Iterable[StepReport]) -> set[tuple[str, st
 
 
 def _root(finding: Finding, known: dict[str, Finding]) -> Finding:
+    """Return the finding's root cause, which may be the finding itself."""
     seen = {finding.id}
     while finding.cause in known and finding.cause not in seen:
         seen.add(finding.cause)
@@ -155,6 +157,7 @@ def _plain(resource: str) -> str:
 
 
 def _serves(node: Node) -> bool:
+    """Return whether the node is a reachable master whose API server listens."""
     return node.reachable and node.is_master and node.apiserver is not None and node.apiserver.listening
 
 

@@ -71,12 +71,14 @@ def _amount(value: object, units: Mapping[str, int], what: str) -> object:
 
 
 def _count(value: object) -> int:
+    """Read a non-negative whole number. Raises ValueError with what was expected."""
     if not re.fullmatch(r"[0-9]+(\.0)?", str(value).strip()):
         raise ValueError("a whole number")
     return int(str(value).strip().removesuffix(".0"))
 
 
 def _text(value: object) -> object:
+    """Return a single value unchanged. Raises ValueError for a list or mapping."""
     if isinstance(value, Mapping | list | tuple):
         raise ValueError("one name or path")
     return value

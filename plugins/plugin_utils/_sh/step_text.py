@@ -53,6 +53,7 @@ def _texts(*names: str) -> list[str]:
 
 
 def _flat(value: Any) -> str:
+    """Return a value as text for sh: one line per list item, "true" for True, and "" for False and None."""
     if isinstance(value, list | tuple):
         return "\n".join(str(v) for v in value)
     if isinstance(value, bool):

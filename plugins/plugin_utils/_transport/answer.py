@@ -32,6 +32,7 @@ class Answer:
         return self.failure or " / ".join(output[-3:]) or f"the answer was incomplete (rc {self.rc})"
 
     def _take(self, line: str) -> None:
+        """Parse one line of the script's output into this answer."""
         word, __, text = line.partition(" ")
         if word == "@changed":
             self.changed = True

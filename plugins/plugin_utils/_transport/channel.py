@@ -117,6 +117,7 @@ class _Talk:
             raise _Aborted(error) from None
 
     def _output(self, events: Iterator[Event]) -> Iterator[bytes]:
+        """Yield the standard output, collect errors and pass progress lines on. Raises if the node stays silent."""
         silence = 0.0  # count idle polls, so that time spent in feed and take is not blamed on the node
         for stream, data in events:
             silence = silence + _POLL if stream == "idle" else 0
@@ -140,6 +141,7 @@ class _Talk:
 
 @contextmanager
 def _tapped(connection: Any, talk: _Talk) -> Iterator[None]:
+    """Patch an OpenSSH or paramiko connection for the block, so that talk streams the command's input and output."""
     method: Callable[..., object]
     if paramiko_input.is_paramiko(connection):
         name, method = "exec_command", partial(paramiko_input.execute, connection, talk)
@@ -156,6 +158,7 @@ def _tapped(connection: Any, talk: _Talk) -> Iterator[None]:
 
 
 def _over_openssh(talk: _Talk, stdin: Any, _script: bytes, process: Any) -> None:
+    """Let talk exchange data with the ssh process, and kill the process if that fails."""
     try:
         talk(partial(_exchange, process, stdin))
     except BaseException:
@@ -168,6 +171,7 @@ def _over_openssh(talk: _Talk, stdin: Any, _script: bytes, process: Any) -> None
 
 
 def _exchange(process: subprocess.Popen[bytes], stdin: Any, data: Iterator[bytes], poll: float) -> Iterator[Event]:
+    """Write the data to the process while reading from it, and yield "output", "errors", "sent" and "idle" events."""
     pipes = {"output": process.stdout, "errors": process.stderr}
     reading = {pipe.fileno(): name for name, pipe in pipes.items() if pipe}
     writing, rest = [stdin.fileno()], memoryview(b"")
@@ -210,6 +214,7 @@ def _deadline(seconds: int) -> Iterator[Callable[[], Any]]:
 
     @contextmanager
     def stopped() -> Iterator[None]:
+        """Suspend the time limit for the block, then start it anew."""
         signal.setitimer(signal.ITIMER_REAL, 0)
         yield
         signal.setitimer(signal.ITIMER_REAL, seconds)

@@ -48,6 +48,7 @@ def execute(
 
 
 def _exchange(channel: Any, data: Iterator[bytes], poll: float) -> Iterator[Event]:
+    """Write the data to the channel while reading from it, and yield "output", "errors", "sent" and "idle" events."""
     rest: bytes | None = b""  # becomes None when all input is sent
     waited = 0.0
     while True:

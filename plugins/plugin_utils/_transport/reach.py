@@ -78,5 +78,6 @@ class _Variables:
 
 
 def _set(plugin: Any, kind: str, own: _Variables, keys: dict[str, Any]) -> None:
+    """Set the options of a connection, shell or become plugin from the host's variables and the task's keywords."""
     names = constants.config.get_plugin_vars(kind, plugin._load_name)
     plugin.set_options(task_keys=keys, var_options={name: own.get(name) for name in names if name in own})

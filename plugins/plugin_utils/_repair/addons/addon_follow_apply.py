@@ -47,5 +47,6 @@ def apply(work: Work, step: Step) -> Iterator[Part]:
 
 
 def _unmark(work: Work, step: Step, marks: Mapping[str, list[str]]) -> Iterator[Part]:
+    """Remove the marks of unfinished work from each host."""
     for host, paths in marks.items():
         yield work.outcome(work.pipe("mark.sh", {"finished": paths}, at=host), step.title)

@@ -64,6 +64,7 @@ def _plan(node: Node, cluster: Cluster, findings: tuple[Finding, ...]) -> Planne
 
 
 def _is_behind(node: Node, cluster: Cluster) -> bool:
+    """Return whether the node still has a former address, or a foreign or expired copy of a CA."""
     is_moving = node.is_master and former_addresses(node, cluster)
     has_old_ca = foreign_copies(node, cluster) or any(
         c.held.expired(cluster.now) for c in outdated_copies(node, cluster)

@@ -160,6 +160,7 @@ def kubelet_reset_args(node: Node, cluster: Cluster) -> dict[str, str]:
 
 
 def _started(node: Node, component: str) -> int:
+    """Return when the API server or a controller started, or 0 if that is unknown."""
     if component == _APISERVER:
         return node.apiserver.started if node.apiserver else 0
     each = node.controllers.controller(component) if node.controllers else None
@@ -167,6 +168,7 @@ def _started(node: Node, component: str) -> int:
 
 
 def _works(node: Node, cluster: Cluster, component: str) -> bool:
+    """Return whether the API server serves, etcd reaches a quorum, or the controller runs and is not rejected."""
     if component == _APISERVER:
         return is_serving(node, cluster)
     if component == "etcd":
@@ -177,6 +179,7 @@ def _works(node: Node, cluster: Cluster, component: str) -> bool:
 
 
 def _stale(node: Node, served: Served) -> bool:
+    """Return whether kube-apiserver serves a certificate that differs from the one on disk."""
     file = node.pki.cert(served.file) if node.pki else None
     return bool(
         served.component == _APISERVER and served.sha256 and file and file.sha256 and served.sha256 != file.sha256

@@ -24,6 +24,8 @@ def apply(work: Work, step: Step) -> Iterator[Part]:
 
 
 def _update_kubeadm(work: Work, args: dict[str, Any], kubeadm: dict[str, Any], title: str) -> Part:
+    """Make the same change to the ClusterConfiguration in kubeadm-config, so that an upgrade keeps it."""
+
     def edit(old: str) -> str:
         new = edit_cluster_configuration(old, tuple(kubeadm["remove"]), dict(kubeadm["add"]), kubeadm["mount"])
         return "" if new == edit_cluster_configuration(old) else new

@@ -60,11 +60,13 @@ def _plan(node: Node, cluster: Cluster, findings: tuple[Finding, ...]) -> Planne
 
 
 def _named(kinds: tuple[str, ...]) -> str:
+    """Return the probes as a phrase, such as "liveness and readiness probes"."""
     *first, last = kinds
     return f"{', '.join(first)} and {last} probes" if first else f"{last} probe"
 
 
 def _change(api: ApiserverFacts, manifest: FileFact, minor: int, anonymous: bool, conf_dir: str) -> _Change:
+    """Return the edits that let the misdirected or unauthorized probes of kube-apiserver pass."""
     change = _Change(manifest.content)
     wrong = tuple(p.kind for p in misdirected(api))
     closed = api.open_paths is not None
@@ -97,6 +99,7 @@ def _allow_anonymous(api: ApiserverFacts, change: _Change) -> None:
 
 
 def _allow_health(api: ApiserverFacts, change: _Change, minor: int, place: str) -> None:
+    """Extend the change with an authentication configuration that opens the health endpoints to anonymous requests."""
     says = "allow anonymous requests to kube-apiserver for /livez, /readyz and /healthz only"
     if api.authn_path and api.authn_file is not None and api.authn_file.usable:
         change.authn_file, change.authn = api.authn_file.path, edit.allow_health(api.authn_file.content)

@@ -40,6 +40,7 @@ def _plan(node: Node, cluster: Cluster, findings: tuple[Finding, ...]) -> Planne
 
 
 def _expired(node: Node, cluster: Cluster, names: set[str]) -> str:
+    """Return the path of the first of these controllers' kubeconfigs whose certificate has expired, or ""."""
     for cert in node.pki.certs if node.pki else ():
         if cert.expired(cluster.now) and f"kube-{cert.name.removesuffix('.conf')}" in names:
             return cert.path

@@ -95,12 +95,14 @@ def _may_add(setting: _Setting) -> bool:
 
 
 def _is_tuning(setting: _Setting) -> bool:
+    """Return whether the setting or a parent is listed as removable, and none of its words suggests a protection."""
     if harmless.PROTECTION.search(" ".join((*setting.parents, setting.words))):
         return False
     return any(_resembles(each, harmless.REMOVABLE) for each in (*setting.parents, setting.name))
 
 
 def _plain(name: str) -> str:
+    """Normalize a setting's name, so that its flag, YAML key and environment variable compare equal."""
     return re.sub(r"[-_]", "", name.removeprefix("ETCD_").lower()).removeprefix("experimental")
 
 

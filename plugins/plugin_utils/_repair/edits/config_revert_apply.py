@@ -100,6 +100,7 @@ def _possible(
 
 
 def _encoded(text: str | None) -> str:
+    """Encode a file's content for the script: "=" and base64, or "none" for no file."""
     return "none" if text is None else f"={base64.b64encode(_bytes(text)).decode()}"
 
 

@@ -62,6 +62,7 @@ _OF_ITS_OWN = frozenset(("kubelet_credential", "kubelet_checkpoint", "kubelet_cg
 
 @once
 def _trouble(cluster: Cluster, host: str, component: str) -> ConfigProblem:
+    """Collect the component's configuration changes, its failure, and its usual flags and lines."""
     node = cluster.node(host)
     usual = usual_flags(node, component), tuple(usual_lines(node, component))
     return ConfigProblem(changes_of(cluster, node, component), failure_of(cluster, node, component), *usual)
@@ -167,6 +168,7 @@ def _title(cluster: Cluster, node: Node, components: list[str]) -> str:
 
 
 def _diff(cluster: Cluster, node: Node, component: str) -> list[str]:
+    """Return the diffs of all the component's reverts, in the order in which they are tried."""
     trouble, lines = _trouble(cluster, node.name, component), list[str]()
     for number, way in enumerate(_ways(cluster, node.name, component)):
         lines += [f"If that does not help, instead: {way.title}"] * bool(number) + _shown(trouble, way)
@@ -178,6 +180,7 @@ def _hunks(trouble: ConfigProblem, way: RevertCandidate) -> dict[str, list[Hunk]
 
 
 def _shown(trouble: ConfigProblem, way: RevertCandidate) -> list[str]:
+    """Return the printable diff of one revert."""
     return [line for path, each in _hunks(trouble, way).items() for line in shown(path, each)]
 
 

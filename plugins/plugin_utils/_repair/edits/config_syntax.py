@@ -242,9 +242,11 @@ def _defined_once(lines: list[str], at: int) -> Iterator[list[str]]:
 
 
 def _bare(line: str) -> str:
+    """Return the line without whitespace, quotes and comment."""
     return re.sub(r"""[\s"']|#.*""", "", line)
 
 
 def _key(line: str) -> str:
+    """Return the name of the setting on the line, or ""."""
     found = _SETTING.match(line)
     return found[1] if found else ""

@@ -89,6 +89,7 @@ def _meaning(texts: Mapping[str, str | None]) -> dict[str, list[str]]:
 
 
 def _is_whole(form: str, text: str) -> bool:
+    """Return whether the text parses, and is a Pod if it is a manifest."""
     try:
         return bool(pod_of(text)) if form == "manifest" else parses(form, text)
     except ManifestUnreadable:
@@ -127,10 +128,12 @@ def _all_reverts(trouble: ConfigProblem) -> Iterator[RevertCandidate]:
 
 
 def _is_in(place: Place, files: Mapping[str, ConfigFile]) -> bool:
+    """Return whether the place is an existing line of one of the files."""
     return place.file in files and 0 < place.line <= len(lines_of(files[place.file].text))
 
 
 def _guess(title: str, file: ConfigFile, text: str | None) -> Iterator[RevertCandidate]:
+    """Yield a candidate that gives the file this text, or nothing if there is no text."""
     if text:
         yield RevertCandidate(title, {file.path: text})
 
@@ -196,6 +199,7 @@ def _topic(setting: str) -> str:
 
 
 def _is_at(difference: Difference, place: Place) -> bool:
+    """Return whether the difference is on the place's line, or nested under the place's key."""
     return difference.line == place.line or bool(place.key and difference.key.startswith(f"{place.key}."))
 
 
@@ -247,6 +251,7 @@ def _loses_protection(trouble: ConfigProblem, file: ConfigFile, text: str) -> bo
 
 
 def _source(reference: Reference) -> str:
+    """Return a phrase that says where the reference comes from."""
     names = {
         "peer": "the configuration of",
         "backup": "the backup",

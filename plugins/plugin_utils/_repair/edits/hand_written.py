@@ -81,11 +81,13 @@ def _is_kubeconfig_cut(node: Node) -> bool:
 
 @once
 def _texts(cluster: Cluster, component: str) -> tuple[str, ...]:
+    """Return a few distinct texts that the component's main file has on the cluster's nodes."""
     files = (main_file(node, component) for node in cluster.nodes)
     return tuple(dict.fromkeys(file.content for file in files if file is not None and file.content))[:_PEERS]
 
 
 def _settings(text: str) -> list[str]:
+    """Return the lines to compare: all but blank lines, comments and lines generated on some nodes only."""
     return [line.rstrip() for line in text.split("\n") if not _NOT_COMPARED.match(line)]
 
 

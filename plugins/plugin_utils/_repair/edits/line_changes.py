@@ -100,5 +100,6 @@ def _kept(old: str, new: str, secrets: list[str]) -> list[str] | None:
 
 
 def _differing(old: list[str], new: list[str]) -> Iterator[tuple[int, int, int, int]]:
+    """Return the start and end in old, and the start and end in new, of each block of lines that differs."""
     operations = SequenceMatcher(None, old, new, autojunk=False).get_opcodes()
     return ((i, j, k, m) for tag, i, j, k, m in operations if tag != "equal")

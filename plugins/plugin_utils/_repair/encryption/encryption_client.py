@@ -84,6 +84,7 @@ class EncryptionClient:
 
 
 def _of_peer(args: Mapping[str, Any]) -> dict[str, Any]:
+    """Return only the arguments that are needed to connect to the peer's etcd."""
     return {k: v for k, v in args.items() if k in ("peer_endpoint", "peer_ca", "peer_cert", "peer_key")}
 
 
@@ -95,4 +96,5 @@ def record_of(line: str) -> Record:
 
 
 def _bytes(text: str) -> bytes:
+    """Decode base64 that may be cut off."""
     return base64.b64decode(text[: len(text) // 4 * 4])

@@ -172,6 +172,7 @@ def _master_args(node: Node, proof: EncryptionProof, cluster: Cluster) -> dict[s
 
 
 def _prefix(cluster: Cluster) -> str:
+    """Return the prefix of the API server's keys in etcd."""
     return next((f.prefix for n in cluster.masters if (f := encryption_of(n)) is not None), "/registry")
 
 

@@ -84,6 +84,7 @@ class _Rewrite(EncryptionClient):
             yield Part(failed=f"{len(self.todo)} records were written with another key in the meantime; run again")
 
     def _document(self) -> Any:
+        """Return the parsed encryption configuration that was selected as the base."""
         if self.base is None:
             raise ValueError("the final key has not been selected")
         return self.keyring.document(self.base.host, self.base.path)
@@ -135,6 +136,7 @@ class _Rewrite(EncryptionClient):
         raise NotRead(f"{record.name} was changed concurrently five times in a row")
 
     def _ask(self, path: str, body: dict[str, Any]) -> dict[str, Any]:
+        """Send a request to the peer's etcd and return the data of the reply. Raises NotRead."""
         peer = {k: v for k, v in self.args.items() if k.startswith("peer_")}
         answer = self.work.pipe(
             "etcd_record.sh", {**peer, "path": path, "body": json.dumps(body)}, at=self.args["peer"]

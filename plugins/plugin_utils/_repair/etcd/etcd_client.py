@@ -185,6 +185,7 @@ class EtcdClient:
 
 
 def _holder(answer: Reply) -> str:
+    """Return the run that holds the lock, from the reply to a failed attempt to take the lock."""
     ranges = [r.get("response_range") or {} for r in answer.data.get("responses") or ()]
     return (
         ", ".join(base64.b64decode(kv["value"]).decode() for r in ranges for kv in r.get("kvs") or ()) or "unknown run"
@@ -211,6 +212,7 @@ def snapshot_into(work: Work, args: dict[str, Any], directory: str) -> str:
 
 
 def _saved(work: Work, args: dict[str, Any], **more: str) -> Answer:
+    """Run the snapshot script on the peer and return its answer."""
     wanted = ("peer_endpoint", "peer_ca", "peer_cert", "peer_key")
     values = {name: args[name] for name in wanted} | {"db_size": str(EtcdClient(work, args).db_size())}
     return work.pipe("etcd_snapshot.sh", {**values, **more}, at=str(args["peer"]))

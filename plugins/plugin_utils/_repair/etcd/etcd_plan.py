@@ -213,6 +213,7 @@ def _held(node: Node, args: Mapping[str, Any]) -> Node:
 
 
 def _base(path: Any) -> str:
+    """Return the last component of the path."""
     return str(path).rpartition("/")[2]
 
 
@@ -258,6 +259,7 @@ def _plan_release(node: Node, cluster: Cluster, findings: tuple[Finding, ...]) -
 
 
 def _good_after_all(finding: Finding, node: Node, cluster: Cluster) -> bool:
+    """Return whether the node's etcd member is in good condition and is not being re-added."""
     return view.condition(node, cluster).state == "good" and not member_of(node).readd
 
 

@@ -104,6 +104,7 @@ def _effect_disk(node: Node, args: Mapping[str, Any]) -> Node:
 
 
 def _freed(disk: Disk, size: int, files: int) -> Disk:
+    """Predict the disk's facts after that many bytes and inodes have been freed."""
     return replace(disk, free=disk.free + size, inodes_free=min(disk.inodes, disk.inodes_free + files))
 
 

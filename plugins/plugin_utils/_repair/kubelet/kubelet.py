@@ -76,12 +76,14 @@ def _peers(node: Node, donors: tuple[Node, ...]) -> Iterator[Node]:
 
 @once
 def _with_kubeconfig(cluster: Cluster) -> tuple[Node, ...]:
+    """Return the reachable nodes whose kubelet has a usable kubeconfig."""
     kubelets = ((n, n.kubelet) for n in cluster.nodes if n.reachable and n.kubelet)
     return tuple(n for n, kubelet in kubelets if kubelet.kubeconfig and kubelet.kubeconfig.usable)
 
 
 @once
 def _with_config(cluster: Cluster) -> tuple[Node, ...]:
+    """Return the reachable nodes whose kubelet configuration is of the right kind and has lost no settings."""
     kubelets = ((n, n.kubelet) for n in cluster.nodes if n.reachable and n.kubelet)
     whole = (n for n, kubelet in kubelets if kubelet.config and kubelet.config_kind_ok)
     return tuple(n for n in whole if not lost_settings(n, cluster))
@@ -169,6 +171,7 @@ def plan_config(node: Node, cluster: Cluster, findings: tuple[Finding, ...]) -> 
 
 @once
 def _settings(cluster: Cluster, peer: str) -> dict[str, Any]:
+    """Return the settings in the peer's kubelet configuration file."""
     config = facts_of(cluster.node(peer), KubeletFacts).config
     return settings_in(config.content) if config else {}
 

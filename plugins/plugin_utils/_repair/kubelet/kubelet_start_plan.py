@@ -141,6 +141,7 @@ def plan_if_startable(own: str) -> Plan:
 
 
 def _refused_start(node: Node, cluster: Cluster) -> Refuse | None:
+    """Return the refusal that a start of the kubelet would meet, or None."""
     try:
         plan_own_start(node, cluster, ())
     except Refuse as no:
@@ -159,10 +160,12 @@ def _has_unit(finding: Finding, node: Node, cluster: Cluster) -> bool:
 
 
 def _exits(finding: Finding, node: Node, cluster: Cluster) -> bool:
+    """Return whether the kubelet is unhealthy."""
     return not facts_of(node, KubeletFacts).healthy
 
 
 def _ends_apiserver(args: Mapping[str, Any]) -> bool:
+    """Return whether the step stops an API server that still runs although its etcd is down."""
     return bool(args["dead_etcd"])
 
 

@@ -172,6 +172,7 @@ def _file_args(node: Node, cluster: Cluster, swaps: Mapping[str, str]) -> dict[s
 
 
 def _moved(urls: Iterable[str], old: str, new: str) -> list[str]:
+    """Return the URLs with the old address replaced by the new one."""
     return [moved_url(url, {old: new}) for url in urls]
 
 
@@ -218,6 +219,7 @@ def _followed(node: Node, args: Mapping[str, Any]) -> Node:
 
 
 def _plan_follow(node: Node, cluster: Cluster, findings: tuple[Finding, ...]) -> Planned:
+    """Plan to replace the former addresses of other nodes in this node's files."""
     if former_addresses(node, cluster):
         raise Refuse("this node has another address itself, and must be moved first", later=True)
     found = outdated(node, cluster)

@@ -113,6 +113,7 @@ def _read_peer(work: Work, step: Step) -> tuple[Machine, _Files]:
 
 
 def _inspected(work: Work, host: str) -> Node:
+    """Return the host's facts from this run. Raises StepRefused if there are none."""
     node = work.store.node(host)
     if node is None:
         raise StepRefused("no_source", f"{host} was not inspected in this run")
@@ -179,6 +180,7 @@ def _put_args(machine: Machine, files: _Files, source: str) -> dict[str, Any]:
     """
 
     def row(entry: Entry, data: bytes) -> str:
+        """Return the script's line for one entry: "kind|mode|owner|keep|content|path"."""
         # If the machine still has such a file, it is its own or its package's, and stays.
         is_packaged = entry.path.startswith(("/usr/", "/lib/", "/root/")) and not entry.path.startswith(_OF_SERVICES)
         is_kept = (

@@ -87,6 +87,7 @@ def _consent(node: Node, cluster: Cluster, is_saved: bool = False) -> str:
 
 
 def _backup_args(machine: Machine) -> dict[str, Any]:
+    """Return the step's arguments for a rebuild from the backup."""
     is_named_by_host = machine.node_name == machine.hostname.lower()
     return {
         "programs": [f"{version or '-'} {path}" for path, version in machine.programs.items()],
@@ -97,6 +98,7 @@ def _backup_args(machine: Machine) -> dict[str, Any]:
 
 
 def _peer_args(node: Node, peer: Node, cluster: Cluster) -> dict[str, Any]:
+    """Return the step's arguments for a rebuild from the peer. Raises Refuse for a clock or name problem."""
     if node.reachable and (why := clock_problem(node, cluster)):
         raise Refuse(f"{why}: new certificates would not be valid on all nodes; correct the clock first")
     name = _node_name(node, cluster)
@@ -185,11 +187,13 @@ def _peer(node: Node, cluster: Cluster) -> Node | None:
 
 
 def _is_alike(peer: Node, node: Node, cluster: Cluster) -> bool:
+    """Return whether the peer and the node have the same roles."""
     one, other = ((each.is_master, each.is_etcd_only, cluster.is_etcd_host(each)) for each in (peer, node))
     return one == other
 
 
 def _works(peer: Node, cluster: Cluster) -> bool:
+    """Return whether the peer's kubelet works, and a master's API server too; an etcd-only host needs a quorum."""
     if peer.is_etcd_only:
         return peer.etcd is not None and bool(peer.etcd.linearizable)
     serves = not peer.is_master or is_serving(peer, cluster)

@@ -110,6 +110,7 @@ def signing_args(node: Node, cluster: Cluster, certs: list[Cert]) -> dict[str, A
 
 
 def _bare(names: Iterable[str]) -> str:
+    """Join subject alternative names without their "DNS:" or "IP:" prefix."""
     return ", ".join(name.partition(":")[2] for name in names)
 
 
@@ -246,6 +247,7 @@ def _users_copies(finding: Finding, node: Node, cluster: Cluster) -> bool:
 
 
 def _copies(node: Node, args: Mapping[str, Any]) -> list[str]:
+    """Return the paths of the copies of admin.conf that the step updates."""
     return list(args["paths"])
 
 
@@ -272,6 +274,7 @@ def _were_unusable(args: Mapping[str, Any]) -> bool:
 
 
 def _is_working(args: Mapping[str, Any]) -> bool:
+    """Return whether the node's control plane was working when the renewal was planned."""
     return bool(args["working"])
 
 

@@ -125,6 +125,7 @@ Restarts the kubelet, because it would wait up to five minutes before it tried a
 
 
 def _copyable(node: Node) -> list[str]:
+    """Return the missing CNI plugins that are reference plugins, which can be copied from another node."""
     return [name for name in facts_of(node, KubeletFacts).needs.missing_plugins if name in REFERENCE_PLUGINS]
 
 

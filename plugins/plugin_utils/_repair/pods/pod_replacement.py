@@ -112,6 +112,7 @@ class Replacer:
         seconds, self._has_awaited_nodes = 0 if self._has_awaited_nodes else _ALLOWED, True
 
         def silent() -> str:
+            """Return the name of the pod's node if that node does not report, else ""."""
             return next((each.node for each in self.pods(pod.namespace, pod.node) if not each.node_reports), "")
 
         return not wait(seconds, silent)

@@ -64,6 +64,7 @@ class MasterSettings:
 
 
 def _pod(manifests: Mapping[str, str], component: str) -> dict[str, Any]:
+    """Parse the component's manifest. Raises KubeadmConfigError unless it is a valid Pod with one container."""
     try:
         pod = pod_of(manifests[component])
         container = component_of(pod, component)
@@ -85,6 +86,7 @@ def _flags(pod: Mapping[str, Any]) -> Flags:
 
 
 def _image(pod: Mapping[str, Any], component: str) -> re.Match[str]:
+    """Split the pod's image into its parts. Raises KubeadmConfigError if the repository or tag is missing."""
     found = _IMAGE.match(str(pod["spec"]["containers"][0]["image"]))
     if not found:
         raise KubeadmConfigError(
@@ -134,6 +136,7 @@ def _first_service_ip(subnets: str) -> str:
 
 
 def _etcd(seen: MasterSettings) -> dict[str, Any]:
+    """Return the etcd section of the ClusterConfiguration, for a local or an external etcd."""
     if "etcd" in seen.manifests:
         return {"local": {"dataDir": seen.flag("etcd", "data-dir", "/var/lib/etcd")}}
     flags = {"caFile": "etcd-cafile", "certFile": "etcd-certfile", "keyFile": "etcd-keyfile"}
@@ -212,6 +215,7 @@ def _more_flags(section: dict[str, Any], component: str, want: Flags, have: Flag
 
 
 def _mounts(pod: Mapping[str, Any]) -> dict[str, dict[str, Any]]:
+    """Return the pod's mounts by mount path, in the form of kubeadm's extraVolumes."""
     volumes = {v["name"]: v.get("hostPath") or {} for v in pod["spec"].get("volumes") or []}
     found = {}
     for mount in pod["spec"]["containers"][0].get("volumeMounts") or []:

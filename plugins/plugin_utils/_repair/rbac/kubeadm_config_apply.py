@@ -70,5 +70,6 @@ def _manifests(answer: Answer) -> dict[str, str]:
 
 
 def _with(args: dict[str, Any], config: dict[str, Any], seen: MasterSettings) -> dict[str, Any]:
+    """Return the script's arguments plus the encoded configuration, and whether etcd is a static pod."""
     text = base64.b64encode(text_of(config, seen).encode()).decode()
     return {**args, "config": text, "etcd": "yes" if "etcd" in seen.manifests else ""}

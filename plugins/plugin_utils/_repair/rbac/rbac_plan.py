@@ -40,6 +40,7 @@ def _path(key: str) -> str:
 
 
 def _body(key: str, meaning: Meaning) -> str:
+    """Return the JSON that creates the RBAC object with the key "Kind name" or "Kind namespace/name"."""
     kind, __, name = key.partition(" ")
     namespace, slash, own = name.rpartition("/")
     meta = {"name": own, **({"namespace": namespace} if slash else {})}

@@ -89,6 +89,7 @@ def _places(config: FileFact | None) -> set[str]:
 
 
 def _special_runtimes(config: FileFact | None) -> set[str]:
+    """Return the runtimes other than runc and crun that the configuration names."""
     names = {each.rpartition("/")[2] for each in values_of(config.content if config else "", _RUNTIMES)}
     return names - {"runc", "crun", "io.containerd.runc.v2"}
 

@@ -161,6 +161,7 @@ def _fingerprinted(value: Any) -> Any:
 
 
 def _fingerprint(value: Any) -> str:
+    """Return the SHA-256 and length of a base64 key, or "" if the key is empty or invalid."""
     secret = _decoded(value)
     return f"sha256-{hashlib.sha256(secret).hexdigest()}-{len(secret)}" if secret else ""
 
@@ -173,6 +174,7 @@ def _decoded(value: Any) -> bytes:
 
 
 def _secrets(document: dict[str, Any]) -> Iterator[tuple[str, bytes]]:
+    """Yield the provider type and the decoded secret of each key in an encryption configuration."""
     for rule in document["resources"]:
         for provider in rule["providers"]:
             for kind, content in provider.items():

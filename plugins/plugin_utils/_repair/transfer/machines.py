@@ -260,6 +260,7 @@ def read_machines(work: Work, nodes: Sequence[Node], cluster: Cluster) -> dict[s
 
 
 def _send(work: Work, node: Node, cluster: Cluster, to: Connection) -> None:
+    """Read the machine in a forked process, and send the result or the error's text to the parent."""
     work.after_fork()
     try:
         to.send(read_machine(work, node, cluster))

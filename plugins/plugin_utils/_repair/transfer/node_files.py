@@ -73,6 +73,7 @@ def agreed(work: Work, path: str, hosts: Sequence[str], machine: str = "") -> So
 
 
 def _source_on(work: Work, path: str, host: str) -> Source | None:
+    """Return the checksum and metadata of the file on that host, or None if they cannot be read."""
     with suppress(AnsibleConnectionFailure, AnsibleError):  # another host may have the file
         answer = work.pipe(_SCRIPT, {"do": "seen", "path": path}, 60, at=host)
         size, mode, owner, machine = (answer.values.get("meta") or "0   ").split(" ", 3)
@@ -115,6 +116,7 @@ def streamed(work: Work, source: Source, take: Callable[[Iterator[bytes]], None]
     """Pass the source's chunks to take as they arrive. Needs a connection that can stream."""
 
     def counted(output: Iterator[bytes]) -> Iterator[bytes]:
+        """Yield the data in the script's output, and report the progress."""
         done = 0
         for chunk in after_mark(output, f"{source.host}: {source.path}"):
             done += len(chunk)
@@ -192,6 +194,7 @@ def written(
 
 
 def _placed(work: Work, source: Source, staged: str, path: str, title: str) -> Part:
+    """Install the staged copy at the path, with the mode and owner of the source."""
     args = {
         "do": "place",
         "path": path,

@@ -109,4 +109,5 @@ def _args(node: Node) -> dict[str, Any]:
 
 
 def _place(node: Node) -> str:
+    """Return the path of etcd's member directory on the node, or ""."""
     return f"{node.etcd.data_dir}/member" if node.etcd else ""

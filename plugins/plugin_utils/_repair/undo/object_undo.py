@@ -67,6 +67,7 @@ def object_changes(records: str, now: Mapping[str, str]) -> dict[str, ObjectChan
 
 
 def _decoded(text: str) -> dict[str, Any]:
+    """Decode an API object from base64 JSON; "-" gives an empty dict. Raises ValueError."""
     if text == "-":
         return {}
     data = json.loads(base64.b64decode(text))
@@ -76,6 +77,7 @@ def _decoded(text: str) -> dict[str, Any]:
 
 
 def _content(whole: Mapping[str, Any]) -> dict[str, Any]:
+    """Return the object without the metadata that the API server sets."""
     metadata = {key: value for key, value in whole["metadata"].items() if key not in _OF_THE_SERVER}
     return {**whole, "metadata": metadata}
 

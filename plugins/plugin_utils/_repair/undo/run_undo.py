@@ -127,6 +127,7 @@ def _revision(values: dict[str, str]) -> int:
 
 
 def _text(values: dict[str, str], name: str) -> str:
+    """Return the named value decoded from base64, or "" if it is absent."""
     return base64.b64decode(values.get(name, "")).decode(errors="replace")
 
 
@@ -216,6 +217,7 @@ def kept(undo: Undo) -> tuple[str, ...]:
 
 
 def _node(work: Work) -> Node:
+    """Return this host's facts. Raises StepRefused if the host is unreachable or excluded from changes."""
     node = work.store.node(work.host)
     if node is None or not node.reachable:
         raise StepRefused("unreachable", f"this node is unreachable: {node.why if node else 'it was not inspected'}")

@@ -231,6 +231,7 @@ def with_etcd(undo: Undo, hosts: Iterable[str], why: str = "") -> Undo:
 
 
 def _undoing(kind: str) -> registry.Undoing:
+    """Return the rule that says whether changes of this kind can be undone."""
     if kind in registry.KINDS:
         return registry.KINDS[kind].undo
     if kind == _OF_OBJECTS:
@@ -255,6 +256,7 @@ def _path(text: str) -> str:
 
 
 def _opposite(text: str) -> str:
+    """Return the action that reverses this one ("disable x" for "enable x"), or ""."""
     word, __, name = text.partition(" ")
     return f"{_OPPOSITE[word]} {name}" if word in _OPPOSITE else ""
 

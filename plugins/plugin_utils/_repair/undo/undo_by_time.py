@@ -66,6 +66,7 @@ def _is_during(modified: int, lines: list[_Line], ended: int) -> bool:
 
 
 def _seconds(text: str) -> int | None:
+    """Return a UTC timestamp as seconds since the epoch, or None if it does not parse."""
     try:
         return int(datetime.strptime(text, "%Y-%m-%dT%H:%M:%SZ").replace(tzinfo=timezone.utc).timestamp())
     except ValueError:  # a line that a power cut has damaged

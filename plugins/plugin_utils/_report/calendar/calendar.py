@@ -111,6 +111,7 @@ def _expiry_order(row: Row) -> tuple[str, str, str]:
 
 
 def _unknown(node: Node) -> Iterator[Unknown]:
+    """Yield what could not be inspected on the node, with the reason."""
     if not node.reachable:
         yield Unknown(node.name, "all certificates", node.why, True)
         return
@@ -204,6 +205,7 @@ def _shown(facts: PkiFacts) -> Iterator[_Place]:
 
 
 def _state(cert: Cert, now: datetime, within: timedelta, owner: Owner) -> tuple[State, str]:
+    """Return the certificate's state, and the reason if it is unusable or not yet valid."""
     reason = unusable(cert)
     if cert.expired(now):
         return "expired", reason

@@ -121,6 +121,7 @@ def _line(cells: Sequence[str], widths: Sequence[int]) -> str:
 
 
 def _verdict(calendar: Calendar) -> str:
+    """Return the summary: how many certificates are due, and which expires next."""
     number = counts(calendar)
     due = ", ".join(f"{number[state]} {_label(state)}" for state in _STATES if state != "ok" and number[state])
     reached = sum(node.reachable for node in calendar.nodes)

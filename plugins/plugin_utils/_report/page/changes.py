@@ -44,6 +44,7 @@ def change_timelines(nodes: Iterable[NodeChanges], names: NodeNames) -> list[Pas
 
 
 def _moments(node: NodeChanges) -> Iterator[Moment]:
+    """Yield the node's history: what could not be read, the undated changes, then the events."""
     if node.unread:
         yield Moment("unknown", "", f"its configuration could not be read: {node.unread}")
     for file in (each for each in node.files if each.changed is None):

@@ -102,6 +102,7 @@ def overview(judgement: Judgement, cluster: Cluster, names: NodeNames) -> Overvi
 
 
 def _versions(nodes: list[Node], cluster: Cluster, names: NodeNames) -> list[VersionRow]:
+    """Return one row for each combination of kubelet version, API server version and runtime."""
     same: dict[tuple[str, str, str], list[str]] = {}
     for node in nodes:
         kubelet = kubelet_version(node, cluster).removeprefix("v")
@@ -151,6 +152,7 @@ def _host_of(url: str) -> str:
 
 
 def _member(node: Node) -> EtcdRow:
+    """Return the table row of the node's etcd member."""
     facts = facts_of(node, EtcdFacts)
     status = facts.status
     if status is None:

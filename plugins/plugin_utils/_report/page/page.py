@@ -164,6 +164,7 @@ def _causes(findings: Collection[Finding], writer: Writer) -> list[Effect]:
 
 
 def _shell(words: Iterable[str]) -> str:
+    """Return the command as the terminal report prints it, without the indent."""
     return textwrap.dedent("\n".join(line.text for line in command(words)))
 
 

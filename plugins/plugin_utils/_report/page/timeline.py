@@ -67,6 +67,7 @@ def timeline(done: Collection[StepReport], waits: Collection[Wait]) -> Timeline 
     whole = max((last - first).total_seconds(), 1.0)
 
     def place(moment: datetime) -> float:
+        """Return the moment's position on the time axis, in percent."""
         return round(100 * (moment - first).total_seconds() / whole, 2)
 
     hosts: dict[str, list[Bar]] = {}
@@ -80,6 +81,7 @@ def timeline(done: Collection[StepReport], waits: Collection[Wait]) -> Timeline 
 
 
 def _marks(whole: float) -> tuple[tuple[float, str], ...]:
+    """Return the ticks of a time axis of that many seconds: the position in percent and an "m:ss" label."""
     apart = next((each for each in _MARKS if whole / each <= 8), _MARKS[-1])
     return tuple(
         (round(100 * at / whole, 2), f"{at // 60}:{at % 60:02}") for at in range(0, int(whole * 0.96) + 1, apart)

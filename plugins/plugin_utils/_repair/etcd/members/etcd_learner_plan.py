@@ -30,6 +30,7 @@ def _runs_as_learner(finding: Finding, node: Node, cluster: Cluster) -> bool:
 
 
 def _promoted(node: Node, args: Mapping[str, Any]) -> Node:
+    """Predict the node's facts after its learner has become a voting member."""
     wanted = set(args["peer_urls"])
     facts = member_of(node)
     members = tuple(replace(m, learner=False) if wanted & set(m.peer_urls) else m for m in facts.members)

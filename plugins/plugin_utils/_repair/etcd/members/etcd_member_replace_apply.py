@@ -23,6 +23,7 @@ def apply(work: Work, step: Step) -> Iterator[Part]:
     etcd = EtcdMembers(work, step.args)
 
     def own(do: str, **more: str) -> Part:
+        """Run one action of the member scripts on this node."""
         return work.outcome(work.pipe(MEMBER_SCRIPTS, {**step.args, "do": do, **more}), step.title)
 
     yield from copy_held(work, step)

@@ -50,11 +50,13 @@ def _is_unexpected(finding: Finding, node: Node, cluster: Cluster) -> bool:
 
 
 def _gone(cluster: Cluster) -> dict[str, str]:
+    """Map the IDs in the reference's member list to the hosts that the operator has declared gone."""
     peer = view.reference(cluster)
     return gone_hosts(peer.etcd.members, cluster) if peer is not None and peer.etcd is not None else {}
 
 
 def _removed(node: Node, args: Mapping[str, Any]) -> Node:
+    """Predict the node's facts after the stale entries have left the member list."""
     facts = facts_of(node, EtcdFacts)
     return replace(node, etcd=replace(facts, members=tuple(m for m in facts.members if m.id not in args["ids"])))
 

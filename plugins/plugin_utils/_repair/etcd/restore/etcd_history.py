@@ -103,6 +103,7 @@ def _keys(etcd: EtcdClient, revision: int = 0) -> Iterator[dict[str, str]]:
 
 
 def _changed(key: dict[str, str]) -> int:
+    """Return the revision at which the key was last modified."""
     return int(key["mod_revision"])
 
 

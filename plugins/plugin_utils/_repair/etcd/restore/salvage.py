@@ -50,6 +50,7 @@ def files_on(work: Work, host: str, database: str) -> Files:
     size, *logs = (int(row.partition(" ")[0]) * _BLOCK for row in rows)
 
     def counted(output: Iterator[bytes]) -> Iterator[bytes]:
+        """Yield the data in the script's output, and report the progress."""
         done = 0
         for chunk in after_mark(output, f"{host}: {database}"):
             done += len(chunk)

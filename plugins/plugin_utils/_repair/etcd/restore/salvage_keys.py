@@ -52,6 +52,7 @@ def keys_of(work: Work) -> Keys:
 
 
 def _plugins(keyring: Keyring, masters: dict[str, Node]) -> Iterator[_Plugin]:
+    """Yield the KMS plugins that the masters' valid encryption configurations name."""
     for file in (each for each in keyring.candidates() if each.host in masters and not each.problem):
         rules = keyring.document(file.host, file.path)["resources"]
         for kms in filter(None, (provider.get("kms") for rule in rules for provider in rule["providers"])):

@@ -108,9 +108,11 @@ def _args_of(args: dict[str, Any]) -> dict[str, Any]:
 
 
 def _expected(args: dict[str, Any]) -> Expected:
+    """Return the node name, DNS names and addresses that a request is checked against."""
     return Expected(str(args["node_name"]), tuple(args["names"]), tuple(args["addresses"]))
 
 
 def _public(request: ServingRequest) -> str:
+    """Return the SHA-256 of the request's public key."""
     key = x509.load_pem_x509_csr(request.pem.encode()).public_key()
     return hashlib.sha256(key.public_bytes(Encoding.DER, PublicFormat.SubjectPublicKeyInfo)).hexdigest()

@@ -47,6 +47,7 @@ def _check_start(node: Node, cluster: Cluster, reason: str) -> None:
 
 
 def _own_pair(node: Node, args: Mapping[str, Any]) -> list[str]:
+    """Return the paths of the kubelet's serving certificate and key."""
     return [f"{args['cert_dir']}/kubelet.{end}" for end in ("crt", "key")]
 
 

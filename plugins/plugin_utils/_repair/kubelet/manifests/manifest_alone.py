@@ -77,6 +77,7 @@ def _recover_etcd(work: Work, of: Mapping[str, Any]) -> tuple[str, str]:
 
 
 def _version(image: str) -> list[int]:
+    """Return the numbers in the image's tag."""
     return [int(number) for number in re.findall(r"\d+", image.rpartition(":")[2])]
 
 
@@ -121,6 +122,7 @@ def _generated(work: Work, of: Mapping[str, Any], config: dict[str, Any]) -> str
 
 
 def _values(etcd: EtcdClient, request: dict[str, Any]) -> list[bytes]:
+    """Return the decoded values that etcd has for a range request. Raises StepRefused."""
     reply = etcd.ask_peer("/v3/kv/range", json.dumps(request))
     if not reply.ok:
         raise StepRefused("no_etcd", f"etcd could not be read: {reply.error or reply.http}")
@@ -128,6 +130,7 @@ def _values(etcd: EtcdClient, request: dict[str, Any]) -> list[bytes]:
 
 
 def _configuration(records: list[bytes]) -> dict[str, Any]:
+    """Extract the ClusterConfiguration from etcd's protobuf records of kubeadm-config. Raises StepRefused."""
     for record in records:
         if entry := _ENTRY.search(record):
             length = sum((byte & 0x7F) << 7 * at for at, byte in enumerate(entry[1]))

@@ -71,6 +71,7 @@ def _foreign_hosts(content: str, address: str) -> list[str]:
 
 
 def _of_peer(work: Work, of: Mapping[str, Any]) -> str:
+    """Read the peer's manifest and return it adapted to this node. Raises StepRefused."""
     try:
         return adapted(read(work, of["source"], of["peer"], secret=True), of)
     except ManifestUnreadable as error:

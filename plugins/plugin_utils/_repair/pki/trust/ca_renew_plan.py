@@ -51,6 +51,7 @@ def _to_renew(node: Node, cluster: Cluster) -> list[Cert]:
 
 
 def _is_first(finding: Finding, node: Node, cluster: Cluster) -> bool:
+    """Return whether this node is the master chosen to renew an expiring CA."""
     return bool(_to_renew(node, cluster))
 
 
@@ -90,6 +91,7 @@ def _plan_renew(node: Node, cluster: Cluster, findings: tuple[Finding, ...]) -> 
 
 
 def _renewed(node: Node, args: Mapping[str, Any]) -> Node:
+    """Predict the node's facts after its CAs have been renewed, before their readers restart."""
     for each in args["cas"]:
         old = ca_of(node, each["name"])
         new = replace(old, not_after=datetime.fromisoformat(args["not_after"])) if old is not None else None
@@ -177,6 +179,7 @@ def _with_copy(node: Node, path: str, ca: Cert) -> Node:
 
 
 def _updated(node: Node, args: Mapping[str, Any]) -> Node:
+    """Predict the node's facts after its copies of the CAs have been replaced, before their readers restart."""
     for each in args["copies"]:
         node = with_unloaded(_with_copy(node, each["path"], from_plain(Cert, each["ca"])), each["readers"])
     return node

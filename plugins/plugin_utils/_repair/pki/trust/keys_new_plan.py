@@ -78,6 +78,7 @@ def _subject(node: Node, cluster: Cluster, name: str) -> str:
 
 
 def _is_due(finding: Finding, node: Node, cluster: Cluster) -> bool:
+    """Return whether the move to new keys has consent and is the repair for this finding on a master."""
     if TO_NEW not in cluster.allow or not node.is_master:
         return False
     if finding.code == "pki.ca_differs":

@@ -130,10 +130,12 @@ def _plan_tokens(node: Node, cluster: Cluster, findings: tuple[Finding, ...]) ->
 
 
 def _has_projected(finding: Finding, node: Node, cluster: Cluster) -> bool:
+    """Return whether a rejected token is a projected one, which the kubelet can request again."""
     return any(not token.stored for token in rejected_tokens(node, cluster))
 
 
 def _renewed(node: Node, args: Mapping[str, Any]) -> Node:
+    """Predict the node's facts after the kubelet has replaced the rejected tokens."""
     facts = facts_of(node, PkiFacts)
     return replace(node, pki=replace(facts, tokens=tuple(t for t in facts.tokens if t.path not in args["files"])))
 

@@ -271,6 +271,7 @@ def _after(cert: Cert, file: Mapping[str, Any], ca: Cert | None) -> Cert:
 
 
 def _fits(old: Cert, new: Cert) -> str:
+    """Return "ok" if the key on disk matches the new certificate, else the key's state so far."""
     return "ok" if old.key_sha256 == new.public_sha256 else old.key_state
 
 
