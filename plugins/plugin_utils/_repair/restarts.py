@@ -9,7 +9,7 @@ from typing import Any
 from .._diagnose.edits.failure import RUNTIME
 from .._diagnose.start_needs import Lack, is_running, lacks
 from ..model import Cluster, Node, Refusal, Step
-from .registry import KINDS
+from . import registry
 
 __all__ = ["RESTARTS", "guard_restart"]
 
@@ -57,7 +57,7 @@ def guard_restart(step: Step, cluster: Cluster, before: Sequence[Step], after: S
     relies_on: the kinds of earlier steps that must have succeeded when this one begins.
     keeps_kubelet: a later step repairs more of the kubelet's files, and only the last one stops the kubelet.
     """
-    then = KINDS[step.kind].then
+    then = registry.KINDS[step.kind].then
     earlier = [each for each in before if cluster.attempts.get((each.kind, each.host)) not in ("failed", "refused")]
     conditions: dict[str, Any] = {}
     for node, component, lack in _lacks(step, cluster):
@@ -66,7 +66,7 @@ def guard_restart(step: Step, cluster: Cluster, before: Sequence[Step], after: S
             continue
         if first := next((each for each in earlier if is_here and _repairs(each, lack)), None):
             conditions["relies_on"] = sorted({*conditions.get("relies_on", ()), first.kind})
-        elif then and any(KINDS[each.kind].then == then and _repairs(each, lack) for each in after):
+        elif then and any(registry.KINDS[each.kind].then == then and _repairs(each, lack) for each in after):
             conditions["keeps_kubelet"] = True
         else:
             name = f"the {component}" if component in (_KUBELET, RUNTIME) else component

@@ -52,10 +52,9 @@ LEFT = {
 
 
 @pytest.fixture
-def read(tmp_path, shell, monkeypatch):
+def read(tmp_path, shell):
     """Runs read_machine and its script on a node whose root is tmp_path."""
     root = str(tmp_path)
-    monkeypatch.setattr(machines, "history_of", lambda *_: History())
 
     def on_node(line):
         words, blank, last = line.rpartition(b" ")
@@ -73,7 +72,7 @@ def read(tmp_path, shell, monkeypatch):
             (tmp_path / path[1:]).write_text(text)
         (tmp_path / "bin/systemctl").chmod(0o755)
         host = replace(M1.host, units=tuple(Unit(name, "loaded", "active", "enabled") for name in units))
-        work = SimpleNamespace(pull=pull, streams=lambda _: True, variables={})
+        work = SimpleNamespace(pull=pull, streams=lambda _: True, history=lambda *_: History())
         return machines.read_machine(work, replace(M1, host=host), HEALTHY)
 
     return run
