@@ -1,5 +1,6 @@
 # make demo: the product, shown on the lab. make unit: the quick loop. make test: the whole proof.
 PROFILE ?= v1.31
+PYTHON ?= python3
 VENV := .venv/bin
 unexport PYTHONDONTWRITEBYTECODE # or each of hundreds of Python processes compiles the tests and the lab again
 
@@ -9,8 +10,8 @@ unexport PYTHONDONTWRITEBYTECODE # or each of hundreds of Python processes compi
 venv: .venv/.ready
 
 .venv/.ready: requirements.txt roles/scheduled_renewal/files/requirements.txt
-	python3 -c 'import sys; sys.exit(sys.version_info < (3, 11) and "Python 3.11 or newer is needed here: ansible-core 2.19 asks for it")'
-	python3 -m venv .venv
+	$(PYTHON) -c 'import sys; sys.exit(sys.version_info < (3, 11) and "Python 3.11 or newer is needed here: ansible-core 2.19 asks for it")'
+	$(PYTHON) -m venv .venv
 	$(VENV)/pip install -q --disable-pip-version-check -r requirements.txt
 	touch $@
 
