@@ -1,4 +1,4 @@
-"""Random faults whose repair is interrupted (docs/testing.md), each on a lab of its own."""
+"""Random faults whose repair is interrupted (docs/testing.md), each on a lab of its own. Only in make test-all."""
 
 from __future__ import annotations
 
@@ -9,13 +9,12 @@ import pytest
 
 from chaos import run as chaos
 from scenarios.pool import labs_at_once, say
-from scenarios.story import is_first_shard_of_all, plays_all
+from scenarios.story import is_first_shard_of_all
 
-_EVERYDAY = (2, 18)  # short ones; odd seeds need a Kubernetes that has to be compiled
 _OF_DEFECTS = (5, 8, 11, 20, 41, 48, 60, 65, 77, 84, 92, 103, 119, 126, 127, 132, 166, 178)  # each has found one
-_ALL = (1, *_EVERYDAY, *_OF_DEFECTS)
+_ALL = (1, 2, 18, *_OF_DEFECTS)
 
-__test__ = is_first_shard_of_all() or not plays_all()
+__test__ = is_first_shard_of_all()
 
 
 def _played(seed: int) -> chaos.Outcome:
@@ -33,7 +32,7 @@ def outcomes(request: pytest.FixtureRequest) -> Iterator[dict[int, Future[chaos.
     labs.shutdown(cancel_futures=True)
 
 
-@pytest.mark.parametrize("seed", _ALL if plays_all() else _EVERYDAY)
+@pytest.mark.parametrize("seed", _ALL)
 def test_an_interrupted_repair_of_random_faults_loses_nothing(
     outcomes: dict[int, Future[chaos.Outcome]], seed: int
 ) -> None:
