@@ -25,4 +25,4 @@ def fetched_keys(file: Path, shell: list[str], manifest: str = "", answers: list
     apiserver = SimpleNamespace(encryption=encryption, manifest=SimpleNamespace(content=manifest))
     node = SimpleNamespace(name="m1", reachable=True, apiserver=apiserver)
     store = SimpleNamespace(node=lambda name: node, backup=lambda: None)
-    return keys_of(SimpleNamespace(store=store, pipe=pipe, variables={"groups": {"masters": ["m1"]}}))
+    return keys_of(SimpleNamespace(store=store, pipe=pipe, masters=["m1"]))
