@@ -1,3 +1,4 @@
+---
 security_fixes:
   - >-
     config_revert - a guess only changes settings that are known to be harmless, so it cannot weaken authentication, authorization, admission,

@@ -48,6 +48,7 @@ kr_addon_of_installer() {
   case $1 in coredns) kr_part=dns ;; *) kr_part=proxy ;; esac
   kr_lookup "$(printf '%s\n' "$KR_STORED" | awk "$KR_YAML")" "$kr_part.disabled"
   kr_boolean
+  # shellcheck disable=SC2153 # kr_lookup sets KR_PICK
   [ "$KR_PICK" != true ] || return 0
   [ "$1" = coredns ] && kr_with 8 GET /api/v1/namespaces/kube-system/services/coredns && [ "$KR_CODE" = 200 ]
 }

@@ -16,6 +16,7 @@ if [ "$kr_w" != "$KR_ARG_NAME" ] || ! grep -qsxF "$KR_ARG_NAME" /etc/hostname; t
 fi
 kr_lookup "$(awk "$KR_YAML" "${KR_CLOUD%/*}"/*.cfg 2>/dev/null)" preserve_hostname
 kr_boolean
+# shellcheck disable=SC2153 # kr_lookup sets KR_PICK
 if [ -d "${KR_CLOUD%/*}" ] && [ "$KR_PICK" != true ]; then
   echo 'preserve_hostname: true' | kr_put "$KR_CLOUD" 644 root:root || exit 4
   kr_did "configured cloud-init to keep the host name ($KR_CLOUD)"

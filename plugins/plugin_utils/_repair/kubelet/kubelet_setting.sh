@@ -5,6 +5,7 @@
 # Requires: healthz key path value
 kr_lookup "$(kr_yaml "$KR_ARG_PATH")" "$KR_ARG_KEY"
 case $KR_ARG_VALUE in true | false) kr_boolean ;; esac
+# shellcheck disable=SC2153 # kr_lookup sets KR_PICK
 if [ "$KR_PICK" = "$KR_ARG_VALUE" ]; then
   kr_note "$KR_ARG_KEY is already $KR_ARG_VALUE in $KR_ARG_PATH"
 else

@@ -6,6 +6,7 @@ kr_version=$(kr_limit 20 kubeadm config print init-defaults 2>/dev/null | sed -n
 kr_value version "$kr_version"
 kr_value server "${KR_ARG_SERVER:-$(kr_conf_word "$KR_ARG_CONF_DIR/admin.conf" server)}"
 kr_lookup "$(kr_yaml "$KR_ARG_KUBELET_CONFIG")" clusterDomain
+# shellcheck disable=SC2153 # kr_lookup sets KR_PICK
 kr_value domain "$KR_PICK"
 for kr_c in kube-apiserver kube-controller-manager kube-scheduler etcd; do
   [ ! -s "$KR_ARG_MANIFESTS/$kr_c.yaml" ] || kr_value "$kr_c" "$(base64 <"$KR_ARG_MANIFESTS/$kr_c.yaml" | tr -d '\n')"
