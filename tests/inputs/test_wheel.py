@@ -8,7 +8,6 @@ import re
 import subprocess
 import sys
 import sysconfig
-import tarfile
 from pathlib import Path
 
 import pexpect
@@ -34,8 +33,7 @@ def venv(tmp_path_factory: pytest.TempPathFactory) -> Path:
     folder = tmp_path_factory.mktemp("wheel")
     build = (sys.executable, "-m", "hatchling", "build", "-d", folder, "-t")
     run(*build, "sdist", cwd=ROOT).check_returncode()
-    with tarfile.open(folder / f"kuberevive-{VERSION}.tar.gz") as archive:
-        archive.extractall(folder, filter="data")
+    run("tar", "xf", f"kuberevive-{VERSION}.tar.gz", cwd=folder).check_returncode()
     run(*build, "wheel", cwd=folder / f"kuberevive-{VERSION}").check_returncode()
     run(sys.executable, "-m", "venv", "--without-pip", "venv", cwd=folder).check_returncode()
     (packages,) = folder.glob("venv/lib/*/site-packages")
