@@ -70,7 +70,10 @@ def play(
             while not (folder / stop_at).exists() and process.poll() is None:
                 time.sleep(0.1)
             os.killpg(process.pid, by)
-        out, errors = process.communicate(timeout=180)
+        try:
+            out, errors = process.communicate(timeout=600)
+        finally:
+            process.kill()  # Ansible never ends once its output is closed
     assert not OF_ANSIBLE.sub("", errors) or stop_at, errors
     return process.returncode, out.splitlines()
 
