@@ -21,7 +21,7 @@ sys.path[:0] = [str(ROOT / "collections"), str(ROOT / "tests")]
 
 from builders.wire import notation  # noqa: E402 # path first
 
-from ansible_collections.kuberevive.cluster.plugins.plugin_utils._inspect.probe_script import (  # noqa: E402
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._inspect.probe_script import (  # noqa: E402 # path first
     LIMITS,
     assemble,
 )

@@ -165,7 +165,7 @@ def _gcm(key: bytes, name: bytes, body: bytes) -> Opened:
 def _secretbox(key: bytes, name: bytes, body: bytes) -> Opened:
     """Decrypt a secretbox value, or raise Malformed."""
     from nacl.exceptions import CryptoError  # noqa: PLC0415  # only clusters with secretbox need it
-    from nacl.secret import SecretBox  # noqa: PLC0415
+    from nacl.secret import SecretBox  # noqa: PLC0415  # only clusters with secretbox need it
 
     try:
         return Opened(SecretBox(key).decrypt(body), lambda plain: bytes(SecretBox(key).encrypt(plain)))
