@@ -7,7 +7,7 @@ from __future__ import annotations
 
 import re
 
-__all__ = ["tidy"]
+__all__ = ["innermost", "tidy"]
 
 _TIME = r"\d{4}[-/]\d\d[-/]\d\d[T ]\d\d:\d\d:\d\d(?:\.\d+)?(?:Z|[+-]\d\d:?\d\d)?"
 _ID = r"(?:[0-9a-f]{64}|[0-9a-f]{32}|[0-9a-f]{8}(?:-[0-9a-f]{4}){3}-[0-9a-f]{12})"
@@ -34,6 +34,36 @@ _NOISE = re.compile(
         )
     )
 )
+# The layers between the kubelet and a container's process. Each puts its words before the error that it passes on.
+_PASSED_ON = re.compile(
+    r"""(?x)^(?:(?:
+        (?:Error\ syncing\ pod\ .*?,\ skipping:\ )?failed\ to\ "\w+"\ for\ "[^"]*"\ with\ \w+Error:\ "?  # the kubelet
+      | (?:Failed\ to\ create\ (?:pod\ )?sandbox|CreatePodSandbox\ for\ pod)[^:]*:
+      | rpc\ error:\ code\ =\ \w+\ desc\ =  # gRPC
+      | failed\ to\ (?:create|start)\ (?:containerd\ task|shim|sandbox)[^:]*:  # containerd
+      | Error\ response\ from\ daemon:  # Docker
+      | (?:OCI\ runtime|runc)\ \w+\ failed:
+      | unable\ to\ retrieve\ OCI\ runtime\ error\ \([^)]*\):  # names a log that was never written
+      | unable\ to\ start\ container\ process:
+    )\ ?)+"""
+)
+# Any other clause that only says what was attempted.
+_ATTEMPT = re.compile(r"(?i)(?:failed|unable|error|could not|couldn't|cannot|can't) .*?: (?=\S)")
+_LONG = 400  # characters
+
+
+def innermost(error: str) -> str:
+    """Reduce a wrapped error ("failed to A: failed to B: cause") to its cause.
+
+    Outer clauses often name the file or the plugin, so unknown ones are dropped only while the error is too long.
+    """
+    text = re.sub(r'\\+"', '"', error).strip()
+    if wrappers := _PASSED_ON.match(text):
+        is_quoted = wrappers[0].count('"') % 2 == 1
+        text = text[wrappers.end() :].removesuffix('"' * is_quoted).removesuffix(": unknown") or text
+    while len(text) > _LONG and (outer := _ATTEMPT.match(text) or _PASSED_ON.match(text)):
+        text = text[outer.end() :]
+    return text
 
 
 def tidy(text: str) -> str:
