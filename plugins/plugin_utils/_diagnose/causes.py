@@ -19,6 +19,7 @@ from ..model import LAYERS, Cluster, Finding, Node, Severity, once
 from .edits.failure import RUNTIME, Failure, failure_of
 from .etcd.etcd_membership import places
 from .etcd.etcd_volume import unmounted
+from .functions.functions import with_breakers
 from .rbac.rbac import forbids_probes
 
 __all__ = ["COMPONENTS_OF", "NO_STATIC_PODS", "PLACES", "link", "possible", "with_worst_severity", "without"]
@@ -97,7 +98,8 @@ def link(
     first = _first(findings, cluster)
 
     def cause_of(f: Finding) -> str:
-        return f.cause or _cause(f, first, cluster, explained_by.get(f.code, ())) or _failing_disk(f, cluster)
+        causes = with_breakers(f, explained_by.get(f.code, ()))
+        return f.cause or _cause(f, first, cluster, causes) or _failing_disk(f, cluster)
 
     linked = tuple(replace(f, cause="" if f.cause == f.id else cause_of(f)) for f in findings)
     worst = _worst(linked)

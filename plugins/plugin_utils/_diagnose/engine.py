@@ -11,6 +11,7 @@ from .._inspect.distributions import foreign
 from ..model import LAYERS, Cluster, Finding, Node, Outcome, Severity, once
 from .causes import link
 from .edits.changed import with_changes
+from .functions.functions import declare
 from .node_gates import is_gone
 from .nodes.gone_hosts import joining
 from .runbooks import refs_of
@@ -134,11 +135,15 @@ def check(
     unseen: bool = False,
     explained_by: tuple[str, ...] = (),
     also: Mapping[str, tuple[str, ...]] | None = None,
+    breaks: tuple[str, ...] | Mapping[str, tuple[str, ...]] = (),
 ) -> Callable[[CheckFunction], CheckFunction]:
     """Return a decorator that registers a check. See Check for the arguments.
 
     If a layer in `needs` was not read on a node, the check's answer there is "could not tell".
+    `breaks` names the functions of the cluster whose failure the finding explains (see functions.BREAKS). A check with
+    several codes gives them by code.
     """
+    declare(breaks if isinstance(breaks, Mapping) else {code: breaks})
 
     def register(function: CheckFunction) -> CheckFunction:
         how = (on, tuple(needs), layer, vital, covered_by, reported_by, unseen, explained_by, also or {})

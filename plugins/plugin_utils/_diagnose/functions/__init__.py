@@ -1,0 +1,1 @@
+"""What a cluster must do for its applications, and whether it does."""

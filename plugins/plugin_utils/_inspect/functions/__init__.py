@@ -1,0 +1,1 @@
+"""Questions that only read, asked from the network namespace of a pod."""
