@@ -55,6 +55,8 @@ def _reader(kind: Any) -> Callable[[Any], Any]:
     if origin is dict:
         entry = _reader(args[1])
         return lambda data: None if data is None else {key: entry(value) for key, value in data.items()}
+    if isinstance(kind, TypeVar):  # the arguments of a step
+        return _reader(dict[str, Any])
     if dataclasses.is_dataclass(kind):
         return _reader_of_fields(kind)
     if kind is datetime:

@@ -9,7 +9,7 @@ from collections.abc import Callable, Mapping
 from dataclasses import dataclass, field, fields
 from datetime import datetime
 from functools import cached_property, wraps
-from typing import Any, Concatenate, Literal, ParamSpec, TypeVar
+from typing import TYPE_CHECKING, Any, Concatenate, Generic, Literal, ParamSpec, TypeVar, cast
 
 from ._inspect.apiserver.apiserver import ApiserverFacts
 from ._inspect.backup import Backup
@@ -31,6 +31,7 @@ from .codec import from_plain
 
 __all__ = [
     "LAYERS",
+    "Args_co",
     "Cluster",
     "Finding",
     "Forecast",
@@ -322,8 +323,17 @@ class Outcome:
     cause: str = ""
 
 
+# The TypedDict of a repair's arguments. Only mypy needs the default, which Python supports from 3.13 on.
+if TYPE_CHECKING:
+    import typing_extensions
+
+    Args_co = typing_extensions.TypeVar("Args_co", bound=Mapping[str, Any], default=Mapping[str, Any], covariant=True)
+else:
+    Args_co = TypeVar("Args_co", covariant=True)
+
+
 @dataclass(frozen=True)
-class Step:
+class Step(Generic[Args_co]):
     """One repair on one node. args are plain JSON values, none of them secret."""
 
     kind: str
@@ -334,7 +344,7 @@ class Step:
     title: str
     # The codes of the findings that the step repairs.
     codes: tuple[str, ...]
-    args: dict[str, Any] = field(default_factory=dict)
+    args: Args_co = field(default_factory=cast(Any, dict))
     consent: str = ""
     # ISO 8601 time of the inspection from which the step was planned.
     seen_at: str = ""

@@ -93,8 +93,8 @@ def _refused(work: StepBase, step: Step) -> str:
 
 def _host(step: Step) -> str:
     """Return the host on which the step's precheck runs."""
-    argument = KINDS[step.kind].precheck_at
-    return str(step.args[argument]) if argument else step.host
+    host_of = KINDS[step.kind].precheck_at
+    return host_of(step.args) if host_of else step.host
 
 
 def _reading(step: Step) -> dict[str, Any]:

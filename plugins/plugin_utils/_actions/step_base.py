@@ -5,7 +5,7 @@ from __future__ import annotations
 import re
 import shlex
 import time
-from collections.abc import Callable, Iterable, Iterator
+from collections.abc import Callable, Iterable, Iterator, Mapping
 from contextlib import contextmanager, suppress
 from dataclasses import replace
 from datetime import datetime, timezone
@@ -137,7 +137,7 @@ class StepBase(ActionBase):
             return any(step.host == self.host and step.state != "refused" for step in self.store.steps())
         return urgent == "always"
 
-    def _refuse_if_unsafe(self, args: dict[str, Any]) -> None:
+    def _refuse_if_unsafe(self, args: Mapping[str, object]) -> None:
         """Raise StepRefused if a step that failed or was skipped on another node makes this one unsafe.
 
         args["unheld"] names lost etcd members that should be held by now. args["working"] says that this step restarts
@@ -255,7 +255,7 @@ class StepBase(ActionBase):
         return answer.values.get("held", "")
 
     def pipe(
-        self, script: str, args: dict[str, Any], limit: int = 0, at: str = "", feed: Iterable[bytes] | None = None
+        self, script: str, args: Mapping[str, object], limit: int = 0, at: str = "", feed: Iterable[bytes] | None = None
     ) -> Answer:
         """Run a script (or several, separated by spaces) on the task's host, or on `at`, and return its answer.
 
@@ -283,7 +283,7 @@ class StepBase(ActionBase):
         with self._action(at) as action:
             return is_streaming(action)
 
-    def pull(self, script: str, args: dict[str, Any], at: str, take: Callable[[Iterator[bytes]], None]) -> None:
+    def pull(self, script: str, args: Mapping[str, object], at: str, take: Callable[[Iterator[bytes]], None]) -> None:
         """Run a read-only script, and stream its output to `take`."""
 
         def named(output: Iterator[bytes]) -> Iterator[bytes]:
@@ -338,7 +338,7 @@ class StepBase(ActionBase):
         failed = f"{title}: {why}" if why else ""
         return Part(answer.changed, tuple(answer.lines), answer.backup, failed, tuple(answer.diff))
 
-    def _assignments(self, script: str, args: dict[str, Any]) -> list[str]:
+    def _assignments(self, script: str, args: Mapping[str, object]) -> list[str]:
         """Return the sh assignments that precede the script. Raise AnsibleError if an argument is missing."""
         if why := lacking(script, args):
             raise AnsibleError(f"the script was not run, because {why}: report this bug")

@@ -4,16 +4,17 @@ from __future__ import annotations
 
 import importlib
 from collections.abc import Callable, Iterable, Mapping
-from dataclasses import dataclass, field, replace
+from dataclasses import InitVar, dataclass, field, replace
 from functools import cache
 from pathlib import Path
-from typing import Any, Literal
+from typing import Any, Generic, Literal, cast
 
 from .._diagnose.file_owners import named_by
 from .._inspect.edits.history import BLANKED
-from ..model import Cluster, Finding, Node
+from ..model import Args_co, Cluster, Finding, Node
 
 __all__ = [
+    "AFTER_KEYS",
     "KINDS",
     "PHASES",
     "Case",
@@ -21,13 +22,14 @@ __all__ = [
     "Plan",
     "Planned",
     "Refuse",
+    "Restarts",
     "StepKind",
     "Undoing",
+    "Visits",
     "critical",
     "guarded",
     "load",
     "modules",
-    "register",
     "with_repairs",
 ]
 
@@ -37,21 +39,27 @@ PHASES = (
     *("rebuild", "etcd_hold", "host", "runtime", "pki_identity", "pki_trust", "pki", "kubelet", "etcd"),
     *("apiserver_encryption", "apiserver", "rbac", "controllers", "kubelet_serving"),
 )
+# The phases in which any host may need a repair after a change of keys, because the old keys signed its credentials.
+AFTER_KEYS = ("pki_trust", "pki", "kubelet", "etcd", "apiserver", "rbac", "controllers")
 
 
 @dataclass(frozen=True)
-class Planned:
+class Planned(Generic[Args_co]):
     """The step is possible: its title for the operator, and plain JSON values for the action (no secrets)."""
 
     title: str
-    args: dict[str, Any] = field(default_factory=dict)
+    # If Python reads any of these, a TypedDict declares them: Planned[ItsArgs], and Step[ItsArgs] where it is applied.
+    args: Args_co = field(default_factory=cast(Any, dict))
     # The consent that the plan relied on, if it is not that of the findings.
     consent: str = ""
     # A later phase than the kind's own, for a repair that serves several layers.
     phase: str = ""
+    # More arguments, which only scripts read, and which their headers declare.
+    sh: InitVar[Mapping[str, object] | None] = None
 
-    def __post_init__(self) -> None:
-        """Refuse a step that would write the redactor's placeholder to a node."""
+    def __post_init__(self, sh: Mapping[str, object] | None) -> None:
+        """Add `sh` to the arguments. Refuse a step that would write the redactor's placeholder to a node."""
+        object.__setattr__(self, "args", {**(sh or {}), **self.args})
         if any(BLANKED in str(self.args.get(name)) for name in ("content", "server")):
             raise Refuse(f"a value that may be a secret was not read, so do this manually: {self.title}")
 
@@ -76,13 +84,13 @@ class Refuse(Exception):
 
 
 # (node, cluster, the findings it is to repair) -> what to do; raises Refuse. Pure.
-Plan = Callable[[Node, Cluster, tuple[Finding, ...]], Planned]
+Plan = Callable[[Node, Cluster, tuple[Finding, ...]], Planned[Args_co]]
 
 
 When = Callable[[Finding, Node, Cluster], bool]
 
 
-def _always(finding: Finding, node: Node, cluster: Cluster) -> bool:
+def _always(*about: object) -> bool:
     return True
 
 
@@ -116,7 +124,7 @@ class Option:
 
 
 @dataclass(frozen=True)
-class Undoing:
+class Undoing(Generic[Args_co]):
     """Whether rollback.yml undoes a repair from its journal.
 
     "if_named" means only on request, because the node would then lack something. "needless" means that the repair
@@ -129,16 +137,46 @@ class Undoing:
     # The undo may stop the etcd member of its node, so the others must have a quorum without it.
     stops: bool = False
     # Tells from a step's args that its undo would be refused.
-    unless: Callable[[Mapping[str, Any]], bool] | None = None
+    unless: Callable[[Args_co], bool] | None = None
 
-    def is_due(self, args: Mapping[str, Any]) -> bool:
+    def is_due(self, args: Any) -> bool:
         """Tell whether rollback.yml would undo a step with these args without being asked for it by name."""
         return self.when == "always" and not (self.unless and self.unless(args))
 
 
 @dataclass(frozen=True)
-class StepKind:
-    """One kind of repair."""
+class Restarts(Generic[Args_co]):
+    """The running components that a step may stop. The step is skipped if one could not start again (restarts.py)."""
+
+    # "kubelet", "runtime" or a static pod such as "etcd"; or a function that takes several from a step's args.
+    components: str | Callable[[Args_co], Iterable[str]]
+    # Tells from a step's args whether the step stops anything.
+    when: Callable[[Args_co], object] = _always
+    # The step restarts them on every host of the control plane.
+    everywhere: bool = False
+    # (args, path) -> whether the step repairs the lack of this file. By default, start_needs.py names the repairs.
+    repairs_path: Callable[[Args_co, str], bool] | None = None
+
+
+@dataclass(frozen=True)
+class Visits(Generic[Args_co]):
+    """Where a step may uncover more work, so that the run must look there again (visits.py)."""
+
+    # Later phases that visit the step's host.
+    own: tuple[str, ...] = ()
+    # Later phases that visit all hosts: for example, kubelets may wait for changes that a restore has lost.
+    everyone: tuple[str, ...] = ()
+    # Tells from a step's args whether `everyone` applies.
+    when: Callable[[Args_co], bool] = _always
+    # Takes from a step's args the other hosts that its own phase visits.
+    others: Callable[[Args_co], Iterable[str]] | None = None
+    # When its own phase visits a host that needs this repair.
+    place: Literal["", "first", "last"] = ""
+
+
+@dataclass(frozen=True)
+class StepKind(Generic[Args_co]):
+    """One kind of repair. Write StepKind[ItsArgs](…) if its plan returns Planned[ItsArgs]."""
 
     # The repair's name, which is also that of the module kuberevive.cluster.<kind>.
     kind: str
@@ -146,31 +184,23 @@ class StepKind:
     phase: str
     # The position within the phase, on one host.
     order: int
+
+    # --- How a step is planned ---
     # Plans the step. The consent that its findings need is checked afterwards.
-    plan: Plan
+    plan: Plan[Args_co]
     # Predicts the node after a step. Needed only if dropping the findings is not enough for --check: see predict.py.
-    effect: Callable[[Node, Mapping[str, Any]], Node] | None = None
+    effect: Callable[[Node, Args_co], Node] | None = None
     # The codes of the findings that this kind repairs. If several kinds match, the first in run order is used.
     answers: tuple[str | Case, ...] = ()
-    # Names of sh files, separated by spaces. If empty, <kind>_apply.py runs the scripts, on several nodes or in parts.
-    scripts: str = ""
-    # Seconds that one script may take on a node.
-    limit: int = 600
-    # Whether steps run on one node at a time; a function decides that from a step's args.
-    alone: bool | Callable[[Mapping[str, Any]], bool] = False
-    # The layers that the repair can change on its own node. Set only if it starts nothing and neither needs nor changes
-    # another node: such repairs run side by side, and only these layers are inspected again. If empty, the repair may
-    # change anything on any node.
-    touches: tuple[str, ...] = ()
+
+    # --- When a step is refused or skipped ---
+    restarts: Restarts[Args_co] | None = None
+    # (node, args) -> files that the step moves, empties or overwrites. Refused if another component uses one.
+    moves: Callable[[Node, Args_co], Iterable[str]] | None = None
     # Issues certificates: refused while this node's clock is wrong.
     signs: bool = False
     # Only keeps something from starting: allowed even if the mount of the data is missing.
     holds: bool = False
-    # When a step may begin without a majority for the lock: "always" if it frees space for the lock; "after_change"
-    # once the run has changed its node, because it starts what that change may have stopped.
-    urgent: Literal["", "always", "after_change"] = ""
-    # The kind that must follow on the same host, because this one leaves something stopped.
-    then: str = ""
     # The step is skipped while a finding with one of these codes is left on its node and is not being repaired.
     needs: tuple[str, ...] = ()
     # The component whose unit the step merely starts (see failure.py). Skipped if that component keeps exiting.
@@ -178,14 +208,31 @@ class StepKind:
     # Scripts that only read until they call kr_no_obstacle. They run first, so that nobody is asked to consent to a
     # repair that the node would refuse.
     precheck: str = ""
-    # The argument that names the host for the precheck; if empty, the step's host.
-    precheck_at: str = ""
-    # Later phases in which the host may need a repair because of this one.
-    leads_to: tuple[str, ...] = ()
-    # (node, args) -> files that the step moves, empties or overwrites. Refused if another component uses one.
-    moves: Callable[[Node, Mapping[str, Any]], Iterable[str]] | None = None
-    undo: Undoing = field(kw_only=True)
+    # Takes the host for the precheck from a step's args; by default, the step's host.
+    precheck_at: Callable[[Args_co], str] | None = None
 
+    # --- How a step runs ---
+    # Names of sh files, separated by spaces. If empty, <kind>_apply.py runs the scripts, on several nodes or in parts.
+    scripts: str = ""
+    # Seconds that one script may take on a node.
+    limit: int = 600
+    # Whether steps run on one node at a time; a function decides that from a step's args.
+    alone: bool | Callable[[Args_co], bool] = False
+    # The layers that the repair can change on its own node. Set only if it starts nothing and neither needs nor changes
+    # another node: such repairs run side by side, and only these layers are inspected again. If empty, the repair may
+    # change anything on any node.
+    touches: tuple[str, ...] = ()
+    # When a step may begin without a majority for the lock: "always" if it frees space for the lock; "after_change"
+    # once the run has changed its node, because it starts what that change may have stopped.
+    urgent: Literal["", "always", "after_change"] = ""
+
+    # --- What follows a step ---
+    # The kind that must follow on the same host, because this one leaves something stopped.
+    then: str = ""
+    visits: Visits[Args_co] = field(default_factory=Visits)
+    undo: Undoing[Args_co] = field(kw_only=True)
+
+    # --- The module ---
     # The module's options, for a call without a plan.
     options: Mapping[str, Option] = field(default_factory=dict)
     # The module's documentation: a line, and paragraphs in Ansible's markup (tests/generated.py).
@@ -196,32 +243,28 @@ class StepKind:
         """Return `answers` with every plain code turned into a Case."""
         return tuple(Case(each) if isinstance(each, str) else each for each in self.answers)
 
-    def after(self, node: Node, args: Mapping[str, Any]) -> Node:
+    def after(self, node: Node, args: Any) -> Node:
         """Return the node as a step with these args would leave it; unchanged if the kind has no effect."""
         return self.effect(node, args) if self.effect else node
 
-    def is_alone(self, args: Mapping[str, Any]) -> bool:
+    def is_alone(self, args: Any) -> bool:
         """Tell whether a step with these args runs on one node at a time."""
         return self.alone(args) if callable(self.alone) else self.alone
+
+    def register(self) -> None:
+        """Add this kind to KINDS."""
+        if self.phase not in PHASES:
+            raise ValueError(f"step kind {self.kind}: unknown phase {self.phase}")
+        KINDS[self.kind] = replace(self, plan=guarded(self.plan, self.moves)) if self.moves else self
 
 
 KINDS: dict[str, StepKind] = {}
 
 
-def register(kind: StepKind) -> StepKind:
-    """Add a kind to KINDS."""
-    if kind.phase not in PHASES:
-        raise ValueError(f"step kind {kind.kind}: unknown phase {kind.phase}")
-    if kind.moves is not None:
-        kind = replace(kind, plan=guarded(kind.plan, kind.moves))
-    KINDS[kind.kind] = kind
-    return kind
-
-
-def guarded(plan: Plan, moves: Callable[[Node, Mapping[str, Any]], Iterable[str]]) -> Plan:
+def guarded(plan: Plan[Args_co], moves: Callable[[Node, Args_co], Iterable[str]]) -> Plan[Args_co]:
     """Wrap a plan function so that it refuses to move a file that another component of the node uses."""
 
-    def decide(node: Node, cluster: Cluster, findings: tuple[Finding, ...]) -> Planned:
+    def decide(node: Node, cluster: Cluster, findings: tuple[Finding, ...]) -> Planned[Args_co]:
         decided = plan(node, cluster, findings)
         for path in moves(node, decided.args):
             if who := named_by(node, path):

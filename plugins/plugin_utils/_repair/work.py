@@ -2,8 +2,8 @@
 
 from __future__ import annotations
 
-from collections.abc import Callable, Iterable, Iterator
-from typing import Any, Protocol
+from collections.abc import Callable, Iterable, Iterator, Mapping
+from typing import Protocol
 
 from .._inspect.backup import Backup
 from .._inspect.edits.history import History
@@ -65,11 +65,11 @@ class Work(Protocol):
         """Return the operator's value of a variable as text, or an empty text."""
 
     def pipe(
-        self, script: str, args: dict[str, Any], limit: int = 0, at: str = "", feed: Iterable[bytes] | None = None
+        self, script: str, args: Mapping[str, object], limit: int = 0, at: str = "", feed: Iterable[bytes] | None = None
     ) -> Answer:
         """Run scripts on a node under a time limit, and return what they print."""
 
-    def pull(self, script: str, args: dict[str, Any], at: str, take: Callable[[Iterator[bytes]], None]) -> None:
+    def pull(self, script: str, args: Mapping[str, object], at: str, take: Callable[[Iterator[bytes]], None]) -> None:
         """Run a script that only reads, and stream its output to `take`."""
 
     def streams(self, at: str) -> bool:

@@ -91,9 +91,7 @@ def stuck(findings: tuple[Finding, ...], done: Collection[tuple[str, str]] = (),
 
 def awaits_restore(judgement: Judgement) -> bool:
     """Tell whether no API server can become ready until the operator allows a restore of etcd."""
-    return any(
-        r.kind == "etcd_quorum_restore" and r.consent and "etcd.quorum_lost" in r.codes for r in judgement.refusals
-    )
+    return any(r.consent and "etcd.quorum_lost" in r.codes for r in judgement.refusals)
 
 
 def repaired(cluster: Cluster, steps: Iterable[StepReport]) -> set[tuple[str, str]]:

@@ -193,7 +193,7 @@ def test_all_checks_and_plans_are_loaded_without_ansible():
     registering = [
         ".".join(path.relative_to(ROOT).with_suffix("").parts)
         for path in PLUGIN_UTILS.rglob("*.py")
-        if re.search(r"^(@check|register)\(", path.read_text(encoding="utf-8"), re.MULTILINE)
+        if re.search(r"^(@check\(|StepKind\b)", path.read_text(encoding="utf-8"), re.MULTILINE)
     ]
     assert [name for name in registering if f"ansible_collections.kuberevive.cluster.{name}" not in loaded] == []
 

@@ -10,7 +10,7 @@ from ..._diagnose.pods.pod_choice import REPLACE_PODS
 from ..._diagnose.unfinished import CA_RENEWED, MOVED, NEW_KEYS, OLD_KEYS, marks, outdated_pods
 from ...model import Cluster, Finding, Node
 from ..rbac.rbac_plan import admin_args
-from ..registry import Planned, Refuse, StepKind, Undoing, register
+from ..registry import Planned, Refuse, StepKind, Undoing
 from .addons_plan import check_all_included
 
 __all__: list[str] = []
@@ -87,15 +87,14 @@ def _given(mark: str, cluster: Cluster) -> str:
     return next((name for name in sorted(cluster.allow) if name.startswith((*own, _LATE))), "")
 
 
-register(
-    StepKind(
-        "addon_follow",
-        "controllers",
-        38,
-        _plan,
-        answers=("addon.change_unfinished",),
-        undo=Undoing("never", "the control plane does not have its earlier CA or address"),
-        doc="""Let the objects and pods of the cluster follow a new CA or address of its control plane.
+StepKind(
+    "addon_follow",
+    "controllers",
+    38,
+    _plan,
+    answers=("addon.change_unfinished",),
+    undo=Undoing("never", "the control plane does not have its earlier CA or address"),
+    doc="""Let the objects and pods of the cluster follow a new CA or address of its control plane.
 
 Changes the ConfigMaps C(cluster-info), C(kube-proxy) and C(kubeadm-config), which are backed up. After a move, names
 the other ConfigMaps and workloads that contain the old address. After M(kuberevive.cluster.keys_new), Secrets whose
@@ -110,5 +109,4 @@ nothing would create again are only named.
 
 Needs C(kubectl) on the node, and the consent of that change or C(addon.repair_unfinished).
 """,
-    )
-)
+).register()

@@ -14,7 +14,14 @@ from ..._inspect.runtime.runtime import RuntimeFacts
 from ...model import Cluster, Finding, Node, facts_of
 from ..apiserver.apiserver_plan import loopback
 from ..rbac.rbac_plan import admin_args
-from ..registry import Case, Planned, Refuse, StepKind, Undoing, critical, register
+from ..registry import (
+    Case,
+    Planned,
+    Refuse,
+    StepKind,
+    Undoing,
+    critical,
+)
 
 __all__ = ["check_all_included"]
 
@@ -74,50 +81,45 @@ def _plan_server(node: Node, cluster: Cluster, findings: tuple[Finding, ...]) ->
     )
 
 
-register(
-    StepKind(
-        "addon_finish",
-        "controllers",
-        39,
-        _plan_finish,
-        answers=(Case("addon.repair_unfinished", consent="addon.repair_unfinished"),),
-        precheck="api.sh x509.sh admin.sh addon_lib.sh addon_finish.sh",
-        undo=Undoing("never", "the objects that it replaced are in the backup directory"),
-        doc="""Finish an interrupted repair of CoreDNS or kube-proxy.
+StepKind(
+    "addon_finish",
+    "controllers",
+    39,
+    _plan_finish,
+    answers=(Case("addon.repair_unfinished", consent="addon.repair_unfinished"),),
+    precheck="api.sh x509.sh admin.sh addon_lib.sh addon_finish.sh",
+    undo=Undoing("never", "the objects that it replaced are in the backup directory"),
+    doc="""Finish an interrupted repair of CoreDNS or kube-proxy.
 
 Puts back the objects that M(kuberevive.cluster.addon_restore) had backed up before it ran kubeadm, or replaces the pods
 of kube-proxy for M(kuberevive.cluster.proxy_server). Somebody may have edited these objects since, so they are backed
 up again, and this needs the consent C(addon.repair_unfinished). Needs C(kubectl) on the node.
 """,
-    )
-)
-register(
-    StepKind(
-        "proxy_server",
-        "controllers",
-        40,
-        _plan_server,
-        answers=(Case("addon.proxy_server_unreachable", when=critical, consent="addon.proxy_server_unreachable"),),
-        precheck="api.sh x509.sh admin.sh object_lib.sh addon_lib.sh proxy_server.sh",
-        undo=Undoing("if_named", "kube-proxy could not reach the earlier server"),
-        doc="""Let kube-proxy use the API server that the kubelets use.
+).register()
+StepKind(
+    "proxy_server",
+    "controllers",
+    40,
+    _plan_server,
+    answers=(Case("addon.proxy_server_unreachable", when=critical, consent="addon.proxy_server_unreachable"),),
+    precheck="api.sh x509.sh admin.sh object_lib.sh addon_lib.sh proxy_server.sh",
+    undo=Undoing("if_named", "kube-proxy could not reach the earlier server"),
+    doc="""Let kube-proxy use the API server that the kubelets use.
 
 Changes the server in the ConfigMap C(kube-proxy), which is backed up, and replaces its pods one by one. Needs
 C(kubectl) on the node, and the consent C(addon.proxy_server_unreachable).
 """,
-    )
-)
-register(
-    StepKind(
-        "addon_restore",
-        "controllers",
-        50,
-        _plan_restore,
-        answers=(Case("addon.missing", when=_is_restorable, consent="addon.missing", asks=_may_be_on_purpose),),
-        scripts="api.sh x509.sh admin.sh object_lib.sh addon_lib.sh addon_restore.sh",
-        precheck="api.sh x509.sh admin.sh object_lib.sh addon_lib.sh addon_restore.sh",
-        undo=Undoing("if_named", "pods depend on the add-on"),
-        doc="""Create a deleted CoreDNS or kube-proxy again.
+).register()
+StepKind(
+    "addon_restore",
+    "controllers",
+    50,
+    _plan_restore,
+    answers=(Case("addon.missing", when=_is_restorable, consent="addon.missing", asks=_may_be_on_purpose),),
+    scripts="api.sh x509.sh admin.sh object_lib.sh addon_lib.sh addon_restore.sh",
+    precheck="api.sh x509.sh admin.sh object_lib.sh addon_lib.sh addon_restore.sh",
+    undo=Undoing("if_named", "pods depend on the add-on"),
+    doc="""Create a deleted CoreDNS or kube-proxy again.
 
 Runs C(kubeadm init phase addon) with the configuration in C(kubeadm-config), and waits for a ready pod. Its ConfigMap,
 Service, account and roles keep their content; changes that were made to the deleted Deployment or DaemonSet are lost.
@@ -127,5 +129,4 @@ anew (C(etcd.start_empty)).
 Needs C(kubectl) and the C(kubeadm) of the cluster's minor version on the node, and the consent C(addon.missing)
 or C(etcd.start_empty).
 """,
-    )
-)
+).register()

@@ -20,7 +20,7 @@ from ..._inspect.pki.pki import Served
 from ..._inspect.text.flags import flag_values
 from ...model import Cluster, Finding, Node
 from ..etcd.etcd_start import unheld
-from ..registry import Case, Planned, Refuse, StepKind, Undoing, register
+from ..registry import Case, Planned, Refuse, Restarts, StepKind, Undoing
 
 __all__ = [
     "asking_args",
@@ -246,22 +246,22 @@ def _reset(node: Node, args: Mapping[str, Any]) -> Node:
 
 # They query the node's own services, hence api.sh. The limit is enough for three components, one after the other.
 _RESTART, _RESET = "api.sh component_restart.sh", "api.sh kubelet_backoff_reset.sh"
-register(
-    StepKind(
-        "component_restart",
-        "apiserver",
-        10,
-        _plan_restart,
-        _restarted,
-        answers=(
-            Case("pki.served_cert_stale", when=_waited),
-            Case("pki.keys_not_loaded", when=has_not_loaded(_APISERVER)),
-        ),
-        scripts=_RESTART,
-        limit=1200,
-        alone=True,
-        undo=Undoing("needless"),
-        doc="""Restart kube-apiserver so that it uses the certificates and keys on disk.
+StepKind(
+    "component_restart",
+    "apiserver",
+    10,
+    _plan_restart,
+    _restarted,
+    answers=(
+        Case("pki.served_cert_stale", when=_waited),
+        Case("pki.keys_not_loaded", when=has_not_loaded(_APISERVER)),
+    ),
+    scripts=_RESTART,
+    limit=1200,
+    alone=True,
+    restarts=Restarts("kube-apiserver"),
+    undo=Undoing("needless"),
+    doc="""Restart kube-apiserver so that it uses the certificates and keys on disk.
 
 Stops the container with crictl, docker or ctr (TERM, then KILL after 30 seconds); the kubelet starts a new one.
 A systemd unit is restarted by systemd with the same time limits.
@@ -271,41 +271,39 @@ Waits until the new kube-apiserver is ready at its own address and its certifica
 Refused if the unit is masked. For a static pod, refused if the kubelet is not running (it would not be started
 again) or if the node has no client of the container runtime.
 """,
-    )
-)
-register(
-    StepKind(
-        "kubelet_backoff_reset",
-        "apiserver",
-        20,
-        _plan_reset,
-        _reset,
-        answers=("apiserver.crash_loop_backoff",),
-        scripts=_RESET,
-        alone=True,
-        undo=Undoing("needless"),
-        doc="""Restart the kubelet to reset CrashLoopBackOff.
+).register()
+StepKind(
+    "kubelet_backoff_reset",
+    "apiserver",
+    20,
+    _plan_reset,
+    _reset,
+    answers=("apiserver.crash_loop_backoff",),
+    scripts=_RESET,
+    alone=True,
+    restarts=Restarts("kubelet"),
+    undo=Undoing("needless"),
+    doc="""Restart the kubelet to reset CrashLoopBackOff.
 
 The kubelet keeps the back-off delay of up to five minutes only in memory. Its restart does not affect running
 containers.
 
 Only planned if the cause of the crashes is repaired.
 """,
-    )
-)
+).register()
 # The same for the controllers, once the API server that they need is ready.
-register(
-    StepKind(
-        "controller_backoff_reset",
-        "controllers",
-        5,
-        _plan_reset,
-        _reset,
-        answers=("controllers.crash_loop_backoff",),
-        scripts=_RESET,
-        alone=True,
-        undo=Undoing("needless"),
-        doc="""Restart the kubelet to reset the CrashLoopBackOff of controllers.
+StepKind(
+    "controller_backoff_reset",
+    "controllers",
+    5,
+    _plan_reset,
+    _reset,
+    answers=("controllers.crash_loop_backoff",),
+    scripts=_RESET,
+    alone=True,
+    restarts=Restarts("kubelet"),
+    undo=Undoing("needless"),
+    doc="""Restart the kubelet to reset the CrashLoopBackOff of controllers.
 
 The kubelet keeps the back-off delay of up to five minutes only in memory. Its restart does not affect running
 containers.
@@ -313,5 +311,4 @@ containers.
 Only planned if the cause of the crashes of kube-controller-manager or kube-scheduler is repaired; usually, that
 was an API server that did not answer.
 """,
-    )
-)
+).register()

@@ -10,7 +10,7 @@ from ..._diagnose.etcd.etcd_membership import reference
 from ..._diagnose.nodes.gone_hosts import gone_servers
 from ..._inspect.apiserver.apiserver import ApiserverFacts
 from ...model import Cluster, Finding, Node, facts_of
-from ..registry import Planned, Refuse, StepKind, Undoing, register
+from ..registry import Planned, Refuse, Restarts, StepKind, Undoing
 from .apiserver_manifest import replacing_args, rewritable
 
 __all__ = ["without_servers"]
@@ -39,22 +39,21 @@ def _plan(node: Node, cluster: Cluster, findings: tuple[Finding, ...]) -> Planne
     return Planned(title, {**replacing_args(node, cluster, manifest, text), "gone": gone, "working": True})
 
 
-register(
-    StepKind(
-        "apiserver_etcd_servers",
-        "apiserver",
-        6,
-        _plan,
-        answers=("apiserver.etcd_server_gone",),
-        limit=900,
-        alone=True,
-        undo=Undoing("never", "the etcd member that it removed from the list no longer exists"),
-        doc="""Remove a control plane node that will not come back from C(--etcd-servers) of kube-apiserver.
+StepKind(
+    "apiserver_etcd_servers",
+    "apiserver",
+    6,
+    _plan,
+    answers=("apiserver.etcd_server_gone",),
+    limit=900,
+    alone=True,
+    restarts=Restarts("kube-apiserver"),
+    undo=Undoing("never", "the etcd member that it removed from the list no longer exists"),
+    doc="""Remove a control plane node that will not come back from C(--etcd-servers) of kube-apiserver.
 
 Only for nodes that the consent C(host.gone=HOST) names. The kubelet restarts kube-apiserver, on one node at a time. If
 the new one is not ready within 180 seconds, the old manifest is restored, and the other nodes are not changed.
 
 The same list in the C(extraArgs) of C(kubeadm-config) is changed, too, so that the next upgrade keeps the repair.
 """,
-    )
-)
+).register()

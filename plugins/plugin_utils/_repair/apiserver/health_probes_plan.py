@@ -15,7 +15,7 @@ from ..._inspect.records import FileFact
 from ..._inspect.text.flags import flag_value
 from ...model import Cluster, Finding, Node, facts_of
 from ..kubelet.manifests import manifest_edit as edit
-from ..registry import Option, Planned, Refuse, StepKind, Undoing, register
+from ..registry import Option, Planned, Refuse, Restarts, StepKind, Undoing
 from .apiserver_manifest import encoded, replacing_args, rewritable, sha256
 
 # Since this version, anonymous requests can be allowed for single paths without a feature gate.
@@ -139,25 +139,25 @@ def _effect(node: Node, args: Mapping[str, Any]) -> Node:
     return node if api is None else replace(node, apiserver=replace(api, probes=(), open_paths=None))
 
 
-register(
-    StepKind(
-        "apiserver_probes",
-        "apiserver",
-        5,
-        _plan,
-        _effect,
-        answers=("apiserver.probe_unauthorized", "apiserver.probe_misdirected"),
-        limit=900,
-        alone=True,
-        options={
-            "anonymous_auth": Option(
-                "kuberevive_anonymous_auth",
-                "bool",
-                "Allows all anonymous requests again, not only health requests.",
-            )
-        },
-        undo=Undoing("never", "the kubelet would stop a healthy API server again"),
-        doc="""Repair the kubelet's probes of a hardened kube-apiserver.
+StepKind(
+    "apiserver_probes",
+    "apiserver",
+    5,
+    _plan,
+    _effect,
+    answers=("apiserver.probe_unauthorized", "apiserver.probe_misdirected"),
+    limit=900,
+    alone=True,
+    options={
+        "anonymous_auth": Option(
+            "kuberevive_anonymous_auth",
+            "bool",
+            "Allows all anonymous requests again, not only health requests.",
+        )
+    },
+    restarts=Restarts("kube-apiserver"),
+    undo=Undoing("never", "the kubelet would stop a healthy API server again"),
+    doc="""Repair the kubelet's probes of a hardened kube-apiserver.
 
 Since 1.32, an AuthenticationConfiguration allows anonymous requests for C(/livez), C(/readyz) and C(/healthz) only.
 It is mounted and set with C(--authentication-config), and C(--anonymous-auth) is removed, because both flags cannot
@@ -176,5 +176,4 @@ not ready within 180 seconds, the old manifest is restored.
 
 The ClusterConfiguration in C(kubeadm-config) is changed in the same way, so that the next upgrade keeps the repair.
 """,
-    )
-)
+).register()

@@ -11,7 +11,7 @@ from ..._diagnose.rbac.rbac import short_list
 from ..._inspect.apiserver.webhooks import IGNORED, Webhook
 from ...model import Cluster, Finding, Node
 from ..rbac.rbac_plan import admin_args
-from ..registry import Case, Planned, StepKind, Undoing, register
+from ..registry import Case, Planned, StepKind, Undoing
 
 __all__: list[str] = []
 
@@ -58,38 +58,34 @@ def _patches(node: Node, changed: Sequence[Webhook], policy: str, cluster: Clust
     return {**admin_args(node), "paths": paths, "bodies": bodies}
 
 
-register(
-    StepKind(
-        "webhook_ignore",
-        "rbac",
-        50,
-        _plan_ignore,
-        answers=(Case("apiserver.webhook_unavailable", consent="apiserver.webhook_ignore"),),
-        scripts="api.sh x509.sh admin.sh object_lib.sh api_patch.sh",
-        limit=120,
-        undo=Undoing("if_named", "a webhook that does not answer would reject requests again"),
-        doc="""Ignore admission webhooks that do not answer.
+StepKind(
+    "webhook_ignore",
+    "rbac",
+    50,
+    _plan_ignore,
+    answers=(Case("apiserver.webhook_unavailable", consent="apiserver.webhook_ignore"),),
+    scripts="api.sh x509.sh admin.sh object_lib.sh api_patch.sh",
+    limit=120,
+    undo=Undoing("if_named", "a webhook that does not answer would reject requests again"),
+    doc="""Ignore admission webhooks that do not answer.
 
 Sets C(failurePolicy) to C(Ignore) for webhooks whose service has no ready pod. Nothing is deleted. The configuration
 gets an annotation with their names, by which M(kuberevive.cluster.webhook_restore) finds them again.
 
 Needs the consent C(apiserver.webhook_ignore), because objects are accepted meanwhile that the webhook would reject.
 """,
-    )
-)
-register(
-    StepKind(
-        "webhook_restore",
-        "rbac",
-        60,
-        _plan_restore,
-        answers=("apiserver.webhook_ignored",),
-        scripts="api.sh x509.sh admin.sh object_lib.sh api_patch.sh",
-        limit=120,
-        undo=Undoing("never", "to ignore a webhook needs the consent apiserver.webhook_ignore"),
-        doc="""Stop ignoring admission webhooks that answer again.
+).register()
+StepKind(
+    "webhook_restore",
+    "rbac",
+    60,
+    _plan_restore,
+    answers=("apiserver.webhook_ignored",),
+    scripts="api.sh x509.sh admin.sh object_lib.sh api_patch.sh",
+    limit=120,
+    undo=Undoing("never", "to ignore a webhook needs the consent apiserver.webhook_ignore"),
+    doc="""Stop ignoring admission webhooks that answer again.
 
 Sets C(failurePolicy) to C(Fail) again for webhooks that M(kuberevive.cluster.webhook_ignore) had changed.
 """,
-    )
-)
+).register()

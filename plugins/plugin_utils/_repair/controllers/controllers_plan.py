@@ -12,7 +12,7 @@ from ..._diagnose.lists import why_unlisted
 from ..._diagnose.pki.shared_keys import has_not_loaded, with_loaded
 from ...model import Cluster, Finding, Node
 from ..apiserver.apiserver_plan import restart_args
-from ..registry import Case, Planned, Refuse, StepKind, Undoing, register
+from ..registry import Case, Planned, Refuse, Restarts, StepKind, Undoing
 
 _MANAGER = "kube-controller-manager"
 # A kube-controller-manager that becomes the leader marks all nodes without a heartbeat as unhealthy. If enough other
@@ -93,19 +93,19 @@ def _effect(node: Node, args: Mapping[str, Any]) -> Node:
 
 
 # It queries the node's own services, hence api.sh. The limit is enough for two components, one after the other.
-register(
-    StepKind(
-        "controller_restart",
-        "controllers",
-        10,
-        _plan,
-        _effect,
-        answers=("controllers.unauthorized", Case("pki.keys_not_loaded", when=has_not_loaded(*COMPONENTS))),
-        scripts="api.sh component_restart.sh",
-        limit=1200,
-        alone=True,
-        undo=Undoing("needless"),
-        doc="""Restart kube-controller-manager and kube-scheduler after their kubeconfigs were renewed.
+StepKind(
+    "controller_restart",
+    "controllers",
+    10,
+    _plan,
+    _effect,
+    answers=("controllers.unauthorized", Case("pki.keys_not_loaded", when=has_not_loaded(*COMPONENTS))),
+    scripts="api.sh component_restart.sh",
+    limit=1200,
+    alone=True,
+    restarts=Restarts(lambda args: args["components"]),
+    undo=Undoing("needless"),
+    doc="""Restart kube-controller-manager and kube-scheduler after their kubeconfigs were renewed.
 
 Both read their kubeconfig only at startup. After a renewal, they keep running with the expired certificate, and
 the API server rejects them (401) until they are restarted.
@@ -116,5 +116,4 @@ at least 80 % of the reachable nodes send heartbeats, because a new leader evict
 
 Waits until the new ones are running and the API server accepts them.
 """,
-    )
-)
+).register()

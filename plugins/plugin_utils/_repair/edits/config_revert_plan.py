@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import re
+from collections.abc import Mapping
 from typing import Any
 
 from ..._diagnose.edits.changes import CHANGED_BEFORE, changes_of
@@ -18,7 +19,7 @@ from ...model import Cluster, Finding, Node, once
 from ..apiserver.apiserver_plan import asking_args, kubelet_reset_args, refuse_if_last_keys
 from ..etcd.etcd_start import start_problem, unheld, unheld_of_etcd, unheld_of_kubelet
 from ..kubelet.kubelet_flags import is_obsolete
-from ..registry import Case, Planned, Refuse, StepKind, Undoing, register
+from ..registry import Case, Planned, Refuse, Restarts, StepKind, Undoing, Visits
 from .config_syntax import parses
 from .config_usual import usual_flags, usual_lines
 from .config_ways import ConfigProblem, RevertCandidate, revert_candidates
@@ -255,21 +256,28 @@ def _port(trouble: ConfigProblem, way: RevertCandidate, component: str) -> str:
     return "".join(urls[-1:])
 
 
-register(
-    StepKind(
-        "config_revert",
-        "runtime",
-        1,
-        _plan,
-        answers=tuple(Case(code, when=_by_an_edit) for code in (*_ABOUT, *_IF_NAMED)),
-        limit=300,
-        alone=lambda args: any(each["node"]["component"] not in _NODE for each in args["components"]),
-        leads_to=("kubelet", "etcd", "apiserver", "controllers"),
-        undo=Undoing(
-            "if_named",
-            "the component would fail again. The files of etcd are only restored while the other members have a quorum",
-        ),
-        doc="""Take back a bad edit of a manifest, a unit, or the configuration of the kubelet or the container runtime.
+def _changes_path(args: Mapping[str, Any], path: str) -> bool:
+    """Tell whether the first way that the step tries changes a line with this path."""
+    return any(path in line for each in args["components"] for line in each["ways"][0]["diff"])
+
+
+StepKind(
+    "config_revert",
+    "runtime",
+    1,
+    _plan,
+    answers=tuple(Case(code, when=_by_an_edit) for code in (*_ABOUT, *_IF_NAMED)),
+    limit=300,
+    alone=lambda args: any(each["node"]["component"] not in _NODE for each in args["components"]),
+    restarts=Restarts(
+        lambda args: [each["node"]["component"] for each in args["components"]], repairs_path=_changes_path
+    ),
+    visits=Visits(own=("kubelet", "etcd", "apiserver", "controllers")),
+    undo=Undoing(
+        "if_named",
+        "the component would fail again. The files of etcd are only restored while the other members have a quorum",
+    ),
+    doc="""Take back a bad edit of a manifest, a unit, or the configuration of the kubelet or the container runtime.
 
 Needs the consent C(config.revert), which shows the lines that change. Up to three ways are tried, first the one that
 keeps most of the edit. It corrects the syntax or a spelling, mounts a file, takes back the flag or setting that the
@@ -281,5 +289,4 @@ So they are if the component was running before, and the findings stay for a min
 What protects the cluster or its data, such as authorization, encryption and the data directory of etcd, is only taken
 back if a configuration that is known to work says so.
 """,
-    )
-)
+).register()

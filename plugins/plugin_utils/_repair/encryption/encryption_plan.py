@@ -15,7 +15,15 @@ from ...model import Cluster, Finding, Node
 from ..apiserver.apiserver_plan import refuse_if_last_keys, restart_args
 from ..edits.hand_written import CONSENT
 from ..etcd.etcd_args import peer_args
-from ..registry import Case, Planned, Refuse, StepKind, Undoing, critical, register
+from ..registry import (
+    Case,
+    Planned,
+    Refuse,
+    Restarts,
+    StepKind,
+    Undoing,
+    critical,
+)
 
 __all__: list[str] = []
 
@@ -176,16 +184,16 @@ def _prefix(cluster: Cluster) -> str:
     return next((f.prefix for n in cluster.masters if (f := encryption_of(n)) is not None), "/registry")
 
 
-register(
-    StepKind(
-        "encryption_rewrite",
-        "apiserver_encryption",
-        5,
-        _plan_rewrite,
-        answers=(Case("apiserver.encryption_mixed_keys", consent="apiserver.encryption_mixed_keys"),),
-        alone=True,
-        undo=Undoing("never", "records in etcd were encrypted again with another key"),
-        doc="""Re-encrypt records that API servers wrote with different keys, so that one key decrypts all of them.
+StepKind(
+    "encryption_rewrite",
+    "apiserver_encryption",
+    5,
+    _plan_rewrite,
+    answers=(Case("apiserver.encryption_mixed_keys", consent="apiserver.encryption_mixed_keys"),),
+    alone=True,
+    restarts=Restarts("kube-apiserver", everywhere=True),
+    undo=Undoing("never", "records in etcd were encrypted again with another key"),
+    doc="""Re-encrypt records that API servers wrote with different keys, so that one key decrypts all of them.
 
 First, all control plane nodes get a configuration with all keys. Then kube-apiserver rewrites all records that are
 not encrypted with the most frequent key. Then all control plane nodes get the configuration with only this key. The
@@ -196,33 +204,31 @@ in etcd, in a transaction that only succeeds if the record is unchanged.
 
 The next run continues after an interrupted one. Keys are only kept in the memory of this process.
 """,
-    )
-)
-register(
-    StepKind(
-        "encryption_config_sync",
-        "apiserver_encryption",
-        10,
-        _plan_sync,
-        _synced,
-        answers=(
-            "apiserver.encryption_config_missing",
-            Case("apiserver.encryption_config_invalid", when=critical, consent=CONSENT, asks=_has_text),
-            Case("apiserver.encryption_key_differs", when=_not_mixed),
-            Case(
-                "apiserver.encryption_config_not_loaded",
-                consent="apiserver.encryption_config_not_loaded",
-                asks=_is_proven,
-            ),
+).register()
+StepKind(
+    "encryption_config_sync",
+    "apiserver_encryption",
+    10,
+    _plan_sync,
+    _synced,
+    answers=(
+        "apiserver.encryption_config_missing",
+        Case("apiserver.encryption_config_invalid", when=critical, consent=CONSENT, asks=_has_text),
+        Case("apiserver.encryption_key_differs", when=_not_mixed),
+        Case(
+            "apiserver.encryption_config_not_loaded",
+            consent="apiserver.encryption_config_not_loaded",
+            asks=_is_proven,
         ),
-        alone=True,
-        undo=Undoing("never", "an API server with the earlier configuration could not decrypt all records"),
-        doc="""Restore the encryption configuration of an API server that decrypts the records in etcd.
+    ),
+    alone=True,
+    restarts=Restarts("kube-apiserver"),
+    undo=Undoing("never", "an API server with the earlier configuration could not decrypt all records"),
+    doc="""Restore the encryption configuration of an API server that decrypts the records in etcd.
 
 Fetches the configuration from the control plane node whose keys decrypt the records, encrypted for a temporary
 certificate. Backs up the old file, writes the new one with the same mode and owner, and restarts kube-apiserver.
 
 Keys are only kept in the memory of this process, never in a result, an argument or a file on the controller.
 """,
-    )
-)
+).register()

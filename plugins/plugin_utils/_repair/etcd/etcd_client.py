@@ -5,7 +5,7 @@ from __future__ import annotations
 import base64
 import json
 import re
-from collections.abc import Iterable, Iterator, Sequence
+from collections.abc import Iterable, Iterator, Mapping, Sequence
 from contextlib import contextmanager, suppress
 from dataclasses import replace
 from typing import Any
@@ -40,7 +40,7 @@ class PartFailed(AnsibleError):
 class EtcdClient:
     """Sends requests to etcd from the step's peer, with that member's certificates. args come from peer_args()."""
 
-    def __init__(self, work: Work, args: dict[str, Any]) -> None:
+    def __init__(self, work: Work, args: Mapping[str, Any]) -> None:
         self.work = work
         self.args = args
         self.peer = str(args["peer"])
@@ -197,13 +197,13 @@ def did(changed: bool, *lines: str) -> Part:
     return Part(changed, lines)
 
 
-def snapshot(work: Work, args: dict[str, Any]) -> Part:
+def snapshot(work: Work, args: Mapping[str, Any]) -> Part:
     """Save a verified etcd snapshot on the peer, or reuse one of the last ten minutes. args come from peer_args()."""
     saved = work.outcome(_saved(work, args, own=work.variable(_FRESH)), f"save an etcd snapshot on {args['peer']}")
     return replace(saved, changed=False)  # a backup is no change
 
 
-def snapshot_into(work: Work, args: dict[str, Any], directory: str) -> str:
+def snapshot_into(work: Work, args: Mapping[str, Any], directory: str) -> str:
     """Save a new snapshot in that directory of the peer, and return its path. Raises PartFailed."""
     answer = _saved(work, args, into=directory)
     if "snapshot" not in answer.values:
@@ -211,7 +211,7 @@ def snapshot_into(work: Work, args: dict[str, Any], directory: str) -> str:
     return answer.values["snapshot"]
 
 
-def _saved(work: Work, args: dict[str, Any], **more: str) -> Answer:
+def _saved(work: Work, args: Mapping[str, Any], **more: str) -> Answer:
     """Run the snapshot script on the peer and return its answer."""
     wanted = ("peer_endpoint", "peer_ca", "peer_cert", "peer_key")
     values = {name: args[name] for name in wanted} | {"db_size": str(EtcdClient(work, args).db_size())}

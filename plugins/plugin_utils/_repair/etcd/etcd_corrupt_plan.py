@@ -11,7 +11,7 @@ from ..._diagnose.etcd.etcd_membership import LOST, condition
 from ..._diagnose.etcd.etcd_stale_members import gone_hosts
 from ..._inspect.etcd.etcd import EtcdFacts
 from ...model import Cluster, Finding, Node, facts_of
-from ..registry import Case, Planned, Refuse, StepKind, Undoing, register
+from ..registry import Case, Planned, Refuse, StepKind, Undoing
 from .etcd_args import peer_args
 
 __all__ = ["plan_disarm"]
@@ -74,16 +74,15 @@ def _effect(node: Node, args: Mapping[str, Any]) -> Node:
     return replace(node, etcd=replace(node.etcd, linearizable=True, status=node.etcd.status.disarmed("CORRUPT")))
 
 
-register(
-    StepKind(
-        "etcd_alarm_disarm",
-        "etcd",
-        4,  # before etcd_defragment: the alarm rejects a compaction, too
-        plan_disarm,
-        _effect,
-        answers=("etcd.data_corrupt", Case("etcd.members_disagree", when=_by_their_ids)),
-        undo=Undoing("never", "the alarm would stop the cluster again"),
-        doc="""Disarm the CORRUPT alarm of etcd.
+StepKind(
+    "etcd_alarm_disarm",
+    "etcd",
+    4,  # before etcd_defragment: the alarm rejects a compaction, too
+    plan_disarm,
+    _effect,
+    answers=("etcd.data_corrupt", Case("etcd.members_disagree", when=_by_their_ids)),
+    undo=Undoing("never", "the alarm would stop the cluster again"),
+    doc="""Disarm the CORRUPT alarm of etcd.
 
 Only if a majority of more than one has the same data, by its hash, and all other members are stopped until they are
 replaced.
@@ -91,5 +90,4 @@ replaced.
 If the data of a member differs from that of a majority, or belongs to another cluster, it is stopped first, with the
 consent C(etcd.data_corrupt). Afterwards, M(kuberevive.cluster.etcd_member_replace) replaces it. Its data is kept.
 """,
-    )
-)
+).register()

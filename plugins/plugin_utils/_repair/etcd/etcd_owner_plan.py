@@ -10,7 +10,7 @@ from ..._inspect.etcd.etcd import EtcdFacts
 from ..._inspect.etcd.etcd_log import Blocked
 from ...model import Cluster, Finding, Node, facts_of
 from ..kubelet.kubelet_start_plan import plan_own_start
-from ..registry import Planned, StepKind, Undoing, register
+from ..registry import Planned, Restarts, StepKind, Undoing
 from .etcd_start import unheld_of_etcd
 
 __all__: list[str] = []
@@ -35,23 +35,22 @@ def _effect(node: Node, args: Mapping[str, Any]) -> Node:
     return replace(node, etcd=replace(facts, blocked=Blocked(user=facts.blocked.user), log_tail=(), log_previous=()))
 
 
-register(
-    StepKind(
-        "etcd_data_owner",
-        "etcd",
-        6,
-        _plan,
-        _effect,
-        answers=("etcd.data_owner_wrong",),
-        scripts="kubelet_lib.sh etcd_user.sh etcd_data_owner.sh",
-        limit=300,
-        undo=Undoing("never", "etcd would not start; the earlier owners are in etcd-owners in the backup directory"),
-        doc="""Give the data of an etcd member to the user that etcd runs as.
+StepKind(
+    "etcd_data_owner",
+    "etcd",
+    6,
+    _plan,
+    _effect,
+    answers=("etcd.data_owner_wrong",),
+    scripts="kubelet_lib.sh etcd_user.sh etcd_data_owner.sh",
+    limit=300,
+    restarts=Restarts("kubelet", when=lambda args: args["restart"]),
+    undo=Undoing("never", "etcd would not start; the earlier owners are in etcd-owners in the backup directory"),
+    doc="""Give the data of an etcd member to the user that etcd runs as.
 
 That is the user that the manifest (C(runAsUser)) or the systemd unit (C(User=)) names. Directories get the mode 0700.
 The earlier owners and modes are written to C(etcd-owners) in the backup directory. The content is not changed.
 
 Restarts the kubelet, because it would wait up to five minutes before it started etcd again.
 """,
-    )
-)
+).register()

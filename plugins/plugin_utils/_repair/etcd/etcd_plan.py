@@ -17,7 +17,7 @@ from ..._diagnose.pods.pod_needs import image_donors
 from ..._diagnose.rbac.rbac import started_empty
 from ..._inspect.host.units import HOLD
 from ...model import Cluster, Finding, Node
-from ..registry import Case, Planned, Refuse, StepKind, Undoing, register
+from ..registry import Case, Planned, Refuse, Restarts, StepKind, Undoing, Visits
 from .etcd_args import MEMBER_SCRIPTS, member_of, own_args, peer_args
 
 __all__ = [
@@ -264,19 +264,18 @@ def _good_after_all(finding: Finding, node: Node, cluster: Cluster) -> bool:
 
 
 # Two components are stopped; systemd or the kubelet may be slow to start them.
-register(
-    StepKind(
-        "etcd_hold",
-        "etcd_hold",
-        10,
-        plan_hold,
-        _held,
-        answers=("etcd.start_unsafe", "etcd.data_inconsistent"),
-        scripts=MEMBER_SCRIPTS,
-        limit=900,
-        holds=True,
-        undo=Undoing("needless"),
-        doc="""Keep an etcd member from starting before it is replaced.
+StepKind(
+    "etcd_hold",
+    "etcd_hold",
+    10,
+    plan_hold,
+    _held,
+    answers=("etcd.start_unsafe", "etcd.data_inconsistent"),
+    scripts=MEMBER_SCRIPTS,
+    limit=900,
+    holds=True,
+    undo=Undoing("needless"),
+    doc="""Keep an etcd member from starting before it is replaced.
 
 Stops the kubelet, moves the manifests of etcd and kube-apiserver from the manifests directory to
 C(kuberevive-held) next to it, stops both processes, and starts the kubelet again if it was running.
@@ -287,20 +286,19 @@ start after a reboot either.
 Otherwise, a first member without data would start as a new, empty cluster, and an API server without etcd would
 keep the kubelet from starting etcd.
 """,
-    )
-)
-register(
-    StepKind(
-        "etcd_release",
-        "etcd",
-        10,
-        _plan_release,
-        _released,
-        answers=(Case("etcd.replacement_unfinished", when=_good_after_all),),
-        scripts=MEMBER_SCRIPTS,
-        limit=900,
-        undo=Undoing("needless"),
-        doc="""Let an etcd member start again that was kept from starting.
+).register()
+StepKind(
+    "etcd_release",
+    "etcd",
+    10,
+    _plan_release,
+    _released,
+    answers=(Case("etcd.replacement_unfinished", when=_good_after_all),),
+    scripts=MEMBER_SCRIPTS,
+    limit=900,
+    restarts=Restarts("kubelet"),
+    undo=Undoing("needless"),
+    doc="""Let an etcd member start again that was kept from starting.
 
 Moves the unchanged manifests of etcd and kube-apiserver back to the manifests directory. For systemd units, removes
 the drop-in that keeps them from starting, and starts them.
@@ -308,27 +306,28 @@ the drop-in that keeps them from starting, and starts them.
 Only planned if the data of the member is usable after all, for example because its disk was mounted in the
 meantime.
 """,
-    )
-)
-register(
-    StepKind(
-        "etcd_member_replace",
-        "etcd",
-        20,
-        _plan_replace,
-        with_new_data,
-        answers=(
-            "etcd.member_removed",
-            "etcd.replacement_unfinished",
-            Case("etcd.data_dir_empty", consent="etcd.data_dir_empty", asks=_may_lose),
-            Case("etcd.member_data_lost", consent="etcd.member_data_lost", asks=_may_lose),
-        ),
-        limit=900,
-        undo=Undoing(
-            "never",
-            "the cluster does not accept the replaced member any more; its data is still in the backup directory",
-        ),
-        doc="""Replace an etcd member that has lost its data, after verifying the quorum.
+).register()
+StepKind(
+    "etcd_member_replace",
+    "etcd",
+    20,
+    _plan_replace,
+    with_new_data,
+    answers=(
+        "etcd.member_removed",
+        "etcd.replacement_unfinished",
+        Case("etcd.data_dir_empty", consent="etcd.data_dir_empty", asks=_may_lose),
+        Case("etcd.member_data_lost", consent="etcd.member_data_lost", asks=_may_lose),
+    ),
+    limit=900,
+    restarts=Restarts("kubelet"),
+    # A lost member is replaced through the others, whose own repair comes first.
+    visits=Visits(place="last"),
+    undo=Undoing(
+        "never",
+        "the cluster does not accept the replaced member any more; its data is still in the backup directory",
+    ),
+    doc="""Replace an etcd member that has lost its data, after verifying the quorum.
 
 Waits until the other members have a quorum, checks that there is enough disk space for the new data, and saves a
 verified snapshot on a healthy member. Then removes the lost member, adds it again as a learner, starts it with an
@@ -342,5 +341,4 @@ then can its API server start again.
 
 The next run continues after an interrupted one. Refused if the play works on several hosts at once (C(serial)).
 """,
-    )
-)
+).register()

@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from collections.abc import Iterator, Sequence
+from collections.abc import Iterator, Mapping, Sequence
 from functools import partial
 from typing import Any
 
@@ -25,7 +25,7 @@ def higher_quota(quota: int, size: int) -> int:
     return next((each for each in _QUOTAS if each > quota and size < NEARLY_FULL * each), 0)
 
 
-def ensure_room(etcd: EtcdClient, args: dict[str, Any]) -> Iterator[Part]:
+def ensure_room(etcd: EtcdClient, args: Mapping[str, Any]) -> Iterator[Part]:
     """Verify after a compaction that etcd accepts writes and has room; if not, raise the quota or report that.
 
     args: quota (bytes), largest (the largest resource), raise (whether that is allowed), manifests.

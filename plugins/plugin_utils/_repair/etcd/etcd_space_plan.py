@@ -12,7 +12,7 @@ from ..._diagnose.etcd.etcd_membership import quorum_members
 from ..._diagnose.host.file_systems import disk_with
 from ..._diagnose.sizes import human
 from ...model import Cluster, Finding, Node
-from ..registry import Planned, Refuse, StepKind, Undoing, register
+from ..registry import Planned, Refuse, Restarts, StepKind, Undoing
 from .etcd_args import peer_args
 from .etcd_corrupt_plan import plan_disarm
 
@@ -81,16 +81,16 @@ def _effect(node: Node, args: Mapping[str, Any]) -> Node:
     return replace(node, etcd=replace(node.etcd, status=node.etcd.status.disarmed("NOSPACE")))
 
 
-register(
-    StepKind(
-        "etcd_defragment",
-        "etcd",
-        5,
-        _plan,
-        _effect,
-        answers=("etcd.no_space",),
-        undo=Undoing("never", "the history that it compacted is gone"),
-        doc="""Compact and defragment etcd after its NOSPACE alarm.
+StepKind(
+    "etcd_defragment",
+    "etcd",
+    5,
+    _plan,
+    _effect,
+    answers=("etcd.no_space",),
+    restarts=Restarts("etcd", when=lambda args: args["raise"], everywhere=True),
+    undo=Undoing("never", "the history that it compacted is gone"),
+    doc="""Compact and defragment etcd after its NOSPACE alarm.
 
 Compacts the history up to the current revision, as kube-apiserver does every few minutes. Then defragments one member
 at a time, the leader last, and disarms the alarm. A member answers no liveness probe meanwhile, so after 20 seconds the
@@ -100,5 +100,4 @@ At the end, a value is written and deleted. If etcd still rejects writes, its cu
 consent C(etcd.quota_raise), C(--quota-backend-bytes) is doubled in the manifests, up to 8 GiB, one member at a time,
 and only while all members answer. Without it, the task fails and names the resource that takes the most.
 """,
-    )
-)
+).register()

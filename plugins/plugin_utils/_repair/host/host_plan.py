@@ -17,9 +17,9 @@ from ..._diagnose.sizes import human
 from ..._inspect.host.host import Disk, HostFacts, Unit
 from ...model import LAYERS, Cluster, Finding, Node, facts_of
 from ..etcd.etcd_start import unheld, unheld_of_kubelet
-from ..registry import Case, Planned, Refuse, StepKind, Undoing, register
+from ..registry import Case, Planned, Refuse, StepKind, Undoing
 
-__all__ = ["DISK_SPACE", "SERVICE_START", "SWAP_OFF", "with_running_runtime"]
+__all__ = ["with_running_runtime"]
 
 # Enough that the kubelet neither evicts pods (10 %) nor collects images (15 %).
 _TARGET_SHARE = 0.15
@@ -109,20 +109,19 @@ def _freed(disk: Disk, size: int, files: int) -> Disk:
 
 
 # reclaimable.sh is also part of the probe. Searching a full disk takes long.
-DISK_SPACE = register(
-    StepKind(
-        "disk_space",
-        "host",
-        10,
-        _plan_disk,
-        _effect_disk,
-        answers=("host.inodes_exhausted", Case("host.disk_full", when=_can_free)),
-        scripts="reclaimable.sh disk_space.sh",
-        urgent="always",
-        touches=LAYERS,
-        limit=1200,
-        undo=Undoing("never", "the files that it removed have no backup"),
-        doc="""Free space on a full disk.
+StepKind(
+    "disk_space",
+    "host",
+    10,
+    _plan_disk,
+    _effect_disk,
+    answers=("host.inodes_exhausted", Case("host.disk_full", when=_can_free)),
+    scripts="reclaimable.sh disk_space.sh",
+    urgent="always",
+    touches=LAYERS,
+    limit=1200,
+    undo=Undoing("never", "the files that it removed have no backup"),
+    doc="""Free space on a full disk.
 
 Removes files that are safe to remove, in a fixed order, until the target is reached - rotated logs, archived journal
 files, package caches, core dumps, oversized container and system logs, exited containers. If an etcd member is lost,
@@ -133,8 +132,7 @@ The result lists every file with its size. Only files are removed, selected by p
 Never touches images, volumes, data of pods, the storage of the container runtime or etcd data. If that is not enough,
 the largest remaining files are listed.
 """,
-    )
-)
+).register()
 
 
 def _plan_swap(node: Node, cluster: Cluster, findings: tuple[Finding, ...]) -> Planned:
@@ -153,19 +151,18 @@ def _effect_swap(node: Node, args: Mapping[str, Any]) -> Node:
 
 
 # Swapped pages must be read back first.
-SWAP_OFF = register(
-    StepKind(
-        "swap_off",
-        "host",
-        20,
-        _plan_swap,
-        _effect_swap,
-        answers=("host.swap_on",),
-        scripts="swap_off.sh",
-        touches=LAYERS,
-        limit=1800,
-        undo=Undoing("if_named", "the kubelet would not start again"),
-        doc="""Disable swap, also after a reboot.
+StepKind(
+    "swap_off",
+    "host",
+    20,
+    _plan_swap,
+    _effect_swap,
+    answers=("host.swap_on",),
+    scripts="swap_off.sh",
+    touches=LAYERS,
+    limit=1800,
+    undo=Undoing("if_named", "the kubelet would not start again"),
+    doc="""Disable swap, also after a reboot.
 
 Disables the swap areas of this node, comments out their lines in C(/etc/fstab) and masks the C(.swap) units that
 would enable them again.
@@ -174,32 +171,29 @@ Refused if the available memory is not enough for the swapped pages.
 
 Only planned if the kubelet does not start with swap (C(failSwapOn), its default), never if it is healthy with it.
 """,
-    )
-)
+).register()
 
 
 def _plan_forwarding(node: Node, cluster: Cluster, findings: tuple[Finding, ...]) -> Planned:
     return Planned("turn on IPv4 forwarding, also after a reboot", {"key": "net.ipv4.ip_forward", "module": ""})
 
 
-register(
-    StepKind(
-        "ip_forward",
-        "host",
-        25,
-        _plan_forwarding,
-        answers=("host.ip_forward_off",),
-        scripts="kernel_setting.sh",
-        touches=("host",),
-        limit=60,
-        undo=Undoing("if_named", "pods of this node could not connect to anything"),
-        doc="""Turn on IPv4 forwarding, also after a reboot.
+StepKind(
+    "ip_forward",
+    "host",
+    25,
+    _plan_forwarding,
+    answers=("host.ip_forward_off",),
+    scripts="kernel_setting.sh",
+    touches=("host",),
+    limit=60,
+    undo=Undoing("if_named", "pods of this node could not connect to anything"),
+    doc="""Turn on IPv4 forwarding, also after a reboot.
 
 Sets C(net.ipv4.ip_forward) to 1 now, and in C(/etc/sysctl.d/zz-kuberevive.conf), which is read after all other files
 there. Files that set it to 0 are listed and not changed.
 """,
-    )
-)
+).register()
 
 
 def _plan_bridge(node: Node, cluster: Cluster, findings: tuple[Finding, ...]) -> Planned:
@@ -207,24 +201,22 @@ def _plan_bridge(node: Node, cluster: Cluster, findings: tuple[Finding, ...]) ->
     return Planned("pass the traffic between pods to iptables, also after a reboot", args)
 
 
-register(
-    StepKind(
-        "bridge_netfilter",
-        "host",
-        26,
-        _plan_bridge,
-        answers=("host.bridge_unfiltered",),
-        scripts="kernel_setting.sh",
-        touches=("host",),
-        limit=60,
-        undo=Undoing("if_named", "pods of this node could not connect to anything"),
-        doc="""Pass the traffic of a bridge between pods to iptables.
+StepKind(
+    "bridge_netfilter",
+    "host",
+    26,
+    _plan_bridge,
+    answers=("host.bridge_unfiltered",),
+    scripts="kernel_setting.sh",
+    touches=("host",),
+    limit=60,
+    undo=Undoing("if_named", "pods of this node could not connect to anything"),
+    doc="""Pass the traffic of a bridge between pods to iptables.
 
 Loads the kernel module C(br_netfilter) and sets C(net.bridge.bridge-nf-call-iptables) to 1, now and after a reboot
 (C(/etc/modules-load.d/kuberevive.conf), C(/etc/sysctl.d/zz-kuberevive.conf)).
 """,
-    )
-)
+).register()
 
 
 def _plan_services(node: Node, cluster: Cluster, findings: tuple[Finding, ...]) -> Planned:
@@ -318,22 +310,21 @@ def with_running_runtime(node: Node) -> Node:
     return node
 
 
-SERVICE_START = register(
-    StepKind(
-        "service_start",
-        "host",
-        30,
-        _plan_services,
-        _effect_services,
-        answers=(
-            Case("host.service_disabled", when=_may_start),
-            Case("runtime.down", when=_runtime_disabled),
-            "host.balancer_stopped",
-            Case("kubelet.resolver_missing", when=_resolver_stopped),
-        ),
-        scripts="service_start.sh",
-        undo=Undoing("if_named", "its services would not start after the next boot"),
-        doc="""Enable and start disabled services.
+StepKind(
+    "service_start",
+    "host",
+    30,
+    _plan_services,
+    _effect_services,
+    answers=(
+        Case("host.service_disabled", when=_may_start),
+        Case("runtime.down", when=_runtime_disabled),
+        "host.balancer_stopped",
+        Case("kubelet.resolver_missing", when=_resolver_stopped),
+    ),
+    scripts="service_start.sh",
+    undo=Undoing("if_named", "its services would not start after the next boot"),
+    doc="""Enable and start disabled services.
 
 Enables disabled units, resets start limits, and starts the time service, the load balancer of the API servers (only if
 its address does not answer), systemd-resolved (only if the kubelet needs its file) and the container runtime, in this
@@ -347,5 +338,4 @@ start without its data.
 
 Masked units are not changed.
 """,
-    )
-)
+).register()

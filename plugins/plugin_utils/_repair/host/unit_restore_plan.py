@@ -15,7 +15,7 @@ from ..._inspect.kubelet.kubelet import KubeletFacts
 from ...model import Cluster, Finding, Node, facts_of
 from ..etcd.etcd_start import unheld
 from ..pods.pod_needs_plan import COPY_SECRET, with_needs
-from ..registry import Case, Planned, Refuse, StepKind, Undoing, register
+from ..registry import Case, Planned, Refuse, StepKind, Undoing, Visits
 
 __all__: list[str] = []
 
@@ -75,17 +75,16 @@ def _effect_units(node: Node, args: Mapping[str, Any]) -> Node:
     return with_needs(node, unit_files=())
 
 
-register(
-    StepKind(
-        "unit_restore",
-        "host",
-        15,
-        _plan_units,
-        _effect_units,
-        answers=("host.unit_damaged", Case(_OF_ETCD, when=_is_saved)),
-        leads_to=("runtime", "kubelet", "etcd"),
-        undo=Undoing("if_named", "the kubelet or the container runtime would not start"),
-        doc="""Copy a damaged file of the unit of the kubelet or the container runtime from the other nodes.
+StepKind(
+    "unit_restore",
+    "host",
+    15,
+    _plan_units,
+    _effect_units,
+    answers=("host.unit_damaged", Case(_OF_ETCD, when=_is_saved)),
+    visits=Visits(own=("runtime", "kubelet", "etcd")),
+    undo=Undoing("if_named", "the kubelet or the container runtime would not start"),
+    doc="""Copy a damaged file of the unit of the kubelet or the container runtime from the other nodes.
 
 Refused unless all nodes that are asked have the same file. A file in /etc only comes from nodes of the same role, gets
 the name and addresses of this node, and needs the consent C(kubelet.copy_secret_file).
@@ -95,5 +94,4 @@ held until its data was judged.
 A kubelet that was started without its flags is stopped;
 M(kuberevive.cluster.kubelet_start) starts it again.
 """,
-    )
-)
+).register()

@@ -39,7 +39,7 @@ from ..etcd.etcd_start import start_problem, unheld
 from ..pki.certificate_rows import own_name_problem, rows_with_address
 from ..pki.pki_plan import signing_args
 from ..rbac.rbac_plan import admin_args
-from ..registry import Planned, Refuse, StepKind, Undoing, register
+from ..registry import AFTER_KEYS, Planned, Refuse, Restarts, StepKind, Undoing, Visits
 
 __all__ = ["MOVE_SCRIPTS"]
 
@@ -237,17 +237,18 @@ def _plan_members(node: Node, cluster: Cluster, findings: tuple[Finding, ...]) -
     return Planned("give the list of etcd's members the new addresses", args)
 
 
-register(
-    StepKind(
-        "address_move",
-        "pki_trust",
-        5,
-        _plan,
-        _effect,
-        answers=("host.address_changed",),
-        signs=True,
-        undo=Undoing("never", "the node does not have its old address, and the etcd member list has the new one"),
-        doc="""Move a node to its new IP address.
+StepKind(
+    "address_move",
+    "pki_trust",
+    5,
+    _plan,
+    _effect,
+    answers=("host.address_changed",),
+    signs=True,
+    restarts=Restarts("kubelet"),
+    visits=Visits(everyone=AFTER_KEYS[1:]),
+    undo=Undoing("never", "the node does not have its old address, and the etcd member list has the new one"),
+    doc="""Move a node to its new IP address.
 
 For a node that cannot get its old address back, also the only control plane node, or all of them. Needs the consent
 C(host.address_move=HOST:ADDRESS) or C(host.addresses_move). Its etcd member keeps its ID and its data.
@@ -263,41 +264,38 @@ M(kuberevive.cluster.address_members) and M(kuberevive.cluster.addon_follow) fin
 Refused if etcd still answers at the old address, or does not run as a static pod. Load balancers and DNS are not
 changed.
 """,
-    )
-)
-register(
-    StepKind(
-        "address_follow",
-        "kubelet",
-        3,
-        _plan_follow,
-        _followed,
-        answers=("kubelet.address_outdated",),
-        scripts=MOVE_SCRIPTS,
-        alone=lambda args: bool(args["stopped"]),
-        leads_to=("apiserver", "controllers"),
-        undo=Undoing("never", "the control plane does not have its old address"),
-        doc="""Let a node use the new address of a control plane node.
+).register()
+StepKind(
+    "address_follow",
+    "kubelet",
+    3,
+    _plan_follow,
+    _followed,
+    answers=("kubelet.address_outdated",),
+    scripts=MOVE_SCRIPTS,
+    alone=lambda args: bool(args["stopped"]),
+    restarts=Restarts("kubelet"),
+    visits=Visits(own=("apiserver", "controllers")),
+    undo=Undoing("never", "the control plane does not have its old address"),
+    doc="""Let a node use the new address of a control plane node.
 
 Replaces the old one in its kubeconfigs, in C(/etc/hosts) and in C(--etcd-servers), and restarts its kubelet. Containers
 keep running. Only after M(kuberevive.cluster.address_move) has had consent.
 """,
-    )
-)
+).register()
 # Before other members are replaced: etcd accepts no new one while its list has an unhealthy voter.
-register(
-    StepKind(
-        "address_members",
-        "etcd",
-        4,
-        _plan_members,
-        answers=("etcd.address_outdated",),
-        undo=Undoing("never", "the nodes do not have their old addresses"),
-        doc="""Give the list of etcd's members the new addresses.
+StepKind(
+    "address_members",
+    "etcd",
+    4,
+    _plan_members,
+    answers=("etcd.address_outdated",),
+    visits=Visits(everyone=("apiserver", "controllers")),
+    undo=Undoing("never", "the nodes do not have their old addresses"),
+    doc="""Give the list of etcd's members the new addresses.
 
 The list can only be changed with a quorum, and the members call each other at the addresses in it. So if there is no
 quorum, a rule of C(iptables) on each node sends these calls to the new addresses, until the list has them. No member is
 replaced, and no data is lost. Saves a verified snapshot first. At the end, all members must have the same data.
 """,
-    )
-)
+).register()

@@ -2,25 +2,34 @@
 
 from __future__ import annotations
 
-from typing import Any
+from typing import TypedDict
 
 from ..._diagnose.network.connections import balancer_pods
 from ..._diagnose.nodes.node_names import owns_address
 from ..._inspect.kubelet.kubelet import KubeletFacts
 from ...model import Cluster, Finding, Node, facts_of
-from ..registry import Planned, Refuse, StepKind, Undoing, register
+from ..registry import Planned, Refuse, StepKind, Undoing
 
-__all__: list[str] = []
+__all__ = ["HostsEntryArgs"]
 
 _ASKED = 5  # the most nodes whose /etc/hosts is read if no kubelet uses the name
 _OWN = ("127.", "::1")  # a control plane node may use its own API server by that name
 
 
-def _plan(node: Node, cluster: Cluster, findings: tuple[Finding, ...]) -> Planned:
+class HostsEntryArgs(TypedDict):
+    name: str
+    # If empty, the address is read from /etc/hosts of the `others`.
+    address: str
+    others: list[str]
+    # Addresses of single control plane nodes, which are not accepted.
+    single: list[str]
+
+
+def _plan(node: Node, cluster: Cluster, findings: tuple[Finding, ...]) -> Planned[HostsEntryArgs]:
     endpoint = facts_of(node, KubeletFacts).endpoint
     name = endpoint.name if endpoint else ""
     if address := _own_address(node, name, cluster):
-        args: dict[str, Any] = {"name": name, "address": address, "others": [], "single": []}
+        args: HostsEntryArgs = {"name": name, "address": address, "others": [], "single": []}
         return Planned(f"add {name} to /etc/hosts, with the address of its own API server", args)
     alike = cluster.workers if not node.is_master and _uses_ipvs(cluster) else cluster.nodes
     known = [n.kubelet.endpoint for n in alike if n.kubelet is not None and n.kubelet.endpoint is not None]
@@ -56,20 +65,18 @@ def _own_address(node: Node, name: str, cluster: Cluster) -> str:
     return node.apiserver.address if is_custom and node.is_master and node.apiserver is not None else ""
 
 
-register(
-    StepKind(
-        "hosts_entry",
-        "kubelet",
-        5,
-        _plan,
-        answers=("kubelet.endpoint_unresolved",),
-        undo=Undoing("if_named", "the kubelet would not find the API server"),
-        doc="""Add the API server's name to /etc/hosts.
+StepKind[HostsEntryArgs](
+    "hosts_entry",
+    "kubelet",
+    5,
+    _plan,
+    answers=("kubelet.endpoint_unresolved",),
+    undo=Undoing("if_named", "the kubelet would not find the API server"),
+    doc="""Add the API server's name to /etc/hosts.
 
 Uses the address that the other nodes have there. Refused if none of them has one, or if they differ. If each control
 plane node uses its own API server by that name, as with sealos, so does this one.
 
 If cloud-init writes C(/etc/hosts) again at every boot, the result says so.
 """,
-    )
-)
+).register()

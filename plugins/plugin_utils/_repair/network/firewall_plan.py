@@ -7,7 +7,7 @@ from collections.abc import Iterator
 
 from ..._inspect.network.connections import KUBELET_PORT
 from ...model import Cluster, Finding, Node
-from ..registry import Case, Planned, Refuse, StepKind, Undoing, register
+from ..registry import Case, Planned, Refuse, StepKind, Undoing
 
 __all__: list[str] = []
 
@@ -63,18 +63,17 @@ def _ipv4(*found: str) -> Iterator[str]:
             yield str(address)
 
 
-register(
-    StepKind(
-        "firewall_open",
-        "host",
-        5,
-        _plan,
-        answers=(Case("network.blocked", consent=_CONSENT), Case("network.kubelet_blocked", consent=_CONSENT)),
-        scripts="firewall_open.sh",
-        precheck="firewall_open.sh",
-        limit=900,
-        undo=Undoing("never", "close the ports with the tool of the firewall: the journal lists them"),
-        doc="""Open the ports of Kubernetes on a node for the nodes of the cluster.
+StepKind(
+    "firewall_open",
+    "host",
+    5,
+    _plan,
+    answers=(Case("network.blocked", consent=_CONSENT), Case("network.kubelet_blocked", consent=_CONSENT)),
+    scripts="firewall_open.sh",
+    precheck="firewall_open.sh",
+    limit=900,
+    undo=Undoing("never", "close the ports with the tool of the firewall: the journal lists them"),
+    doc="""Open the ports of Kubernetes on a node for the nodes of the cluster.
 
 Adds rules that accept connections from the nodes and their load balancer to the ports of etcd, kube-apiserver and the
 kubelet, with firewalld, ufw, iptables or nftables, whichever is in charge, now and after a reboot.
@@ -84,5 +83,4 @@ nftables.service loads the file that creates the chain; otherwise the result say
 
 Nothing is removed, flushed or turned off. If none of them closes ports on this node, no consent is asked for.
 """,
-    )
-)
+).register()

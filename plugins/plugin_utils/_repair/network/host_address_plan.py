@@ -14,7 +14,7 @@ from ..._inspect.kubelet.kubelet import KubeletFacts
 from ..._inspect.text.flags import initial_members
 from ...model import Cluster, Finding, Node, facts_of
 from ..etcd.etcd_start import start_problem, unheld
-from ..registry import Case, Planned, Refuse, StepKind, Undoing, register
+from ..registry import Case, Planned, Refuse, StepKind, Undoing
 
 __all__: list[str] = []
 
@@ -83,19 +83,18 @@ def _may_return(finding: Finding, node: Node, cluster: Cluster) -> bool:
 
 
 # Before a firewall is opened for the addresses that the nodes have.
-register(
-    StepKind(
-        "host_address",
-        "host",
-        3,
-        _plan,
-        _effect,
-        answers=(Case("host.address_changed", when=_may_return),),
-        limit=120,
-        alone=True,
-        precheck="host_address.sh",
-        undo=Undoing("if_named", "the control plane of this node would stop", stops=True),
-        doc="""Give a node its old IP address back until the next boot.
+StepKind(
+    "host_address",
+    "host",
+    3,
+    _plan,
+    _effect,
+    answers=(Case("host.address_changed", when=_may_return),),
+    limit=120,
+    alone=True,
+    precheck="host_address.sh",
+    undo=Undoing("if_named", "the control plane of this node would stop", stops=True),
+    doc="""Give a node its old IP address back until the next boot.
 
 Adds the address that etcd, kube-apiserver or the kubelet are configured with to the interface that has another address
 of the same network. The new address stays. Needs the consent C(host.address_changed).
@@ -105,5 +104,4 @@ plane nodes.
 
 The configuration of the network is not changed. Add the address there, or reserve it on the DHCP server.
 """,
-    )
-)
+).register()

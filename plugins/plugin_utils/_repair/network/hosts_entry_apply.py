@@ -9,19 +9,20 @@ from ansible.errors import AnsibleConnectionFailure, AnsibleError
 from ...model import Step
 from ..step_report import Part
 from ..work import StepRefused, Work
+from .endpoint_plan import HostsEntryArgs
 
 __all__ = ["apply"]
 
 _SCRIPT = "hosts_entry.sh"
 
 
-def apply(work: Work, step: Step) -> Iterator[Part]:
+def apply(work: Work, step: Step[HostsEntryArgs]) -> Iterator[Part]:
     """Add the name to /etc/hosts. If the plan has no address, read the address from other nodes' /etc/hosts.
 
     Kubelets of control plane nodes may not use the name, so that the inspection has not resolved it there.
     """
-    name = str(step.args["name"])
-    address = str(step.args["address"]) or _of_others(work, name, step.args["others"], step.args.get("single", ()))
+    name = step.args["name"]
+    address = step.args["address"] or _of_others(work, name, step.args["others"], step.args.get("single", ()))
     yield work.outcome(work.pipe(_SCRIPT, {"name": name, "address": address}), step.title)
 
 

@@ -16,7 +16,7 @@ from ..._diagnose.pki.lost_keys import TO_NEW
 from ..._inspect.kubelet.kubelet import KubeletFacts
 from ..._inspect.text.manifests import CONTROL_PLANE
 from ...model import LAYERS, Cluster, Finding, Node, facts_of
-from ..registry import Case, Planned, Refuse, StepKind, Undoing, register
+from ..registry import PHASES, Case, Planned, Refuse, StepKind, Undoing, Visits
 
 __all__: list[str] = []
 
@@ -81,19 +81,19 @@ def _effect(node: Node, args: Mapping[str, Any]) -> Node:
     return replace(node, **unknown, sections=dict.fromkeys(LAYERS, "its manifests would be restored"))
 
 
-register(
-    StepKind(
-        "directory_restore",
-        "rebuild",
-        20,
-        _plan,
-        _effect,
-        answers=(
-            "host.directory_lost",
-            *(Case(code, when=lambda finding, node, cluster: has_lost_directory(node)) for code in _CONSEQUENCES),
-        ),
-        undo=Undoing("never", "the kubelet would stop the control plane"),
-        doc="""Give a control plane node whose /etc/kubernetes was deleted its manifests again.
+StepKind(
+    "directory_restore",
+    "rebuild",
+    20,
+    _plan,
+    _effect,
+    answers=(
+        "host.directory_lost",
+        *(Case(code, when=lambda finding, node, cluster: has_lost_directory(node)) for code in _CONSEQUENCES),
+    ),
+    visits=Visits(everyone=PHASES[1:]),
+    undo=Undoing("never", "the kubelet would stop the control plane"),
+    doc="""Give a control plane node whose /etc/kubernetes was deleted its manifests again.
 
 They come from the backup. Without one, those of etcd and the control plane are made of their mirror pods, which are
 read from the files of etcd on that node. Other static pods, and fields that kubeadm does not write, are then lost.
@@ -103,5 +103,4 @@ node, a copy or the backup, or are made anew with the consent C(pki.new_keys).
 
 Needs the consent C(kubelet.manifest_generated).
 """,
-    )
-)
+).register()

@@ -19,7 +19,7 @@ from ..._diagnose.pki.identity import CAS, ca_of, dispute
 from ..._inspect.backup import BACKUP, Machine
 from ...model import LAYERS, Cluster, Finding, Node
 from ..pki.certificate_rows import own_name_problem
-from ..registry import Case, Planned, Refuse, StepKind, Undoing, register
+from ..registry import Case, Planned, Refuse, StepKind, Undoing, Visits
 
 __all__: list[str] = []
 
@@ -211,23 +211,26 @@ def _effect(node: Node, args: Mapping[str, Any]) -> Node:
     return replace(node, **unknown, sections=dict.fromkeys(LAYERS, "the node would be rebuilt"))
 
 
-register(
-    StepKind(
-        "node_rebuild",
-        "rebuild",
-        10,
-        _plan,
-        _effect,
-        answers=(
-            "kubelet.node_reset",
-            "etcd.host_reset",
-            "host.rebuild_unfinished",
-            Case("host.unreachable", when=_can_be_rebuilt),
-        ),
-        precheck="programs.sh unit_hold.sh machine_put.sh",
-        leads_to=_LATER,
-        undo=Undoing("never", "the node is a part of the cluster again: drain and reset it to take it out"),
-        doc="""Give a machine that was reset or installed again the files of a node.
+StepKind(
+    "node_rebuild",
+    "rebuild",
+    10,
+    _plan,
+    _effect,
+    answers=(
+        "kubelet.node_reset",
+        "etcd.host_reset",
+        "host.rebuild_unfinished",
+        Case("host.unreachable", when=_can_be_rebuilt),
+    ),
+    precheck="programs.sh unit_hold.sh machine_put.sh",
+    visits=Visits(
+        own=_LATER,
+        everyone=("kubelet", "etcd", "apiserver", "rbac", "controllers", "kubelet_serving"),
+        when=lambda args: args["source"] == BACKUP,
+    ),
+    undo=Undoing("never", "the node is a part of the cluster again: drain and reset it to take it out"),
+    doc="""Give a machine that was reset or installed again the files of a node.
 
 The files come from a working node of the same role, with the names and addresses of this one: units, manifests, and the
 files that they name, such as the encryption configuration and the audit policy. Each certificate that names that node
@@ -242,5 +245,4 @@ taints.
 
 Needs the consent C(node.rebuild=HOST), or C(backup.restore=TIME) for the machines of the control plane.
 """,
-    )
-)
+).register()

@@ -14,7 +14,7 @@ from ..._inspect.kubelet.kubelet import KubeletFacts
 from ...model import Cluster, Finding, Node, facts_of
 from ..kubelet.kubelet_start_plan import plan_own_start
 from ..rbac.rbac_plan import admin_args
-from ..registry import Planned, Refuse, StepKind, Undoing, register
+from ..registry import Planned, Refuse, Restarts, StepKind, Undoing
 
 __all__: list[str] = []
 
@@ -52,24 +52,23 @@ def _has_workers(cluster: Cluster) -> bool:
     return bool(cluster.workers) or any(not re.search("control-plane|master", each.roles) for each in others)
 
 
-register(
-    StepKind(
-        "node_register",
-        "controllers",
-        20,
-        _plan,
-        answers=("node.object_missing",),
-        limit=300,
-        undo=Undoing("never", "without the Node object, the pods of the node would be deleted"),
-        doc="""Register a node again whose Node object was deleted.
+StepKind(
+    "node_register",
+    "controllers",
+    20,
+    _plan,
+    answers=("node.object_missing",),
+    limit=300,
+    restarts=Restarts("kubelet"),
+    undo=Undoing("never", "without the Node object, the pods of the node would be deleted"),
+    doc="""Register a node again whose Node object was deleted.
 
 Restarts the kubelet, which creates the Node object only when it starts. C(kubeadm) gives a control plane node its label
 and taint back (without workers, the label only). Other labels, taints and annotations that were added later are lost.
 
 Refused unless an API server says, directly before, that no Node has that name.
 """,
-    )
-)
+).register()
 
 
 def _plan_delete(node: Node, cluster: Cluster, findings: tuple[Finding, ...]) -> Planned:
@@ -99,16 +98,15 @@ def _renewed(pulse: Pulse | None) -> str:
     return f"{pulse.lease.renewed:%Y-%m-%dT%H:%M:%S}" if pulse is not None and pulse.lease.renewed is not None else "-"
 
 
-register(
-    StepKind(
-        "node_delete",
-        "controllers",
-        30,
-        _plan_delete,
-        answers=("node.gone",),
-        limit=120,
-        undo=Undoing("never", "the object is in the backup directory; a kubelet creates its own when it starts"),
-        doc="""Delete the Node object of a node that will not come back.
+StepKind(
+    "node_delete",
+    "controllers",
+    30,
+    _plan_delete,
+    answers=("node.gone",),
+    limit=120,
+    undo=Undoing("never", "the object is in the backup directory; a kubelet creates its own when it starts"),
+    doc="""Delete the Node object of a node that will not come back.
 
 Its pods are then started on other nodes, and its volumes are detached after a few minutes. The object is kept as a file
 in the backup directory. The C(ClusterStatus) of kubeadm (up to 1.21) also loses the node, because C(kubeadm join) would
@@ -117,8 +115,7 @@ query its etcd.
 Needs the consents C(host.gone=HOST) and C(node.gone=HOST). Refused if the node is reachable, or if its kubelet renews
 its lease.
 """,
-    )
-)
+).register()
 
 
 def _plan_relist(node: Node, cluster: Cluster, findings: tuple[Finding, ...]) -> Planned:
@@ -127,21 +124,20 @@ def _plan_relist(node: Node, cluster: Cluster, findings: tuple[Finding, ...]) ->
     return Planned("restart the kubelet, so that it reads all objects of the restored etcd again", args)
 
 
-register(
-    StepKind(
-        "kubelet_relist",
-        "controllers",
-        25,
-        _plan_relist,
-        answers=("node.cache_outdated",),
-        scripts="kubelet_lib.sh kubelet_again.sh",
-        limit=300,
-        undo=Undoing("needless"),
-        doc="""Restart a kubelet that has seen later revisions than a restored etcd had.
+StepKind(
+    "kubelet_relist",
+    "controllers",
+    25,
+    _plan_relist,
+    answers=("node.cache_outdated",),
+    scripts="kubelet_lib.sh kubelet_again.sh",
+    limit=300,
+    restarts=Restarts("kubelet"),
+    undo=Undoing("needless"),
+    doc="""Restart a kubelet that has seen later revisions than a restored etcd had.
 
 It would wait for changes after these revisions, and not see new pods until then. Containers keep running.
 
 Not needed if C(etcdutl) could raise the revision of the restored data (C(--bump-revision)).
 """,
-    )
-)
+).register()

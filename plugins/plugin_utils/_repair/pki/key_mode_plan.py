@@ -8,7 +8,7 @@ from typing import Any
 
 from ..._inspect.pki.pki import OpenKey, PkiFacts
 from ...model import Cluster, Finding, Node, facts_of
-from ..registry import Planned, Refuse, StepKind, Undoing, register
+from ..registry import Planned, Refuse, StepKind, Undoing
 
 __all__: list[str] = []
 
@@ -81,19 +81,18 @@ def _effect(node: Node, args: Mapping[str, Any]) -> Node:
     return replace(node, pki=replace(facts, open_keys=tuple(k for k in facts.open_keys if k.path in args["left"])))
 
 
-register(
-    StepKind(
-        "key_mode",
-        "pki",
-        30,
-        _plan,
-        _effect,
-        answers=("pki.key_readable",),
-        scripts="key_mode.sh",
-        touches=("pki",),
-        limit=60,
-        undo=Undoing("if_named", "every user of the node could read private keys again"),
-        doc="""Take private keys from users who do not need them.
+StepKind(
+    "key_mode",
+    "pki",
+    30,
+    _plan,
+    _effect,
+    answers=("pki.key_readable",),
+    scripts="key_mode.sh",
+    touches=("pki",),
+    limit=60,
+    undo=Undoing("if_named", "every user of the node could read private keys again"),
+    doc="""Take private keys from users who do not need them.
 
 Sets the mode of private keys that only the control plane uses to 0600 if every user of the node can read them: those of
 its CAs, of service accounts' tokens, of kube-apiserver and etcd as servers, and the kubeconfigs of
@@ -103,5 +102,4 @@ that does not run as root needs it.
 Refused for a key that a running process could not read any more, or whose component is not running, and for the keys of
 clients and C(admin.conf), which monitoring, backups or users may have been given on purpose.
 """,
-    )
-)
+).register()

@@ -37,7 +37,7 @@ from ...model import Cluster, Finding, Node, facts_of
 from ..apiserver.apiserver_plan import asking_args, peer_url
 from ..etcd.etcd_args import peer_args
 from ..etcd.etcd_start import unheld_of_etcd
-from ..registry import Case, Option, Planned, Refuse, StepKind, Undoing, register
+from ..registry import Case, Option, Planned, Refuse, StepKind, Undoing, Visits
 from .certificate_rows import days_of, new_names, request_of, rows_of
 
 _USERS = "pki.user_kubeconfig"
@@ -280,37 +280,36 @@ def _is_working(args: Mapping[str, Any]) -> bool:
 
 _LATER = ("apiserver", "controllers")  # phases of components that do not reload a new certificate by themselves
 # In a working cluster, one master at a time. The limit includes waiting for the renewal of another run, and restarts.
-register(
-    StepKind(
-        "certs_renew",
-        "pki",
-        10,
-        _plan_renew,
-        _after_renewal,
-        answers=(
-            "pki.cert_expired",
-            "pki.kubeconfig_expired",
-            "pki.cert_near_expiry",
-            "pki.renewal_asked",
-            "pki.cert_not_yet_valid",
-            "pki.cert_unreadable",
-            "pki.certs_copied",
-            "pki.names_missing",
-            "pki.cert_untrusted",
-            Case(_ADMIN, when=lambda finding, node, cluster: _ADMIN in cluster.allow),
+StepKind(
+    "certs_renew",
+    "pki",
+    10,
+    _plan_renew,
+    _after_renewal,
+    answers=(
+        "pki.cert_expired",
+        "pki.kubeconfig_expired",
+        "pki.cert_near_expiry",
+        "pki.renewal_asked",
+        "pki.cert_not_yet_valid",
+        "pki.cert_unreadable",
+        "pki.certs_copied",
+        "pki.names_missing",
+        "pki.cert_untrusted",
+        Case(_ADMIN, when=lambda finding, node, cluster: _ADMIN in cluster.allow),
+    ),
+    limit=1200,
+    alone=_is_working,
+    signs=True,
+    options={
+        "within": Option(
+            "kuberevive_renew_within", "str", "Renews certificates that expire within this time, such as V(60d)."
         ),
-        limit=1200,
-        alone=_is_working,
-        signs=True,
-        leads_to=_LATER,
-        options={
-            "within": Option(
-                "kuberevive_renew_within", "str", "Renews certificates that expire within this time, such as V(60d)."
-            ),
-            "all": Option("kuberevive_renew_all", "bool", "Also renews all other certificates, once per run."),
-        },
-        undo=Undoing("always", unless=_were_unusable),
-        doc="""Renew and verify the certificates of a control plane node.
+        "all": Option("kuberevive_renew_all", "bool", "Also renews all other certificates, once per run."),
+    },
+    visits=Visits(own=_LATER),
+    undo=Undoing("always", unless=_were_unusable),
+    doc="""Renew and verify the certificates of a control plane node.
 
 Renews the control plane certificates and kubeconfigs of one node with its own kubeadm. If kubeadm cannot renew a file
 (other directories, no kubeadm, an empty kubeconfig, a key that does not match), openssl signs a new certificate with
@@ -338,21 +337,19 @@ lacks are added. Refused if the CA has expired or is missing.
 A certificate that another CA signed is only replaced, and names are only added, if all other control plane nodes and
 kubelets trust the CA of this node.
 """,
-    )
-)
-register(
-    StepKind(
-        "kubeconfig_refresh",
-        "pki",
-        20,
-        _plan_refresh,
-        _after_refresh,
-        answers=("pki.admin_kubeconfig_stale", Case("pki.user_kubeconfig_stale", when=_users_copies, consent=_USERS)),
-        scripts="x509.sh kubeconfig_refresh.sh",
-        touches=("pki",),
-        moves=_copies,
-        undo=Undoing("never", "a user's own file is not written again: copy it from the backup directory"),
-        doc="""Update the client certificate in old copies of admin.conf.
+).register()
+StepKind(
+    "kubeconfig_refresh",
+    "pki",
+    20,
+    _plan_refresh,
+    _after_refresh,
+    answers=("pki.admin_kubeconfig_stale", Case("pki.user_kubeconfig_stale", when=_users_copies, consent=_USERS)),
+    scripts="x509.sh kubeconfig_refresh.sh",
+    touches=("pki",),
+    moves=_copies,
+    undo=Undoing("never", "a user's own file is not written again: copy it from the backup directory"),
+    doc="""Update the client certificate in old copies of admin.conf.
 
 Replaces the client certificate and key in copies of admin.conf in home directories, which are never renewed otherwise.
 
@@ -365,5 +362,4 @@ user.
 
 Refused if admin.conf itself is not valid. The old file is backed up on the node.
 """,
-    )
-)
+).register()

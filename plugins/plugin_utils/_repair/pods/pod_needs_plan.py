@@ -19,7 +19,7 @@ from ..._inspect.runtime.runtimes import abilities
 from ...model import Cluster, Finding, Node, facts_of
 from ..etcd.etcd_start import unheld
 from ..kubelet.kubelet_start_plan import plan_own_start
-from ..registry import Case, Planned, Refuse, StepKind, Undoing, register
+from ..registry import Case, Planned, Refuse, Restarts, StepKind, Undoing, Visits
 
 __all__ = ["COPY_SECRET", "with_needs"]
 
@@ -84,23 +84,23 @@ def _effect_images(node: Node, args: Mapping[str, Any]) -> Node:
     return with_needs(replace(node, runtime=node.runtime and replace(node.runtime, lost_images=False)), empty_pause="")
 
 
-register(
-    StepKind(
-        "image_copy",
-        "kubelet",
-        62,
-        _plan_images,
-        _effect_images,
-        answers=(
-            Case("runtime.image_missing", when=_is_wanted),
-            Case("runtime.copy_unfinished", when=_is_wanted),
-            "runtime.image_damaged",
-        ),
-        limit=600,
-        needs=("runtime.down",),
-        alone=True,
-        undo=Undoing("never", "images are left in place"),
-        doc="""Copy missing or damaged images of the control plane from another node.
+StepKind(
+    "image_copy",
+    "kubelet",
+    62,
+    _plan_images,
+    _effect_images,
+    answers=(
+        Case("runtime.image_missing", when=_is_wanted),
+        Case("runtime.copy_unfinished", when=_is_wanted),
+        "runtime.image_damaged",
+    ),
+    limit=600,
+    needs=("runtime.down",),
+    alone=True,
+    restarts=Restarts("kubelet"),
+    undo=Undoing("never", "images are left in place"),
+    doc="""Copy missing or damaged images of the control plane from another node.
 
 Exports an image that the kubelet cannot pull from the container runtime of another node, and imports and pins it under
 the same name. The other images of the static pods and of kube-system follow if missing: the kubelet only names them
@@ -117,8 +117,7 @@ that pull is moved to the run directory, unless it names credentials.
 
 Restarts the kubelet, because it would wait up to five minutes before it tried again.
 """,
-    )
-)
+).register()
 
 
 # network_plugin
@@ -140,23 +139,21 @@ def _effect_network(node: Node, args: Mapping[str, Any]) -> Node:
     return with_needs(node, programs=tuple((place, (*there, *copied)) for place, there in needs.programs))
 
 
-register(
-    StepKind(
-        "network_plugin",
-        "kubelet",
-        2,
-        _plan_network,
-        _effect_network,
-        answers=(Case("kubelet.network_plugin_missing", when=lambda finding, node, cluster: bool(_copyable(node))),),
-        leads_to=("controllers",),
-        undo=Undoing("if_named", "new pods would get no network"),
-        doc="""Copy missing programs of the network plugin from another node.
+StepKind(
+    "network_plugin",
+    "kubelet",
+    2,
+    _plan_network,
+    _effect_network,
+    answers=(Case("kubelet.network_plugin_missing", when=lambda finding, node, cluster: bool(_copyable(node))),),
+    visits=Visits(own=("controllers",)),
+    undo=Undoing("if_named", "new pods would get no network"),
+    doc="""Copy missing programs of the network plugin from another node.
 
 Only reference plugins of the CNI project, from a node with the same processor, and only if all nodes that are asked
 have the same version. What Calico, Cilium or Flannel install themselves is left to M(kuberevive.cluster.network_pod).
 """,
-    )
-)
+).register()
 
 
 # pod_addresses
@@ -175,25 +172,23 @@ def _effect_addresses(node: Node, args: Mapping[str, Any]) -> Node:
     return with_needs(node, reserved=())
 
 
-register(
-    StepKind(
-        "pod_addresses",
-        "kubelet",
-        1,
-        _plan_addresses,
-        _effect_addresses,
-        answers=("kubelet.pod_addresses_exhausted",),
-        scripts="pod_addresses.sh",
-        limit=120,
-        undo=Undoing("never", "other pods may have these addresses now"),
-        doc="""Free IP addresses of pods that no longer exist.
+StepKind(
+    "pod_addresses",
+    "kubelet",
+    1,
+    _plan_addresses,
+    _effect_addresses,
+    answers=("kubelet.pod_addresses_exhausted",),
+    scripts="pod_addresses.sh",
+    limit=120,
+    undo=Undoing("never", "other pods may have these addresses now"),
+    doc="""Free IP addresses of pods that no longer exist.
 
 The plugin host-local keeps a file for each address that it gave to a pod. After a power loss, those of the ended pods
 stay. Files whose container is unknown to the container runtime are moved to the backup directory, if they are older
 than ten minutes.
 """,
-    )
-)
+).register()
 
 
 # named_file
@@ -222,16 +217,16 @@ def _effect_files(node: Node, args: Mapping[str, Any]) -> Node:
     return with_needs(node, files=())
 
 
-register(
-    StepKind(
-        "named_file",
-        "kubelet",
-        4,
-        _plan_files,
-        _effect_files,
-        answers=("kubelet.named_file_missing",),
-        undo=Undoing("if_named", "a component of the control plane would not start again"),
-        doc="""Copy a missing or damaged configuration file from the other control plane nodes.
+StepKind(
+    "named_file",
+    "kubelet",
+    4,
+    _plan_files,
+    _effect_files,
+    answers=("kubelet.named_file_missing",),
+    restarts=Restarts("kubelet", when=lambda args: args["restart"]),
+    undo=Undoing("if_named", "a component of the control plane would not start again"),
+    doc="""Copy a missing or damaged configuration file from the other control plane nodes.
 
 For example the audit policy, or the ca.crt of a worker. Refused unless all other control plane nodes have the same
 file. A file that may contain a password, a token or a key needs the consent C(kubelet.copy_secret_file), and is
@@ -239,8 +234,7 @@ encrypted on the way.
 
 Restarts the kubelet if the component does not run, because the kubelet would wait for minutes before it tried again.
 """,
-    )
-)
+).register()
 
 
 # kubelet_resolver
@@ -266,23 +260,22 @@ def _effect_resolver(node: Node, args: Mapping[str, Any]) -> Node:
     return with_needs(node, resolver=str(args["value"]), resolver_state="ok")
 
 
-register(
-    StepKind(
-        "kubelet_resolver",
-        "kubelet",
-        61,
-        _plan_resolver,
-        _effect_resolver,
-        answers=("kubelet.resolver_missing",),
-        scripts="kubelet_lib.sh kubelet_setting.sh",
-        limit=180,
-        undo=Undoing("if_named", "no pod would start"),
-        doc="""Let the kubelet give the name servers of /etc/resolv.conf to pods.
+StepKind(
+    "kubelet_resolver",
+    "kubelet",
+    61,
+    _plan_resolver,
+    _effect_resolver,
+    answers=("kubelet.resolver_missing",),
+    scripts="kubelet_lib.sh kubelet_setting.sh",
+    limit=180,
+    restarts=Restarts("kubelet"),
+    undo=Undoing("if_named", "no pod would start"),
+    doc="""Let the kubelet give the name servers of /etc/resolv.conf to pods.
 
 Changes C(resolvConf) in the kubelet's configuration file if the file that it names does not exist, and restarts the
 kubelet.
 
 If systemd-resolved is only stopped, it is started instead (M(kuberevive.cluster.service_start)).
 """,
-    )
-)
+).register()

@@ -14,7 +14,7 @@ from ...model import Cluster, Finding, Node, facts_of
 from ..edits.hand_written import CONSENT
 from ..lists import need_lists
 from ..rbac.rbac_plan import admin_args
-from ..registry import Case, Planned, Refuse, StepKind, Undoing, register
+from ..registry import Case, Planned, Refuse, StepKind, Undoing
 
 __all__: list[str] = []
 
@@ -59,20 +59,19 @@ def _plan_pod(node: Node, cluster: Cluster, findings: tuple[Finding, ...]) -> Pl
     return Planned(f"delete the pod of the network plugin on {node.name}, so that a new one installs it again", args)
 
 
-register(
-    StepKind(
-        "network_pod",
-        "controllers",
-        45,
-        _plan_pod,
-        answers=tuple(
-            Case(f"kubelet.{name}", when=_needs_pod, consent=_CONSENT, asks=_needs_pod)
-            for name in ("network_config_missing", "network_plugin_missing", "network_differs", "pods_stuck")
-        ),
-        precheck_at="master",
-        alone=True,
-        undo=Undoing("never", "a deleted pod cannot come back; its DaemonSet has replaced it"),
-        doc="""Replace the pod of the network plugin on a node, \
+StepKind(
+    "network_pod",
+    "controllers",
+    45,
+    _plan_pod,
+    answers=tuple(
+        Case(f"kubelet.{name}", when=_needs_pod, consent=_CONSENT, asks=_needs_pod)
+        for name in ("network_config_missing", "network_plugin_missing", "network_differs", "pods_stuck")
+    ),
+    precheck_at=lambda args: args["master"],
+    alone=True,
+    undo=Undoing("never", "a deleted pod cannot come back; its DaemonSet has replaced it"),
+    doc="""Replace the pod of the network plugin on a node, \
 so that it installs its configuration and programs again.
 
 Evicts the pods of DaemonSets that run in the network of the node and mount its C(/etc/cni/net.d), one at a time, and
@@ -81,8 +80,7 @@ backed up. Disruption budgets are kept. A pod with an C(emptyDir), as that of Ci
 
 Needs C(kubectl) on a control plane node, and the consent C(network.delete_pod).
 """,
-    )
-)
+).register()
 
 
 def _plan_config(node: Node, cluster: Cluster, findings: tuple[Finding, ...]) -> Planned:
@@ -108,22 +106,20 @@ def _plan_config(node: Node, cluster: Cluster, findings: tuple[Finding, ...]) ->
     return Planned(f"reconstruct {path} from the other nodes, with the address range of {node.name}", args)
 
 
-register(
-    StepKind(
-        "network_config",
-        "controllers",
-        35,
-        _plan_config,
-        answers=(
-            Case("kubelet.network_config_missing", when=lambda finding, node, cluster: not has_network_pods(cluster)),
-        ),
-        undo=Undoing("if_named", "new pods would get no network"),
-        doc="""Reconstruct the configuration of the network plugin from other nodes.
+StepKind(
+    "network_config",
+    "controllers",
+    35,
+    _plan_config,
+    answers=(
+        Case("kubelet.network_config_missing", when=lambda finding, node, cluster: not has_network_pods(cluster)),
+    ),
+    undo=Undoing("if_named", "new pods would get no network"),
+    doc="""Reconstruct the configuration of the network plugin from other nodes.
 
 Only if it uses reference plugins of the CNI project, and the files of all other nodes differ in nothing but one IPv4
 range. The node keeps its own range: the one with the address that host-local last gave to a pod there.
 
 A file that was edited by hand is only replaced with the consent C(config.revert).
 """,
-    )
-)
+).register()

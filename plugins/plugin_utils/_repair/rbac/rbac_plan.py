@@ -15,7 +15,15 @@ from ..._inspect.rbac.rbac_defaults import Meaning
 from ..._inspect.text.flags import flag_values
 from ...model import Cluster, Finding, Node
 from ..apiserver.apiserver_plan import asking_args, common_server, refuse_if_last_keys, restart_args
-from ..registry import Case, Planned, Refuse, StepKind, Undoing, critical, register
+from ..registry import (
+    Case,
+    Planned,
+    Refuse,
+    Restarts,
+    StepKind,
+    Undoing,
+    critical,
+)
 
 __all__ = ["admin_args"]
 
@@ -175,38 +183,37 @@ def _differing_flags(node: Node, cluster: Cluster) -> list[str]:
 
 # api.sh and admin.sh: they query the node's own kube-apiserver with administrator rights.
 # rbac_autoupdate is one call, because the annotation has no effect without the restart.
-register(
-    StepKind(
-        "rbac_autoupdate",
-        "rbac",
-        10,
-        _plan_autoupdate,
-        answers=(Case("rbac.autoupdate_off", when=critical, consent="rbac.autoupdate_off", asks=critical),),
-        scripts="api.sh x509.sh admin.sh object_lib.sh rbac_autoupdate.sh component_restart.sh rbac_updated.sh",
-        limit=900,
-        alone=True,
-        undo=Undoing("if_named", "a component would lack permissions again"),
-        doc="""Enable autoupdate for incomplete bootstrap roles and bindings.
+StepKind(
+    "rbac_autoupdate",
+    "rbac",
+    10,
+    _plan_autoupdate,
+    answers=(Case("rbac.autoupdate_off", when=critical, consent="rbac.autoupdate_off", asks=critical),),
+    scripts="api.sh x509.sh admin.sh object_lib.sh rbac_autoupdate.sh component_restart.sh rbac_updated.sh",
+    limit=900,
+    alone=True,
+    restarts=Restarts("kube-apiserver"),
+    undo=Undoing("if_named", "a component would lack permissions again"),
+    doc="""Enable autoupdate for incomplete bootstrap roles and bindings.
 
 kube-apiserver does not change objects with the annotation C(rbac.authorization.kubernetes.io/autoupdate=false).
 Somebody set it on purpose, so this needs the consent C(rbac.autoupdate_off).
 
 Sets the annotation to C(true) and restarts one kube-apiserver as M(kuberevive.cluster.rbac_bootstrap) does.
 """,
-    )
-)
-register(
-    StepKind(
-        "rbac_bootstrap",
-        "rbac",
-        20,
-        _plan_missing,
-        answers=("rbac.bootstrap_object_missing", "rbac.bootstrap_rules_missing"),
-        scripts="api.sh x509.sh admin.sh rbac_absent.sh component_restart.sh",
-        limit=900,
-        alone=True,
-        undo=Undoing("needless"),
-        doc="""Restart one kube-apiserver, which recreates the bootstrap roles and bindings.
+).register()
+StepKind(
+    "rbac_bootstrap",
+    "rbac",
+    20,
+    _plan_missing,
+    answers=("rbac.bootstrap_object_missing", "rbac.bootstrap_rules_missing"),
+    scripts="api.sh x509.sh admin.sh rbac_absent.sh component_restart.sh",
+    limit=900,
+    alone=True,
+    restarts=Restarts("kube-apiserver"),
+    undo=Undoing("needless"),
+    doc="""Restart one kube-apiserver, which recreates the bootstrap roles and bindings.
 
 When it starts, kube-apiserver recreates the roles and bindings of its version and adds missing rules and subjects. It
 removes nothing.
@@ -216,22 +223,20 @@ objects.
 
 Uses a control plane node whose kube-apiserver is not ready anyway, else one without a leading controller.
 """,
-    )
-)
-register(
-    StepKind(
-        "rbac_objects",
-        "rbac",
-        30,
-        _plan_objects,
-        answers=("rbac.kubeadm_object_missing",),
-        scripts="api.sh x509.sh admin.sh object_lib.sh rbac_objects.sh",
-        alone=True,
-        undo=Undoing(
-            "if_named",
-            "nodes could not join, or kubelets could not renew their certificates",
-        ),
-        doc="""Recreate missing objects of kubeadm.
+).register()
+StepKind(
+    "rbac_objects",
+    "rbac",
+    30,
+    _plan_objects,
+    answers=("rbac.kubeadm_object_missing",),
+    scripts="api.sh x509.sh admin.sh object_lib.sh rbac_objects.sh",
+    alone=True,
+    undo=Undoing(
+        "if_named",
+        "nodes could not join, or kubelets could not renew their certificates",
+    ),
+    doc="""Recreate missing objects of kubeadm.
 
 Recreates the missing roles, bindings and ConfigMaps that kubeadm creates in a new cluster of the same version.
 C(cluster-info) is created from admin.conf and the CA of this node, the ConfigMap of the kubelet from its kubelet
@@ -240,36 +245,32 @@ configuration. Existing objects are not changed.
 Uses the first kubeconfig of the node with full rights, else a certificate of the group system:masters that is only kept
 in memory.
 """,
-    )
-)
-register(
-    StepKind(
-        "auth_config_reset",
-        "rbac",
-        40,
-        _plan_auth_config,
-        answers=(Case("apiserver.extension_auth_config", when=_stays_broken),),
-        scripts="api.sh x509.sh admin.sh auth_config_reset.sh",
-        alone=True,
-        undo=Undoing("never", "kube-apiserver maintains this ConfigMap; the invalid one is in the backup directory"),
-        doc="""Recreate an invalid ConfigMap extension-apiserver-authentication.
+).register()
+StepKind(
+    "auth_config_reset",
+    "rbac",
+    40,
+    _plan_auth_config,
+    answers=(Case("apiserver.extension_auth_config", when=_stays_broken),),
+    scripts="api.sh x509.sh admin.sh auth_config_reset.sh",
+    alone=True,
+    undo=Undoing("never", "kube-apiserver maintains this ConfigMap; the invalid one is in the backup directory"),
+    doc="""Recreate an invalid ConfigMap extension-apiserver-authentication.
 
 kube-apiserver never repairs this ConfigMap if it contains an invalid value, but recreates it after it was deleted.
 
 Backs up the content on the node, deletes the ConfigMap and waits until it exists again.
 """,
-    )
-)
-register(
-    StepKind(
-        "kubeadm_config",
-        "rbac",
-        50,
-        _plan_kubeadm_config,
-        answers=("rbac.kubeadm_config_missing",),
-        alone=True,
-        undo=Undoing("if_named", "no node could join, and kubeadm could not upgrade the cluster"),
-        doc="""Reconstruct the ConfigMap kubeadm-config from the running control plane.
+).register()
+StepKind(
+    "kubeadm_config",
+    "rbac",
+    50,
+    _plan_kubeadm_config,
+    answers=("rbac.kubeadm_config_missing",),
+    alone=True,
+    undo=Undoing("if_named", "no node could join, and kubeadm could not upgrade the cluster"),
+    doc="""Reconstruct the ConfigMap kubeadm-config from the running control plane.
 
 Derives the ClusterConfiguration from the manifests, the serving certificate and the kubeconfig of this control plane
 node. Then lets kubeadm generate manifests from it in a private directory, adds the settings that they lack, and
@@ -280,5 +281,4 @@ C(kubeadm init phase upload-config kubeadm). Settings that it cannot contain, su
 
 An existing ConfigMap is not changed.
 """,
-    )
-)
+).register()

@@ -21,9 +21,18 @@ from ...model import Cluster, Finding, Node, facts_of
 from ..edits.hand_written import is_hand_written, need_consent
 from ..etcd.etcd_start import unheld
 from ..host.host_plan import with_running_runtime
-from ..registry import Case, Planned, Refuse, StepKind, Undoing, critical, register
+from ..registry import (
+    Case,
+    Planned,
+    Refuse,
+    Restarts,
+    StepKind,
+    Undoing,
+    Visits,
+    critical,
+)
 
-__all__ = ["RUNTIME_CONFIG", "RUNTIME_START", "plan_database"]
+__all__ = ["plan_database"]
 
 _DATABASE = "runtime.database_corrupted"  # a consent
 _RUNTIMES = "default_runtime_name default_runtime default-runtime BinaryName"
@@ -120,16 +129,16 @@ def _by_its_configuration(finding: Finding, node: Node, cluster: Cluster) -> boo
     return not _lacks_shim(node) and not is_masked(node) and is_restorable(node, cluster)
 
 
-RUNTIME_CONFIG = register(
-    StepKind(
-        "runtime_config",
-        "runtime",
-        10,
-        _plan_config,
-        _effect_config,
-        answers=(Case("runtime.config_empty", when=critical), Case("runtime.down", when=_by_its_configuration)),
-        undo=Undoing("never", "the container runtime did not start with the earlier configuration"),
-        doc="""Restore the configuration of the container runtime from another node.
+StepKind(
+    "runtime_config",
+    "runtime",
+    10,
+    _plan_config,
+    _effect_config,
+    answers=(Case("runtime.config_empty", when=critical), Case("runtime.down", when=_by_its_configuration)),
+    restarts=Restarts("runtime"),
+    undo=Undoing("never", "the container runtime did not start with the earlier configuration"),
+    doc="""Restore the configuration of the container runtime from another node.
 
 Replaces an empty or invalid configuration with that of the nodes with the same container runtime and, if there are any,
 the same role. Refused if theirs differ. Restarts the runtime if it uses the invalid one. A CRI plugin that is turned
@@ -144,8 +153,7 @@ The old file is backed up on the node.
 
 A configuration with credentials is never copied to other nodes; the step is refused.
 """,
-    )
-)
+).register()
 
 
 def plan_database(node: Node, cluster: Cluster, findings: tuple[Finding, ...]) -> Planned:
@@ -195,20 +203,20 @@ def _effect_database(node: Node, args: Mapping[str, Any]) -> Node:
     return with_running_runtime(replace(node, runtime=replace(facts_of(node, RuntimeFacts), crashes=())))
 
 
-register(
-    StepKind(
-        "runtime_database",
-        "runtime",
-        5,
-        plan_database,
-        _effect_database,
-        answers=("runtime.database_corrupted",),
-        limit=900,
-        leads_to=("kubelet",),
-        precheck="runtime_lib.sh kubelet_lib.sh runtime_database.sh",
-        alone=True,
-        undo=Undoing("never", "the containers of today are in the new databases"),
-        doc="""Start containerd or Docker without a corrupted database.
+StepKind(
+    "runtime_database",
+    "runtime",
+    5,
+    plan_database,
+    _effect_database,
+    answers=("runtime.database_corrupted",),
+    limit=900,
+    precheck="runtime_lib.sh kubelet_lib.sh runtime_database.sh",
+    alone=True,
+    restarts=Restarts("kubelet"),
+    visits=Visits(own=("kubelet",)),
+    undo=Undoing("never", "the containers of today are in the new databases"),
+    doc="""Start containerd or Docker without a corrupted database.
 
 Of containerd, all its data is moved to a subdirectory. Of Docker, only the file that it cannot read: its database of
 networks or of volumes, its list of images, or its build cache. Then the images of kube-system that are lost are copied
@@ -224,8 +232,7 @@ Refused while containers of the node are running, because the runtime would no l
 same role has the images, or if there are containers that are not those of Kubernetes, this needs the consent
 C(runtime.database_corrupted).
 """,
-    )
-)
+).register()
 
 
 def _plan_containers(node: Node, cluster: Cluster, findings: tuple[Finding, ...]) -> Planned:
@@ -237,23 +244,21 @@ def _plan_containers(node: Node, cluster: Cluster, findings: tuple[Finding, ...]
     return Planned("remove the exited containers whose sandbox or layer is lost")
 
 
-register(
-    StepKind(
-        "container_remove",
-        "kubelet",
-        3,
-        _plan_containers,
-        answers=("runtime.container_orphaned",),
-        scripts="container_remove.sh",
-        limit=300,
-        undo=Undoing("never", "the containers had exited, and their logs are in the backup directory"),
-        doc="""Remove exited containers whose sandbox or layer is lost.
+StepKind(
+    "container_remove",
+    "kubelet",
+    3,
+    _plan_containers,
+    answers=("runtime.container_orphaned",),
+    scripts="container_remove.sh",
+    limit=300,
+    undo=Undoing("never", "the containers had exited, and their logs are in the backup directory"),
+    doc="""Remove exited containers whose sandbox or layer is lost.
 
 If Docker has such a container, an old kubelet exits, or does not start its pod. Only containers of Kubernetes that have
 exited are removed, as the garbage collection of the kubelet would do. Their logs are moved to the backup directory.
 """,
-    )
-)
+).register()
 
 
 def _plan_start(node: Node, cluster: Cluster, findings: tuple[Finding, ...]) -> Planned:
@@ -311,18 +316,18 @@ def _lacks_shim(node: Node) -> bool:
     return bool(facts.shim) and facts.active in ("active", "")
 
 
-RUNTIME_START = register(
-    StepKind(
-        "runtime_start",
-        "runtime",
-        20,
-        _plan_start,
-        _effect_start,
-        answers=(Case("runtime.down", when=_by_a_start),),
-        scripts="runtime_lib.sh runtime_start.sh",
-        starts="runtime",
-        undo=Undoing("needless"),
-        doc="""Start the container runtime.
+StepKind(
+    "runtime_start",
+    "runtime",
+    20,
+    _plan_start,
+    _effect_start,
+    answers=(Case("runtime.down", when=_by_a_start),),
+    scripts="runtime_lib.sh runtime_start.sh",
+    starts="runtime",
+    restarts=Restarts("runtime", when=lambda args: not args["shim"]),
+    undo=Undoing("needless"),
+    doc="""Start the container runtime.
 
 Starts containerd, Docker or CRI-O and waits until it answers on its socket.
 
@@ -332,5 +337,4 @@ A running Docker is not restarted if that would stop all containers (without C(l
 
 A stale pid file of Docker is moved away first.
 """,
-    )
-)
+).register()

@@ -155,7 +155,7 @@ def kinds(monkeypatch: pytest.MonkeyPatch) -> dict[str, registry.StepKind]:
         return registry.Planned(f"mend {node.name}", {"n": len(findings)})
 
     for name, phase in (("late", "kubelet"), ("early", "host")):
-        registry.register(registry.StepKind(name, phase, 10, planned, undo=registry.Undoing("needless")))
+        registry.StepKind(name, phase, 10, planned, undo=registry.Undoing("needless")).register()
     return own
 
 
@@ -206,7 +206,7 @@ def test_a_repair_whose_planning_fails_is_refused_and_costs_no_other(kinds: dict
     def crash(node: Node, cluster: Cluster, findings: tuple[Finding, ...]) -> registry.Planned:
         raise ZeroDivisionError("by mistake")
 
-    registry.register(registry.StepKind("crash", "kubelet", 1, crash, undo=registry.Undoing("needless")))
+    registry.StepKind("crash", "kubelet", 1, crash, undo=registry.Undoing("needless")).register()
     findings = (
         Finding("kubelet.a", "m1", "critical", "a", repair="crash"),
         Finding("kubelet.b", "m1", "critical", "b", repair="late"),

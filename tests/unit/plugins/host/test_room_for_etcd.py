@@ -5,7 +5,7 @@ from dataclasses import replace
 import pytest
 from builders.captured import captured, changed
 
-from ansible_collections.kuberevive.cluster.plugins.plugin_utils._repair.host.host_plan import DISK_SPACE
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._repair import registry
 
 GIB = 1 << 30
 
@@ -16,7 +16,9 @@ def wanted(situation, host, size):
     disks = tuple(replace(disk, size=100 * GIB) for disk in full.disks)
     cluster = changed(captured("current", situation), host, "host", disks=disks, freeable=full.freeable)
     cluster = changed(cluster, "m3", "etcd", db_size=size)
-    (line,) = [each for each in DISK_SPACE.plan(cluster.node(host), cluster, ()).args["wants"] if each.endswith(" /")]
+    registry.load()
+    planned = registry.KINDS["disk_space"].plan(cluster.node(host), cluster, ())
+    (line,) = [each for each in planned.args["wants"] if each.endswith(" /")]
     return int(line.split()[0])
 
 

@@ -18,7 +18,7 @@ from ansible_collections.kuberevive.cluster.plugins.plugin_utils._diagnose.start
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._inspect.pods.pod_needs import NamedFile
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._inspect.records import FileFact
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._repair import registry
-from ansible_collections.kuberevive.cluster.plugins.plugin_utils._repair.restarts import RESTARTS, guard_restart
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._repair.restarts import guard_restart
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._repair.work import StepRefused
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._run.judgement import judged
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._sh.files import read_script, script_path
@@ -145,5 +145,4 @@ def test_every_repair_whose_scripts_stop_something_is_guarded():
             STOPS.search(read_script(path)) for path in paths if "_repair" in path.parts and path.name not in libraries
         ):
             stopping.add(name)
-    assert stopping - RESTARTS.keys() == UNGUARDED.keys()
-    assert RESTARTS.keys() <= registry.KINDS.keys()
+    assert {name for name in stopping if not registry.KINDS[name].restarts} == UNGUARDED.keys()

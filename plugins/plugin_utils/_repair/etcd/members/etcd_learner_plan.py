@@ -9,7 +9,7 @@ from typing import Any
 from ...._diagnose.etcd import etcd_membership as view
 from ...._diagnose.etcd.etcd_access import no_reference
 from ....model import Cluster, Finding, Node
-from ...registry import Case, Planned, Refuse, StepKind, Undoing, register
+from ...registry import Case, Planned, Refuse, StepKind, Undoing
 from ..etcd_args import member_of, own_args, peer_args
 
 __all__: list[str] = []
@@ -37,18 +37,16 @@ def _promoted(node: Node, args: Mapping[str, Any]) -> Node:
     return replace(node, etcd=replace(facts, members=members))
 
 
-register(
-    StepKind(
-        "etcd_learner_promote",
-        "etcd",
-        30,
-        _plan_promote,
-        _promoted,
-        answers=(Case("etcd.learner_stuck", when=_runs_as_learner),),
-        undo=Undoing("never", "a voting member cannot become a learner again"),
-        doc="""Promote an etcd learner to a voting member.
+StepKind(
+    "etcd_learner_promote",
+    "etcd",
+    30,
+    _plan_promote,
+    _promoted,
+    answers=(Case("etcd.learner_stuck", when=_runs_as_learner),),
+    undo=Undoing("never", "a voting member cannot become a learner again"),
+    doc="""Promote an etcd learner to a voting member.
 
 Waits until it is in sync with the leader. A learner does not count for the quorum.
 """,
-    )
-)
+).register()

@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 import json
-from collections.abc import Iterator, Sequence
+from collections.abc import Iterator, Mapping, Sequence
 from typing import Any
 
 from ...._diagnose.etcd import etcd_replacement as decide
@@ -24,7 +24,7 @@ class EtcdMembers(EtcdClient):
     # what the last comparison of the members has shown
     _proven = ""
 
-    def __init__(self, work: Work, args: dict[str, Any]) -> None:
+    def __init__(self, work: Work, args: Mapping[str, Any]) -> None:
         """Refuse a play without serial: 1, because members must be changed one at a time (T13)."""
         super().__init__(work, args)
         if len(work.batch) > 1:

@@ -11,7 +11,7 @@ from ...._diagnose.etcd.etcd_stale_members import gone_hosts, nodes_at, stale_en
 from ...._inspect.etcd.etcd import EtcdFacts
 from ....model import Cluster, Finding, Node, facts_of
 from ...lists import need_lists
-from ...registry import Case, Planned, Refuse, StepKind, Undoing, register
+from ...registry import Case, Planned, Refuse, StepKind, Undoing
 from ..etcd_args import own_args, peer_args
 
 __all__: list[str] = []
@@ -62,21 +62,19 @@ def _removed(node: Node, args: Mapping[str, Any]) -> Node:
 
 
 # Before a replacement: etcd accepts no new member while its list has an unhealthy voter.
-register(
-    StepKind(
-        "etcd_stale_remove",
-        "etcd",
-        15,
-        _plan_stale,
-        _removed,
-        answers=(Case("etcd.member_stale_entry", consent="etcd.member_stale_entry", asks=_is_unexpected),),
-        undo=Undoing("never", "the entry that it removed had no host"),
-        doc="""Remove entries without a host from the etcd member list.
+StepKind(
+    "etcd_stale_remove",
+    "etcd",
+    15,
+    _plan_stale,
+    _removed,
+    answers=(Case("etcd.member_stale_entry", consent="etcd.member_stale_entry", asks=_is_unexpected),),
+    undo=Undoing("never", "the entry that it removed had no host"),
+    doc="""Remove entries without a host from the etcd member list.
 
 Also of a control plane node that the consent C(host.gone=HOST) names: it is unreachable, and will not come back.
 
 Only if nothing answers at their URLs and the other members have a quorum without them. Saves a verified snapshot
 first.
 """,
-    )
-)
+).register()

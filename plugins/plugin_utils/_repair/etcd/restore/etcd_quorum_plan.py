@@ -20,7 +20,7 @@ from ...._inspect.etcd.etcd_gateway import Member
 from ...._inspect.text.flags import initial_members
 from ....codec import to_plain
 from ....model import Cluster, Finding, Node, facts_of
-from ...registry import Case, Planned, Refuse, StepKind, Undoing, register
+from ...registry import Case, Planned, Refuse, Restarts, StepKind, Undoing, Visits
 from ..etcd_args import api_args, peer_args
 from ..etcd_plan import plan_hold, unusable_certificate, with_new_data
 
@@ -287,23 +287,24 @@ def _strangers(facts: EtcdFacts, cluster: Cluster) -> list[str]:
     return [", ".join(m.peer_urls) for m in listed if not known & set(m.peer_urls) and m.id not in gone]
 
 
-register(
-    StepKind(
-        "etcd_quorum_restore",
-        "etcd",
-        12,
-        _plan,
-        with_new_data,
-        answers=(
-            *("etcd.quorum_lost", "etcd.cluster_empty", "etcd.restore_asked"),
-            Case("etcd.members_disagree", when=lambda finding, node, cluster: not agreement(cluster).is_majority),
-        ),
-        undo=Undoing(
-            "never",
-            "etcd has other data since then. The earlier data is in the backup directories: "
-            "restore-etcd.yml can restore it",
-        ),
-        doc="""Restore a lost etcd quorum from one surviving member.
+StepKind(
+    "etcd_quorum_restore",
+    "etcd",
+    12,
+    _plan,
+    with_new_data,
+    answers=(
+        *("etcd.quorum_lost", "etcd.cluster_empty", "etcd.restore_asked"),
+        Case("etcd.members_disagree", when=lambda finding, node, cluster: not agreement(cluster).is_majority),
+    ),
+    restarts=Restarts("kubelet"),
+    visits=Visits(everyone=("controllers",), others=lambda args: args["others"], place="first"),
+    undo=Undoing(
+        "never",
+        "etcd has other data since then. The earlier data is in the backup directories: "
+        "restore-etcd.yml can restore it",
+    ),
+    doc="""Restore a lost etcd quorum from one surviving member.
 
 Stops etcd on all other control plane nodes, and makes the surviving member the only one of its cluster: etcd does that
 itself (C(--force-new-cluster)), with a copy of the data. The copy replaces the data only after it has answered a
@@ -337,5 +338,4 @@ Changes that only the other members had stored are lost, so it needs the consent
 name of the surviving member, or C(etcd.snapshot_restore=HOST:PATH) with the snapshot. One with another CA or other
 members also needs C(etcd.snapshot_foreign), and one of which a part is destroyed C(etcd.snapshot_damaged).
 """,
-    )
-)
+).register()

@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from collections.abc import Iterator
+from collections.abc import Iterator, Mapping
 from contextlib import contextmanager, suppress
 from dataclasses import replace
 from typing import Any
@@ -104,7 +104,7 @@ def _of_nothing(work: Work, step: Step, place: str) -> _Made:
 _MAKERS = {"archived": _of_backup, "running": _of_running, "salvaged": _salvaged, "empty": _of_nothing}
 
 
-def _restore(work: Work, step: Step, searched: dict[str, Any]) -> Iterator[Part]:
+def _restore(work: Work, step: Step, searched: Mapping[str, Any]) -> Iterator[Part]:
     """Hold the other members, copy their data, restore this member, and verify it.
 
     searched has the arguments with the file that still contains the member list.

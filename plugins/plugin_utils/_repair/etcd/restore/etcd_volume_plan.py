@@ -10,7 +10,7 @@ from ...._diagnose.etcd.etcd_volume import unmounted
 from ...._diagnose.rbac.rbac import started_empty
 from ...._inspect.etcd.etcd import EtcdFacts
 from ....model import Cluster, Finding, Node, facts_of
-from ...registry import Case, Planned, Refuse, StepKind, Undoing, register
+from ...registry import Case, Planned, Refuse, Restarts, StepKind, Undoing, Visits
 from ..etcd_args import peer_args
 from ..etcd_plan import plan_hold
 
@@ -55,17 +55,17 @@ def _effect(node: Node, args: Mapping[str, Any]) -> Node:
     return replace(node, etcd=None, apiserver=None, rbac=None, controllers=None, sections={**node.sections, **unknown})
 
 
-register(
-    StepKind(
-        "etcd_volume",
-        "etcd_hold",
-        5,
-        _plan,
-        _effect,
-        answers=(Case("etcd.data_not_kept", when=lambda finding, node, cluster: unmounted(node) is not None),),
-        leads_to=("kubelet", "etcd", "apiserver", "rbac", "controllers"),
-        undo=Undoing("never", "etcd would start without its data again"),
-        doc="""Let an etcd that has its data only inside its container return to its volume.
+StepKind(
+    "etcd_volume",
+    "etcd_hold",
+    5,
+    _plan,
+    _effect,
+    answers=(Case("etcd.data_not_kept", when=lambda finding, node, cluster: unmounted(node) is not None),),
+    restarts=Restarts("kubelet"),
+    visits=Visits(own=("kubelet", "etcd", "apiserver", "rbac", "controllers"), everyone=("controllers",)),
+    undo=Undoing("never", "etcd would start without its data again"),
+    doc="""Let an etcd that has its data only inside its container return to its volume.
 
 Saves a verified snapshot of what it has, stops it and the API server, and sets C(--data-dir) to the path of its volume.
 A later phase starts it if the data there is usable; otherwise it offers the best copy that it finds.
@@ -73,5 +73,4 @@ A later phase starts it if the data there is usable; otherwise it offers the bes
 Refused if the running etcd has newer data than the volume, and is not a new, empty cluster. Needs the consent
 C(etcd.data_not_kept).
 """,
-    )
-)
+).register()

@@ -9,7 +9,7 @@ from typing import Any
 from ...._diagnose.file_owners import leaked
 from ...._inspect.kubelet.kubelet import KubeletFacts
 from ....model import Cluster, Finding, Node, facts_of
-from ...registry import Planned, StepKind, Undoing, register
+from ...registry import Planned, StepKind, Undoing
 from ..kubelet_start_plan import moved
 
 __all__: list[str] = []
@@ -27,23 +27,21 @@ def effect_admin(node: Node, args: Mapping[str, Any]) -> Node:
     return replace(node, kubelet=replace(facts_of(node, KubeletFacts), admin_credentials=()))
 
 
-register(
-    StepKind(
-        "kubelet_admin_credential",
-        "kubelet",
-        40,
-        plan_admin,
-        effect_admin,
-        answers=("kubelet.embedded_admin_credential",),
-        scripts="kubelet_lib.sh kubelet_admin_credential.sh",
-        moves=moved("paths"),
-        undo=Undoing("never", "it removed an administrator's key from the files of a kubelet"),
-        doc="""Move cluster-admin credentials out of the kubelet's files.
+StepKind(
+    "kubelet_admin_credential",
+    "kubelet",
+    40,
+    plan_admin,
+    effect_admin,
+    answers=("kubelet.embedded_admin_credential",),
+    scripts="kubelet_lib.sh kubelet_admin_credential.sh",
+    moves=moved("paths"),
+    undo=Undoing("never", "it removed an administrator's key from the files of a kubelet"),
+    doc="""Move cluster-admin credentials out of the kubelet's files.
 
 Moves certificates of C(system:masters) or C(kubeadm:cluster-admins) and their keys from the kubelet's certificate
 directory to the backup directory of the run on that node.
 
 They are listed in the result. Treat them as leaked.
 """,
-    )
-)
+).register()

@@ -6,7 +6,7 @@ import base64
 import hashlib
 import json
 import time
-from collections.abc import Collection, Iterator
+from collections.abc import Collection, Iterator, Mapping
 from contextlib import suppress
 from dataclasses import dataclass
 from datetime import datetime, timezone
@@ -57,7 +57,7 @@ def apply(work: Work, step: Step) -> Iterator[Part]:
     yield work.outcome(work.pipe("kubelet_lib.sh kubelet_serving_prove.sh", proven), title)
 
 
-def _ask_again(work: Work, args: dict[str, Any], title: str, seen: Collection[str]) -> tuple[ServingRequest, str]:
+def _ask_again(work: Work, args: Mapping[str, Any], title: str, seen: Collection[str]) -> tuple[ServingRequest, str]:
     """Wait for a new approvable CSR, and return it parsed and as JSON. Refuse if none comes."""
     until = time.monotonic() + _PATIENCE
     while (asked := _ask(work, {**args, "began": 0}, title, seen)).request is None:
@@ -68,7 +68,7 @@ def _ask_again(work: Work, args: dict[str, Any], title: str, seen: Collection[st
     return asked.request, asked.line
 
 
-def _ask(work: Work, args: dict[str, Any], title: str, seen: Collection[str] = (), name: str = "") -> _Pending:
+def _ask(work: Work, args: Mapping[str, Any], title: str, seen: Collection[str] = (), name: str = "") -> _Pending:
     """Read the kubelet's pending CSRs, or only the one called `name`, and choose the one to approve."""
     sent = {**args["api"], "node_name": args["node_name"], "name": name}
     answer = work.pipe("api.sh x509.sh admin.sh list.sh rows.sh kubelet_serving_ask.sh", sent, at=args["asker"])
@@ -86,7 +86,7 @@ def _ask(work: Work, args: dict[str, Any], title: str, seen: Collection[str] = (
     return _Pending(chosen, line, frozenset(r.name for r in requests), why)
 
 
-def _approve(work: Work, title: str, args: dict[str, Any], request: ServingRequest, line: str) -> Part:
+def _approve(work: Work, title: str, args: Mapping[str, Any], request: ServingRequest, line: str) -> Part:
     why = objection(request, _expected(args))  # checked again directly before it is approved
     if why:
         raise StepRefused("request", f"{request.name}: {why}")
@@ -102,12 +102,12 @@ def _approve(work: Work, title: str, args: dict[str, Any], request: ServingReque
     return work.outcome(answer, title)
 
 
-def _args_of(args: dict[str, Any]) -> dict[str, Any]:
+def _args_of(args: Mapping[str, Any]) -> dict[str, Any]:
     """Return the arguments for the scripts on the node, without those for the API server."""
     return {name: value for name, value in args.items() if name != "api"}
 
 
-def _expected(args: dict[str, Any]) -> Expected:
+def _expected(args: Mapping[str, Any]) -> Expected:
     """Return the node name, DNS names and addresses that a request is checked against."""
     return Expected(str(args["node_name"]), tuple(args["names"]), tuple(args["addresses"]))
 

@@ -13,7 +13,7 @@ from ...._inspect.kubelet.kubelet import KubeletFacts
 from ....model import Cluster, Finding, Node, facts_of
 from ...apiserver.apiserver_plan import asking_args
 from ...lists import need_lists
-from ...registry import Planned, Refuse, StepKind, Undoing, register
+from ...registry import Planned, Refuse, Restarts, StepKind, Undoing
 from ..kubelet_start_plan import NO_RESTART, plan_start
 
 __all__: list[str] = []
@@ -89,18 +89,18 @@ def _reading_master(node: Node, cluster: Cluster) -> Node | None:
 
 
 # Before the start: the kubelet does not start if only the certificate or only the key exists.
-register(
-    StepKind(
-        "kubelet_serving",
-        "kubelet",
-        60,
-        _plan_own,
-        answers=("kubelet.serving_cert_near_expiry", "kubelet.serving_cert_unusable"),
-        scripts="kubelet_lib.sh kubelet_serving.sh",
-        signs=True,
-        moves=_own_pair,
-        undo=Undoing("never", "the earlier certificate was not valid"),
-        doc="""Let a kubelet create a new self-signed serving certificate.
+StepKind(
+    "kubelet_serving",
+    "kubelet",
+    60,
+    _plan_own,
+    answers=("kubelet.serving_cert_near_expiry", "kubelet.serving_cert_unusable"),
+    scripts="kubelet_lib.sh kubelet_serving.sh",
+    signs=True,
+    moves=_own_pair,
+    restarts=Restarts("kubelet"),
+    undo=Undoing("never", "the earlier certificate was not valid"),
+    doc="""Let a kubelet create a new self-signed serving certificate.
 
 The kubelet creates this certificate at its first start, valid for one year, and does not renew it while the file
 exists.
@@ -112,23 +112,21 @@ files are restored and the kubelet is restarted.
 If the kubelet is not running, the files are only moved away; M(kuberevive.cluster.kubelet_start) starts it. Pods are
 not affected.
 """,
-    )
-)
-register(
-    StepKind(
-        "kubelet_serving_approve",
-        "kubelet_serving",
-        10,
-        _plan_approve,
-        answers=("kubelet.serving_csr_pending",),
-        signs=True,
-        undo=Undoing("never", "a signed certificate cannot be withdrawn"),
-        doc="""Approve a kubelet's CSR for a serving certificate.
+).register()
+StepKind(
+    "kubelet_serving_approve",
+    "kubelet_serving",
+    10,
+    _plan_approve,
+    answers=("kubelet.serving_csr_pending",),
+    signs=True,
+    restarts=Restarts("kubelet", when=lambda args: not args.get("request")),
+    undo=Undoing("never", "a signed certificate cannot be withdrawn"),
+    doc="""Approve a kubelet's CSR for a serving certificate.
 
 Approves the newest CSR of this node if all its names and addresses belong to the node, and verifies with a TLS
 handshake that the kubelet serves the new certificate.
 
 If the kubelet has no pending CSR, it is restarted to create one.
 """,
-    ),
-)
+).register()

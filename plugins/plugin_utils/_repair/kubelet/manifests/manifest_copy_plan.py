@@ -13,7 +13,15 @@ from ....model import Cluster, Finding, Node, facts_of
 from ...apiserver.apiserver_plan import asking_args, kubelet_reset_args, refuse_if_last_keys
 from ...etcd.etcd_args import member_of
 from ...pki.trust.keys_reload_plan import quorum_args
-from ...registry import Case, Planned, Refuse, StepKind, Undoing, critical, register
+from ...registry import (
+    Case,
+    Planned,
+    Refuse,
+    Restarts,
+    StepKind,
+    Undoing,
+    critical,
+)
 
 __all__: list[str] = []
 
@@ -74,18 +82,18 @@ def _effect(node: Node, args: Mapping[str, Any]) -> Node:
     return replace(node, kubelet=replace(kubelet, pods=tuple(pod for pod in kubelet.pods if pod.path not in gone)))
 
 
-register(
-    StepKind(
-        "manifest_copy_remove",
-        "apiserver",
-        4,
-        _plan,
-        _effect,
-        answers=("kubelet.manifest_shadowed",),
-        limit=900,
-        alone=True,
-        undo=Undoing("never", "the kubelet would run the copy again; it is in the backup directory"),
-        doc="""Move copies of the manifests of the control plane out of the manifests directory.
+StepKind(
+    "manifest_copy_remove",
+    "apiserver",
+    4,
+    _plan,
+    _effect,
+    answers=("kubelet.manifest_shadowed",),
+    limit=900,
+    alone=True,
+    restarts=Restarts(lambda args: [each["component"] for each in args["pods"]]),
+    undo=Undoing("never", "the kubelet would run the copy again; it is in the backup directory"),
+    doc="""Move copies of the manifests of the control plane out of the manifests directory.
 
 The kubelet reads every file in that directory whose name does not start with a dot. Of two files for one pod, it runs
 the last one in alphabetical order, which is usually the backup.
@@ -97,8 +105,7 @@ same data and image.
 If the component runs from the copy, this needs the consent C(kubelet.manifest_shadowed): changes that were made long
 ago take effect.
 """,
-    )
-)
+).register()
 
 
 def _plan_undo(node: Node, cluster: Cluster, findings: tuple[Finding, ...]) -> Planned:
@@ -125,18 +132,17 @@ def _effect_undo(node: Node, args: Mapping[str, Any]) -> Node:
     return replace(node, kubelet=replace(kubelet, pods=pods, needs=replace(kubelet.needs, errors=())))
 
 
-register(
-    StepKind(
-        "upgrade_undo",
-        "kubelet",
-        3,
-        _plan_undo,
-        _effect_undo,
-        answers=(Case("kubelet.upgrade_unfinished", when=critical),),
-        scripts="api.sh upgrade_undo.sh",
-        precheck="api.sh upgrade_undo.sh",
-        undo=Undoing("if_named", "the component would not start", stops=True),
-        doc="""Restore the manifests from before an interrupted upgrade.
+StepKind(
+    "upgrade_undo",
+    "kubelet",
+    3,
+    _plan_undo,
+    _effect_undo,
+    answers=(Case("kubelet.upgrade_unfinished", when=critical),),
+    scripts="api.sh upgrade_undo.sh",
+    precheck="api.sh upgrade_undo.sh",
+    undo=Undoing("if_named", "the component would not start", stops=True),
+    doc="""Restore the manifests from before an interrupted upgrade.
 
 Only for components whose new image is not on the node, so that the new version has never run there. That does not
 follow if other images of the control plane are missing as well. The manifests come from the newest
@@ -145,5 +151,4 @@ got no further, and all other members have the old version.
 
 Needs the consent C(kubelet.upgrade_undo).
 """,
-    )
-)
+).register()

@@ -22,7 +22,14 @@ from ...._inspect.text.manifests import address_pattern
 from ....model import Cluster, Finding, Node
 from ...edits.hand_written import main_file, need_consent
 from ...etcd.etcd_args import peer_args
-from ...registry import Case, Planned, Refuse, StepKind, Undoing, critical, register
+from ...registry import (
+    Case,
+    Planned,
+    Refuse,
+    StepKind,
+    Undoing,
+    critical,
+)
 
 __all__ = ["for_this_node"]
 
@@ -272,20 +279,19 @@ def _effect(node: Node, args: Mapping[str, Any]) -> Node:
     return node
 
 
-register(
-    StepKind(
-        "manifest_restore",
-        "kubelet",
-        0,
-        _plan,
-        _effect,
-        answers=(
-            "apiserver.manifest_broken",
-            Case("etcd.manifest_broken", when=critical),
-            "controllers.manifest_broken",
-        ),
-        undo=Undoing("never", "the kubelet would stop a component of the control plane"),
-        doc="""Recreate static pod manifests of the control plane.
+StepKind(
+    "manifest_restore",
+    "kubelet",
+    0,
+    _plan,
+    _effect,
+    answers=(
+        "apiserver.manifest_broken",
+        Case("etcd.manifest_broken", when=critical),
+        "controllers.manifest_broken",
+    ),
+    undo=Undoing("never", "the kubelet would stop a component of the control plane"),
+    doc="""Recreate static pod manifests of the control plane.
 
 Copies a missing, empty or damaged manifest from another control plane node of the same version, with the address and
 the name of this one. Refused if these nodes differ in its flags, or if it names other addresses of theirs. Refused for
@@ -302,5 +308,4 @@ encrypted and the manifest would not decrypt them.
 A manifest that is missing may have been moved away on purpose, which is how a static pod is stopped. So this needs the
 consent C(kubelet.manifest_missing).
 """,
-    )
-)
+).register()

@@ -19,7 +19,7 @@ from ...._inspect.pki.pki import PkiFacts
 from ....codec import from_plain, to_plain
 from ....model import Cluster, Finding, Node, facts_of
 from ...rbac.rbac_plan import admin_args
-from ...registry import Case, Planned, Refuse, StepKind, Undoing, register
+from ...registry import AFTER_KEYS, Case, Planned, Refuse, StepKind, Undoing, Visits
 from .keys_reload_plan import READERS, with_unloaded
 
 __all__: list[str] = []
@@ -99,18 +99,18 @@ def _renewed(node: Node, args: Mapping[str, Any]) -> Node:
     return with_mark(node, args.get("mark", ""))
 
 
-register(
-    StepKind(
-        "ca_renew",
-        "pki_identity",
-        20,
-        _plan_renew,
-        _renewed,
-        answers=(Case("pki.ca_expired", when=_is_first), Case("pki.ca_near_expiry", when=_is_first)),
-        limit=120,
-        signs=True,
-        undo=Undoing("never", "the new certificate is valid wherever the old one was"),
-        doc="""Renew the certificate of a CA that has expired or soon will, with the same key and subject.
+StepKind(
+    "ca_renew",
+    "pki_identity",
+    20,
+    _plan_renew,
+    _renewed,
+    answers=(Case("pki.ca_expired", when=_is_first), Case("pki.ca_near_expiry", when=_is_first)),
+    limit=120,
+    signs=True,
+    visits=Visits(everyone=AFTER_KEYS),
+    undo=Undoing("never", "the new certificate is valid wherever the old one was"),
+    doc="""Renew the certificate of a CA that has expired or soon will, with the same key and subject.
 
 Everything that the CA has signed stays valid, and the old and the new certificate can be used side by side until the
 old one expires. The ConfigMap C(cluster-info) gets the new one. M(kuberevive.cluster.ca_update) then gives it to all
@@ -122,8 +122,7 @@ Needs the consent C(pki.ca_renew_same_key). Refused for a CA that another CA has
 Kubeconfigs outside the nodes need the new certificate, and pods that use the API must be restarted, before the old one
 expires.
 """,
-    )
-)
+).register()
 
 
 # ca_update
@@ -185,18 +184,17 @@ def _updated(node: Node, args: Mapping[str, Any]) -> Node:
     return node
 
 
-register(
-    StepKind(
-        "ca_update",
-        "pki_trust",
-        10,
-        _plan_update,
-        _updated,
-        answers=("pki.ca_copy_differs", "pki.ca_copy_outdated"),
-        limit=120,
-        leads_to=("pki", "kubelet", "etcd", "apiserver", "controllers"),
-        undo=Undoing("never", "the earlier certificate was not the current one of the cluster's CA"),
-        doc="""Put the current certificate of a CA into the files and kubeconfigs of a node.
+StepKind(
+    "ca_update",
+    "pki_trust",
+    10,
+    _plan_update,
+    _updated,
+    answers=("pki.ca_copy_differs", "pki.ca_copy_outdated"),
+    limit=120,
+    visits=Visits(own=("pki", "kubelet", "etcd", "apiserver", "controllers")),
+    undo=Undoing("never", "the earlier certificate was not the current one of the cluster's CA"),
+    doc="""Put the current certificate of a CA into the files and kubeconfigs of a node.
 
 Replaces the CA of another cluster, and, with the consent C(pki.ca_renew_same_key), a certificate that expires soon
 although the CA was renewed. All else in a kubeconfig stays as it is. A worker is only changed if its kubelet has a
@@ -204,5 +202,4 @@ certificate from the cluster's CA.
 
 Later phases restart the components that have loaded the old certificate.
 """,
-    )
-)
+).register()

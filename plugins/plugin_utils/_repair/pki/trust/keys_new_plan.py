@@ -14,7 +14,7 @@ from ...._diagnose.unfinished import NEW_KEYS, with_mark
 from ....codec import to_plain
 from ....model import Cluster, Finding, Node
 from ...etcd.etcd_start import unheld, unheld_of_etcd
-from ...registry import Case, Planned, Refuse, StepKind, Undoing, register
+from ...registry import AFTER_KEYS, Case, Planned, Refuse, StepKind, Undoing, Visits
 from .keys_reload_plan import READERS
 from .keys_restore_plan import beyond_restore
 
@@ -92,21 +92,21 @@ def _effect(node: Node, args: Mapping[str, Any]) -> Node:
     return with_mark(node, NEW_KEYS)
 
 
-register(
-    StepKind(
-        "keys_new",
-        "pki_identity",
-        5,
-        _plan,
-        _effect,
-        answers=tuple(
-            Case(code, when=_is_due)
-            for code in ("pki.ca_differs", "pki.account_key_lost", "pki.shared_key_damaged", "pki.ca_missing")
-        ),
-        limit=120,
-        signs=True,
-        undo=Undoing("never", "the nodes and pods have certificates and tokens from the new keys"),
-        doc="""Move the cluster to new CAs and service account keys.
+StepKind(
+    "keys_new",
+    "pki_identity",
+    5,
+    _plan,
+    _effect,
+    answers=tuple(
+        Case(code, when=_is_due)
+        for code in ("pki.ca_differs", "pki.account_key_lost", "pki.shared_key_damaged", "pki.ca_missing")
+    ),
+    limit=120,
+    signs=True,
+    visits=Visits(everyone=AFTER_KEYS),
+    undo=Undoing("never", "the nodes and pods have certificates and tokens from the new keys"),
+    doc="""Move the cluster to new CAs and service account keys.
 
 For keys that were made anew on all control plane nodes, or that are lost everywhere. A lost one is generated in the
 memory of the control machine, and given to all control plane nodes. What is left of the earlier files is backed up.
@@ -118,5 +118,4 @@ continue it.
 Needs the consent C(pki.new_keys). Refused with C(--limit), and if the keys of a control plane node could not be read.
 Kubeconfigs and tokens outside the nodes stop working.
 """,
-    )
-)
+).register()

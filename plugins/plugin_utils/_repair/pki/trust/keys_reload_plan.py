@@ -18,7 +18,7 @@ from ...apiserver.apiserver_plan import restart_args
 from ...etcd.etcd_args import member_of, peer_args
 from ...etcd.etcd_start import unheld, unheld_of_etcd
 from ...kubelet.kubelet_start_plan import plan_own_start
-from ...registry import Case, Planned, Refuse, StepKind, Undoing, register
+from ...registry import Case, Planned, Refuse, Restarts, StepKind, Undoing
 
 __all__ = ["READERS", "quorum_args", "with_unloaded"]
 
@@ -64,17 +64,17 @@ def _plan_etcd(node: Node, cluster: Cluster, findings: tuple[Finding, ...]) -> P
     )
 
 
-register(
-    StepKind(
-        "etcd_restart",
-        "etcd",
-        1,
-        _plan_etcd,
-        lambda node, args: with_loaded(node, ("etcd",)),
-        answers=(Case("pki.keys_not_loaded", when=has_not_loaded("etcd")),),
-        alone=True,
-        undo=Undoing("needless"),
-        doc="""Restart an etcd member whose CA was replaced.
+StepKind(
+    "etcd_restart",
+    "etcd",
+    1,
+    _plan_etcd,
+    lambda node, args: with_loaded(node, ("etcd",)),
+    answers=(Case("pki.keys_not_loaded", when=has_not_loaded("etcd")),),
+    alone=True,
+    restarts=Restarts(lambda args: args["components"]),
+    undo=Undoing("needless"),
+    doc="""Restart an etcd member whose CA was replaced.
 
 etcd reads its CA only at its start. A member that serves is only stopped if the others have a quorum without it, which
 linearizable reads confirm immediately before. Waits until it serves again.
@@ -82,8 +82,7 @@ linearizable reads confirm immediately before. Waits until it serves again.
 One or two members cannot spare any, so they are only restarted with the consent C(pki.ca_renew_same_key) or
 C(pki.new_keys).
 """,
-    )
-)
+).register()
 
 
 def _plan_kubelet(node: Node, cluster: Cluster, findings: tuple[Finding, ...]) -> Planned:
@@ -96,24 +95,23 @@ def _plan_kubelet(node: Node, cluster: Cluster, findings: tuple[Finding, ...]) -
     return Planned("restart the kubelet, so that it loads the CA", args)
 
 
-register(
-    StepKind(
-        "kubelet_reload",
-        "kubelet",
-        95,
-        _plan_kubelet,
-        lambda node, args: with_loaded(node, ("kubelet",)),
-        answers=(Case("pki.keys_not_loaded", when=has_not_loaded("kubelet")),),
-        scripts="kubelet_lib.sh kubelet_again.sh",
-        limit=300,
-        alone=True,
-        undo=Undoing("needless"),
-        doc="""Restart a kubelet whose CA was replaced.
+StepKind(
+    "kubelet_reload",
+    "kubelet",
+    95,
+    _plan_kubelet,
+    lambda node, args: with_loaded(node, ("kubelet",)),
+    answers=(Case("pki.keys_not_loaded", when=has_not_loaded("kubelet")),),
+    scripts="kubelet_lib.sh kubelet_again.sh",
+    limit=300,
+    alone=True,
+    restarts=Restarts("kubelet"),
+    undo=Undoing("needless"),
+    doc="""Restart a kubelet whose CA was replaced.
 
 The kubelet reads the CA in its kubeconfig only at its start. Containers keep running.
 """,
-    )
-)
+).register()
 
 
 def _plan_tokens(node: Node, cluster: Cluster, findings: tuple[Finding, ...]) -> Planned:
@@ -140,21 +138,20 @@ def _renewed(node: Node, args: Mapping[str, Any]) -> Node:
     return replace(node, pki=replace(facts, tokens=tuple(t for t in facts.tokens if t.path not in args["files"])))
 
 
-register(
-    StepKind(
-        "pod_tokens",
-        "controllers",
-        26,
-        _plan_tokens,
-        _renewed,
-        answers=(Case("pki.tokens_rejected", when=_has_projected),),
-        scripts="kubelet_lib.sh pod_tokens.sh",
-        limit=360,
-        undo=Undoing("needless"),
-        doc="""Renew the tokens of pods that a wrong service account key has signed.
+StepKind(
+    "pod_tokens",
+    "controllers",
+    26,
+    _plan_tokens,
+    _renewed,
+    answers=(Case("pki.tokens_rejected", when=_has_projected),),
+    scripts="kubelet_lib.sh pod_tokens.sh",
+    limit=360,
+    restarts=Restarts("kubelet"),
+    undo=Undoing("needless"),
+    doc="""Renew the tokens of pods that a wrong service account key has signed.
 
 Restarts the kubelet, which then requests new tokens, and waits until it has written them. Containers keep running.
 Clients built on client-go read the new token within a minute; others may need a restart.
 """,
-    )
-)
+).register()

@@ -21,7 +21,7 @@ from ...._inspect.records import FileFact
 from ....codec import from_plain, to_plain
 from ....model import Cluster, Finding, Node, facts_of
 from ...etcd.etcd_start import unheld, unheld_of_etcd
-from ...registry import Case, Planned, Refuse, StepKind, Undoing, register
+from ...registry import AFTER_KEYS, Case, Planned, Refuse, StepKind, Undoing, Visits
 from .keys_reload_plan import READERS, with_unloaded
 
 __all__ = ["beyond_restore"]
@@ -284,25 +284,25 @@ def _has_earlier_key(finding: Finding, node: Node, cluster: Cluster) -> bool:
     return node.is_master and bool(_earlier_account_key(node, cluster))
 
 
-register(
-    StepKind(
-        "keys_restore",
-        "pki_identity",
-        10,
-        _plan,
-        _effect,
-        answers=(
-            "pki.ca_differs",
-            "pki.account_key_differs",
-            "pki.shared_key_damaged",
-            Case("pki.ca_missing", when=_is_unusable),
-            Case("pki.account_key_lost", when=_has_earlier_key),
-        ),
-        limit=120,
-        undo=Undoing(
-            "never", "the earlier keys were damaged or not those of the cluster; they are in the backup directory"
-        ),
-        doc="""Restore the CAs and service account keys of the cluster on a control plane node.
+StepKind(
+    "keys_restore",
+    "pki_identity",
+    10,
+    _plan,
+    _effect,
+    answers=(
+        "pki.ca_differs",
+        "pki.account_key_differs",
+        "pki.shared_key_damaged",
+        Case("pki.ca_missing", when=_is_unusable),
+        Case("pki.account_key_lost", when=_has_earlier_key),
+    ),
+    limit=120,
+    visits=Visits(everyone=AFTER_KEYS),
+    undo=Undoing(
+        "never", "the earlier keys were damaged or not those of the cluster; they are in the backup directory"
+    ),
+    doc="""Restore the CAs and service account keys of the cluster on a control plane node.
 
 Copies a missing, damaged or wrong certificate or key from another control plane node. It is encrypted on the way, and
 only written if it has the public key that was judged to be right. A node that has no CA key, and needs none, does not
@@ -318,5 +318,4 @@ C(pki.keys_from=HOST) must name a node with the right ones. Refused during a rot
 
 Later phases renew the certificates that a wrong CA has signed, and restart the components that have loaded a wrong key.
 """,
-    )
-)
+).register()
