@@ -120,8 +120,9 @@ kr_bulk_watch() {
   until kr_wait_on kr_bulk_further "$3" "$KR_STALL" "$2" kr_bulk_ended; do
     [ "$kr_best" -eq 0 ] || KR_BULK_BEST=$kr_best
     kr_bulk_is_busy && continue
+    # The subshell is killed first: if it outlived one of its children, it could end with 0.
     # shellcheck disable=SC2046 # a list of pids
-    kill -KILL $(kr_below "$KR_BULK") "$KR_BULK"
+    kill -KILL "$KR_BULK" $(kr_below "$KR_BULK")
     exit 124
   done
 }

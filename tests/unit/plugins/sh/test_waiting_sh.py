@@ -57,6 +57,12 @@ def test_a_command_that_stalls_is_ended_with_all_its_processes(shell, tmp_path):
     assert run(shell, tmp_path, words).lines == ["it made no progress for 1 s"]
 
 
+def test_a_stalled_command_cannot_succeed_while_its_processes_are_killed(shell, tmp_path):
+    slow_kill = 'kill() { kr_s=$1; shift; for kr_p; do command kill "$kr_s" "$kr_p"; sleep 0.2; done; }'
+    words = f'KR_STALL=1\n{slow_kill}\nkr_stuck() {{ sleep 600; :; }}\nkr_bulk copy 1 kr_stuck; kr_note "$?"'
+    assert run(shell, tmp_path, words).lines == ["124"]
+
+
 def test_a_command_that_is_killed_by_somebody_else_has_not_stalled(shell, tmp_path):
     words = """kr_bulk copy 1 sh -c 'kill -KILL $$'; kr_note "$?" """
     assert run(shell, tmp_path, words).lines == ["137"]
