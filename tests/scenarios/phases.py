@@ -16,6 +16,7 @@ from scenarios.leaks import disguises, encryption_keys, tokens, watched
 from scenarios.meanwhile import meanwhile
 from scenarios.moved import follow, home
 from scenarios.nodes import ask, ballast, digest, journals, key_material
+from scenarios.roles import apply_roles
 from scenarios.runs import Run, lab, lab_up, play
 from scenarios.story import Story, of_this_process
 from scenarios.undo import undo
@@ -121,6 +122,7 @@ def converge(story: Story) -> bool:
                 _interrupt(story)
             kill_at_random(story)
             _try_snapshots(story)
+            apply_roles(story)
         with served(story, story.served and first) as tallies, meanwhile(story, first):
             run = _run(story, number, debug)
         if story.asks and first:

@@ -61,7 +61,7 @@ def recap(text: str) -> dict[str, dict[str, int]]:
 
 def play(
     story: Story,
-    playbook: str,
+    playbook: str | Path,
     name: str,
     *arguments: str,
     inventory: Path | None = None,
@@ -96,7 +96,12 @@ def report_of(story: Story, name: str) -> dict[str, Any]:
 
 
 def command(
-    story: Story, playbook: str, folder: Path, *arguments: str, inventory: Path | None = None, debug: bool = False
+    story: Story,
+    playbook: str | Path,
+    folder: Path,
+    *arguments: str,
+    inventory: Path | None = None,
+    debug: bool = False,
 ) -> list[str]:
     """What the operator types; the report goes into the folder."""
     addresses = {name: node_address(story, name) for name in story.moved}
@@ -107,7 +112,8 @@ def command(
     }
     settings |= {**backup_settings(story), **story.settings}
     argv = [str(ROOT / ".venv/bin/ansible-playbook"), "-i", str(inventory or story.inventory)]
-    return [*argv, f"playbooks/{playbook}.yml", "-e", json.dumps(settings), *(_TALKATIVE if debug else ()), *arguments]
+    file = str(playbook) if isinstance(playbook, Path) else f"playbooks/{playbook}.yml"
+    return [*argv, file, "-e", json.dumps(settings), *(_TALKATIVE if debug else ()), *arguments]
 
 
 def environment(debug: bool = False) -> dict[str, str]:

@@ -47,6 +47,8 @@ class Story:
     # nodes that a fault gave another address: the operator has written it into the inventory
     moved: tuple[str, ...] = ()
     settle: int = 15  # seconds the broken cluster gets before it is looked at
+    # Roles that are applied alone before the playbook: role, fault, at (its node), works (sh that the fault fails).
+    roles: tuple[dict[str, str], ...] = ()
     playbook: str = "recover-power-loss"
     allow: tuple[str, ...] = ()  # {m3} is the address of that node, if it has moved; {backup} the time of the backup
     # Consents that the repair must ask for at its end, each with the patterns of its list. A further run gets them.
@@ -178,7 +180,7 @@ def read_story(path: Path) -> Story:
         raise ValueError(f"{path}: unknown {', '.join(sorted(unknown))}; known: {', '.join(sorted(known))}")
     for pairs in ("finds", "steps", "fails", "leaves"):
         raw[pairs] = frozenset((word, host) for word, hosts in raw.get(pairs, {}).items() for host in hosts)
-    for parts in ("breaks", "off", "moved", "allow", "follows", "also", "beside", "changes", "shows"):
+    for parts in ("breaks", "off", "moved", "allow", "follows", "also", "beside", "changes", "shows", "roles"):
         raw[parts] = tuple(raw.get(parts, ()))
     raw["backup"] = tuple(raw["backup"]) if "backup" in raw else None
     raw["prove"] = tuple((str(p["at"]), str(p["sh"])) for p in raw.get("prove", ()))

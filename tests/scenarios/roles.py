@@ -1,0 +1,33 @@
+"""Applies roles alone, each with the play that its README shows."""
+
+from __future__ import annotations
+
+import re
+
+from scenarios.nodes import succeeds
+from scenarios.runs import lab, play
+from scenarios.story import ROOT, Story
+
+__all__ = ["apply_roles", "readme_play"]
+
+
+def readme_play(role: str) -> str:
+    """Return the play below "Use it alone" in the role's README, or "" if there is no such section."""
+    readme = (ROOT / "roles" / role / "README.md").read_text(encoding="utf-8")
+    found = re.search(r"^## Use it alone\n.*?^```yaml\n(.*?)^```", readme, re.MULTILINE | re.DOTALL)
+    return found[1] if found else ""
+
+
+def apply_roles(story: Story) -> None:
+    """Inject each role's fault, and check that the role repairs it and is idempotent."""
+    for each in story.roles:
+        role, node = each["role"], each["at"]
+        playbook = story.out / f"{role}.yml"
+        playbook.write_text(readme_play(role), encoding="utf-8")
+        lab("break", "--name", story.lab, each["fault"], "--on", node)
+        assert not succeeds(story, node, each["works"]), f"{each['fault']} has broken nothing"
+        first = play(story, playbook, f"{role}-1")
+        assert (first.rc, first.changed > 0) == (0, True), f"the role {role} has failed or done nothing:\n{first.text}"
+        assert succeeds(story, node, each["works"]), f"the role {role} has not repaired the fault:\n{first.text}"
+        second = play(story, playbook, f"{role}-2")
+        assert (second.rc, second.changed) == (0, 0), f"the role {role} is not idempotent:\n{second.text}"
