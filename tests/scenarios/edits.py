@@ -8,22 +8,19 @@ product. Prints a row for each edit, and the totals; docs/testing.md explains th
 
 from __future__ import annotations
 
-import argparse
 import random
 import re
 import shlex
-from collections.abc import Iterator, Sequence
-from concurrent.futures import ThreadPoolExecutor
-from dataclasses import dataclass
 from typing import Any
 
 from scenarios.nodes import ask, succeeds
 from scenarios.recovery import is_kept, on_a_lab, repaired
 from scenarios.runs import play
+from scenarios.seeded import Outcome, main
 from scenarios.slips import TARGETS, Edit, Target, edited
 from scenarios.story import Story
 
-__all__ = ["COUNT", "Outcome", "played", "totals"]
+__all__ = ["COUNT", "outcome_of"]
 
 COUNT = 40
 # The kubelet reads manifests every 20 seconds, and a pod has 30 to end. If it never ends, the edit has not replaced it.
@@ -44,34 +41,8 @@ exit 1
 """
 
 
-@dataclass(frozen=True)
-class Outcome:
-    """What became of one edit."""
-
-    number: int
-    where: str
-    how: str
-    is_broken: bool
-    first: str = ""  # finding of the diagnosis
-    is_called_healthy: bool = False
-    is_named: bool = False  # by the first finding: the file, and the line or the key
-    is_repaired: bool = False  # exit code 0, a new pod starts, and the data is kept
-
-    def row(self) -> str:
-        """For a terminal."""
-        said = ("called HEALTHY" if self.is_called_healthy else "named" if self.is_named else "NOT named",)
-        said += ("repaired" if self.is_repaired else "NOT repaired",)
-        result = f"{', '.join(said)}\n     {self.first}" if self.is_broken else "harmless"
-        return f"{self.number:2} {self.where}, {self.how}: {result}"
-
-
-def played(seed: int, numbers: Sequence[int] = range(1, COUNT + 1), labs: int = 3) -> Iterator[Outcome]:
-    """On so many labs at once."""
-    with ThreadPoolExecutor(labs) as pool:
-        yield from pool.map(lambda number: _outcome(seed, number), numbers)
-
-
-def _outcome(seed: int, number: int) -> Outcome:
+def outcome_of(seed: int, number: int) -> Outcome:
+    """Play one edit on a new cluster."""
     chance = random.Random(f"{seed}/{number}")
     target = TARGETS[number % len(TARGETS)]
     node = chance.choice(target.nodes)
@@ -122,30 +93,5 @@ def _names(finding: dict[str, Any], target: Target, edit: Edit) -> bool:
     return (file in said or is_manifest) and (has_key or not set(lines).isdisjoint(edit.lines))
 
 
-def totals(outcomes: Sequence[Outcome]) -> dict[str, int]:
-    """All but the first count only the edits that broke something."""
-    broken = [each for each in outcomes if each.is_broken]
-    return {
-        "edits": len(outcomes),
-        "broken": len(broken),
-        "called healthy": sum(each.is_called_healthy for each in broken),
-        "named": sum(each.is_named for each in broken),
-        "repaired": sum(each.is_repaired for each in broken),
-    }
-
-
-def _main() -> None:
-    parser = argparse.ArgumentParser(description=__doc__, formatter_class=argparse.RawDescriptionHelpFormatter)
-    parser.add_argument("numbers", nargs="*", type=int, default=range(1, COUNT + 1))
-    parser.add_argument("--seed", type=int, default=1)
-    parser.add_argument("--labs", type=int, default=3, help="how many run at once")
-    given = parser.parse_args()
-    outcomes = []
-    for outcome in played(given.seed, given.numbers, given.labs):
-        print(outcome.row(), flush=True)
-        outcomes.append(outcome)
-    print(", ".join(f"{count} {what}" for what, count in totals(outcomes).items()))
-
-
 if __name__ == "__main__":
-    _main()
+    main(outcome_of, COUNT, __doc__)

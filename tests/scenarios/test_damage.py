@@ -1,4 +1,4 @@
-"""Damage that nobody chose: each control plane file in turn, wrong edits, and torn power cuts (docs/testing.md).
+"""Damage that nobody chose: each control plane file in turn, random changes, and torn power cuts (docs/testing.md).
 
 Only in make test-all, in its first shard, each on a lab of its own.
 """
@@ -7,7 +7,7 @@ from __future__ import annotations
 
 import pytest
 
-from scenarios import edits, files, torn_cuts
+from scenarios import data_plane, edits, files, seeded, torn_cuts
 from scenarios.recovery import ends_well
 from scenarios.story import is_first_shard_of_all
 
@@ -22,13 +22,14 @@ def test_no_damaged_file_is_missed() -> None:
     assert [cell for cell in cells if cell.result in ("missed", "failed")] == []
 
 
-def test_wrong_edits_are_named_and_taken_back() -> None:
-    outcomes = list(edits.played(seed=1))
-    count, rows = edits.totals(outcomes), "\n".join(each.row() for each in outcomes)
-    assert count["broken"] >= edits.COUNT / 2, rows
+@pytest.mark.parametrize(("series", "repaired"), [(edits, 0.8), (data_plane, 0.7)], ids=["edits", "data plane"])
+def test_random_changes_are_named_and_taken_back(series, repaired) -> None:
+    outcomes = list(seeded.played(series.outcome_of, 1, range(1, series.COUNT + 1)))
+    count, rows = seeded.totals(outcomes), "\n".join(each.row() for each in outcomes)
+    assert count["broken"] >= series.COUNT / 2, rows
     assert count["called healthy"] == 0, rows
     assert count["named"] >= 0.9 * count["broken"], rows
-    assert count["repaired"] >= 0.8 * count["broken"], rows
+    assert count["repaired"] >= repaired * count["broken"], rows
 
 
 @pytest.mark.parametrize(("profile", "seed", "masters"), _SEEDS)
