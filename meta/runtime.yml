@@ -79,6 +79,7 @@ plugin_routing:
     node_delete: {redirect: kuberevive.cluster.step}
     node_rebuild: {redirect: kuberevive.cluster.step}
     node_register: {redirect: kuberevive.cluster.step}
+    object_change: {redirect: kuberevive.cluster.step}
     pod_addresses: {redirect: kuberevive.cluster.step}
     pod_tokens: {redirect: kuberevive.cluster.step}
     proxy_server: {redirect: kuberevive.cluster.step}

@@ -158,6 +158,10 @@ CONSENTS: dict[str, str] = {
         "move a damaged state file away in which the kubelet may have stored the devices, CPUs or memory of running "
         "pods"
     ),
+    "object.change=OBJECT": (
+        "change, create or delete that object of the API as the diff shows, and replace the pods that read it. What "
+        "somebody meant the present value to do is lost. The change is taken back unless it helps"
+    ),
     "pki.admin_conf_missing": (
         "create admin.conf again on a control plane node, although somebody may have removed it on purpose"
     ),

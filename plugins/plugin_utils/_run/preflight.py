@@ -8,6 +8,7 @@ from contextlib import suppress
 
 from .._diagnose.node_gates import EXPECTED_DOWN, briefly, gone_consent
 from .._diagnose.nodes.backups import RESTORE
+from .._diagnose.object_edits import CHANGE
 from .._repair.consents import CONSENTS, removal_consent, removals
 from .._transport.time_factor import TIME_FACTOR
 from .groups import ROLES, hosts_of
@@ -123,6 +124,10 @@ def _consents(allow: Collection[str], groups: Mapping[str, Collection[str]]) -> 
                 found.append(
                     f"kuberevive_allow contains {name!r}: write {RESTORE} with the time in the name of the archive"
                 )
+            continue
+        if forms.get(word) == CHANGE:
+            if not re.fullmatch(r"[a-z]+(/[a-z0-9.:-]+){1,2}", value):
+                found.append(f"kuberevive_allow contains {name!r}: write {CHANGE} as KIND/NAME or KIND/NAMESPACE/NAME")
             continue
         named = re.fullmatch(_VALUES[forms[word].partition("=")[2]], value) if word in forms else None
         among: tuple[str, ...] = (

@@ -9,7 +9,7 @@ from dataclasses import dataclass, field
 from ..._inspect.pods.listed_pods import ListedPod
 from ..node_gates import briefly
 
-__all__ = ["REPLACE_PODS", "Choice", "Scope", "by_workload", "choose", "is_network_plugin", "obstacle"]
+__all__ = ["REPLACE_PODS", "Choice", "Scope", "by_workload", "choose", "is_network_plugin", "is_of_workload", "obstacle"]
 
 REPLACE_PODS = "addon.replace_pods"
 _OF_STORAGE = re.compile(r"/plugins_registry(/|$)|/kubelet/plugins(/|$)|^/dev(/fuse|/)?$")
@@ -25,6 +25,7 @@ class Scope:
     """The pods that a repair is about. A step has these fields in its argument "replaces"."""
 
     # proxy: kube-proxy. network: the network plugin of the node. ca: system pods that use the API. keys: all that do.
+    # given: all pods that the caller passes.
     what: str
     node: str = ""
     # Only pods that started before these epoch seconds, so a list that the operator has seen cannot grow. 0: all.
@@ -96,6 +97,11 @@ def is_network_plugin(pod: ListedPod) -> bool:
     return _is_node_agent(pod) and any(map(_OF_NETWORK.fullmatch, pod.host_paths))
 
 
+def is_of_workload(pod: ListedPod, workload: str) -> bool:
+    """Return whether the pod belongs to the Deployment or DaemonSet NAMESPACE/NAME."""
+    return f"{pod.namespace}/{pod.owner.rpartition('-')[0] if pod.kind == 'ReplicaSet' else pod.owner}" == workload
+
+
 def _is_node_agent(pod: ListedPod) -> bool:
     return pod.kind == "DaemonSet" and pod.has_host_network
 
@@ -108,6 +114,8 @@ def _is_in(pod: ListedPod, scope: Scope) -> bool:
     """Return whether the pod is in the scope of the replacement; static and terminating pods never are."""
     if pod.kind == "Node" or pod.is_ending or pod.started is None or 0 < scope.before <= pod.started:
         return False
+    if scope.what == "given":
+        return True
     if scope.what == "network":
         return pod.node == scope.node and is_network_plugin(pod)
     # The default account has no rights, so a pod with that account hardly uses the API.

@@ -46,11 +46,11 @@ def _plan_restore(node: Node, cluster: Cluster, findings: tuple[Finding, ...]) -
     )
 
 
-def check_all_included(cluster: Cluster) -> None:
+def check_all_included(cluster: Cluster, addon: str = "kube-proxy") -> None:
     """Refuse if --limit leaves out a node."""
     down = expected_down(cluster.settings)
     if any(n.outside for n in cluster.nodes) or any(n.name not in down for n in cluster.unseen):
-        raise Refuse("kube-proxy would be restarted on all nodes: run this without --limit")
+        raise Refuse(f"{addon} would be restarted on all nodes: run this without --limit")
 
 
 def _plan_finish(node: Node, cluster: Cluster, findings: tuple[Finding, ...]) -> Planned:

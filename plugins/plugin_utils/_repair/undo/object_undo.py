@@ -32,12 +32,14 @@ class ObjectChange:
     def fingerprints(self) -> tuple[str, str, str]:
         """Return the fingerprints (now, before, written). The last matches nothing if others recreated or shared it."""
         now, before, written = (_fingerprint(each) for each in (self.now, self.before, self.written))
-        is_other = self.now and self.now["metadata"]["uid"] != self.written["metadata"]["uid"]
+        is_other = self.now and self.written and self.now["metadata"]["uid"] != self.written["metadata"]["uid"]
         return now, before, "another" if is_other or self.is_shared else written
 
     @property
     def request(self) -> tuple[str, str]:
         """Return the method and body that undo the change. The API server rejects them if the object has changed."""
+        if not self.now:
+            return "POST", json.dumps(_content(self.before))
         same = {key: self.now["metadata"][key] for key in ("uid", "resourceVersion")}
         if not self.before:
             return "DELETE", json.dumps({"preconditions": same})

@@ -1,0 +1,98 @@
+"""Plan of the repair object_change."""
+
+from __future__ import annotations
+
+from collections.abc import Callable, Sequence
+from typing import TypedDict
+
+from ..._diagnose.apiserver.working_apiservers import serving
+from ..._diagnose.functions.functions import broken_by
+from ..._diagnose.object_edits import ObjectEdit
+from ...model import Cluster, Finding, Node
+from ..addons.addons_plan import check_all_included
+from ..rbac.rbac_plan import admin_args
+from ..registry import Case, Planned, Refuse, StepKind, Undoing
+
+__all__ = ["ChangeArgs", "Request"]
+
+# The code of a finding -> the edits that would remove the finding.
+_EDITS: dict[str, Callable[[Finding, Cluster], Sequence[ObjectEdit]]] = {}
+
+
+class Request(TypedDict):
+    """One ObjectEdit as plain values."""
+
+    path: str
+    # The method and the body.
+    forth: list[str]
+    back: list[str]
+    diff: list[str]
+    restarts: str
+    awaits: str
+    private: bool
+
+
+class ChangeArgs(TypedDict):
+    """The arguments of object_change."""
+
+    # The control plane node that sends the requests.
+    master: str
+    requests: list[Request]
+    # The functions of the cluster by which the change is verified.
+    functions: list[str]
+
+
+def _edits(finding: Finding, cluster: Cluster) -> list[ObjectEdit]:
+    return [each for each in _EDITS[finding.code](finding, cluster) if not each.has_blanks]
+
+
+def _plan(node: Node, cluster: Cluster, findings: tuple[Finding, ...]) -> Planned[ChangeArgs]:
+    """Plan the edits that have their consent. If none has, ask for all."""
+    edits = list({(each.path, each.request): each for f in findings for each in _edits(f, cluster)}.values())
+    masters = sorted((each for each in serving(cluster) if not each.outside), key=lambda each: each.name != node.name)
+    if not masters:
+        raise Refuse("no API server works on a node that this run may change", later=True)
+    allowed = [each for each in edits if each.consent in cluster.allow]
+    chosen = allowed or edits
+    if any(each.restarts or each.awaits for each in chosen):
+        check_all_included(cluster, "the add-on")
+    title = "; ".join(
+        each.title + f", and replace the pods of {each.restarts}" * bool(each.restarts) for each in chosen
+    )
+    consent = " ".join(dict.fromkeys(each.consent for each in chosen))
+    if not allowed:
+        raise Refuse(f"{title}: this needs consent", consent, diff=tuple(line for each in edits for line in each.diff))
+    functions = sorted({function for each in findings for function in broken_by(each)})
+    args = ChangeArgs(master=masters[0].name, requests=[_request(each) for each in allowed], functions=functions)
+    return Planned(title, args, consent, sh=admin_args(masters[0]))
+
+
+def _request(edit: ObjectEdit) -> Request:
+    return Request(
+        path=edit.path,
+        forth=list(edit.request),
+        back=list(edit.opposite),
+        diff=list(edit.diff),
+        restarts=edit.restarts,
+        awaits=edit.awaits,
+        private=edit.is_private,
+    )
+
+
+StepKind[ChangeArgs](
+    "object_change",
+    "controllers",
+    38,
+    _plan,
+    answers=tuple(Case(code, when=lambda finding, node, cluster: bool(_edits(finding, cluster))) for code in _EDITS),
+    alone=True,
+    undo=Undoing("if_named", "the cluster did not work with the earlier object"),
+    doc="""Change the field or line of an API object that a finding names, or create or delete that object.
+
+The API server rejects the request if somebody has changed the field since it was read. Pods that read the object at
+their start are replaced within their disruption budget. The change is taken back unless the function of the cluster
+that failed works with it.
+
+Needs the consent C(object.change=OBJECT) for each object; the question shows the diff.
+""",
+).register()
