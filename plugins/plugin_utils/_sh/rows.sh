@@ -13,7 +13,11 @@ KR_SERVING='?includeObject=Object&fieldSelector=spec.signerName%3Dkubernetes.io%
 #   Deployment, DaemonSet   KIND NAME READY WANTED
 #   pod         NAME STATUS
 #   bound       of a pod: pod (and terminating) NODE NAMESPACE/NAME
-#   state       of a whole Node: condition TYPE SINCE MESSAGE for those that are True, allocatable RESOURCE AMOUNT
+#   state       of a whole Node: condition TYPE SINCE MESSAGE for those that are True, allocatable RESOURCE AMOUNT,
+#               taints JSON CHANGED
+#   tenant      of a Node's whole pods: tolerates KEY for each taint that an application names, evicted COUNT REASON
+#   unbound     of a whole pod without a node: pending NAMESPACE/NAME KIND/OWNER CREATED SCHEDULER REASON MESSAGE
+#   doomed      of a whole Namespace: doomed NAME DELETED TYPE MESSAGE for each condition that is True, or once with -
 #   waiting     for each unready pod of that Node: pod NAMESPACE/NAME UID STATUS CREATED KIND/OWNER; then once
 #               ready SYSTEM-PODS OTHERS CREATED, where CREATED is of the newest started pod with its own address
 #   volume      of an attachment: volume NODE PERSISTENT-VOLUME
@@ -79,10 +83,40 @@ KR_ROWS='
       text = "\"type\":" part[i]
       print "condition", word(text, "type"), word(text, "lastTransitionTime"), substr(word(text, "message"), 1, 400)
     }
+    text = substr($0, 1, index($0, "\"f:taints\":")); n = split(text, part, /[{]"manager":/)
+    text = array("taints")
+    print "taints", (text == "" ? "[]" : text), word(part[n], "time")
+  }
+  # Return a JSON array that has no bracket inside.
+  function array(key,   text) {
+    text = substr(from("\"" key "\":["), length(key) + 4)
+    return substr(text, 1, index(text, "]"))
+  }
+  function owned(   text) { text = from("\"ownerReferences\":["); return word(text, "kind") "/" word(text, "name") }
+  function tenant(   part, n, why) {
+    if (/"reason":"Evicted"/ && match($0, /The node (was low on resource|had condition): [^."]*/)) {
+      why = substr($0, RSTART, RLENGTH); kept[why] = "evicted " (++evictions[why]) " " why
+    }
+    if (owned() ~ /^(DaemonSet|Node)\// || word(meta(), "namespace") == "kube-system") return
+    for (n = split(array("tolerations"), part, /[{]/); n > 1; n--)
+      if ((why = word(part[n], "key")) !~ /^(-$|node[.]kubernetes[.]io\/)/) kept[why] = "tolerates " why
+  }
+  function unbound(   about, text) {
+    if ((about = meta()) == "" || /"deletionTimestamp":/ || unbounds++ >= 500) return
+    text = from("{\"type\":\"PodScheduled\"")
+    print "pending", word(about, "namespace") "/" word(about, "name"), owned(), word(about, "creationTimestamp"),
+      word($0, "schedulerName"), word(text, "reason"), substr(word(text, "message"), 1, 400)
+  }
+  function doomed(   about, part, n, i) {
+    if (dooms++ >= 100) return
+    about = "doomed " word(meta(), "name") " " word(meta(), "deletionTimestamp")
+    if (!(n = split(from("\"conditions\":["), part, /[{]"type":/))) print about, "-", "-"
+    for (i = 2; i <= n; i++) if (part[i] ~ /^"[A-Za-z]+","status":"True"/)
+      print about, word("\"type\":" part[i], "type"), substr(word(part[i], "message"), 1, 400)
   }
   function waiting(   about, owner, at, of) {
     about = meta(); at = word(about, "creationTimestamp"); split(cell[2], of, "/"); gsub(/ /, "_", cell[3])
-    owner = from("\"ownerReferences\":["); owner = word(owner, "kind") "/" word(owner, "name")
+    owner = owned()
     if (cell[3] ~ /^(Running|Completed)$/ && cell[6] != home && cell[6] ~ /^[0-9a-f]/ && at > newest) newest = at
     if (cell[3] == "Running" && of[1] == of[2]) readies[owner ~ /^(DaemonSet|Node)\//]++
     else if (cell[3] !~ /^(Completed|Evicted)$/ && waits++ < 500)
@@ -122,6 +156,9 @@ KR_ROWS='
   kind == "ready" { ready() }
   kind == "state" { state() }
   kind == "waiting" && cells() > 5 { waiting() }
+  kind == "tenant" { tenant() }
+  kind == "unbound" { unbound() }
+  kind == "doomed" { doomed() }
   kind == "request" { request() }
   kind == "Deployment" && cells() && split(cell[2], of, "/") == 2 { print kind, cell[1], of[1], of[2] }
   kind == "DaemonSet" && cells() { print kind, cell[1], cell[4], cell[2] }

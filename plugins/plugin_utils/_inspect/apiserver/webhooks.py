@@ -12,7 +12,18 @@ from ..pki.certificates import load_pems
 from ..text.kubeconfig import decoded
 from ..text.logs import Line, moment
 
-__all__ = ["IGNORED", "Backend", "Blocked", "Conversion", "Webhook", "blocked", "conversions", "endpoints", "webhooks"]
+__all__ = [
+    "IGNORED",
+    "Backend",
+    "Blocked",
+    "Conversion",
+    "Webhook",
+    "blocked",
+    "conversions",
+    "denied",
+    "endpoints",
+    "webhooks",
+]
 
 # Annotation of a webhook configuration: the comma-separated webhooks that a repair has set to Ignore.
 IGNORED = "kuberevive.io/failure-policy-was-fail"
@@ -195,6 +206,29 @@ def blocked(events: Iterable[Mapping[str, Any]], workloads: Mapping[str, tuple[i
         since = earlier.since if earlier and earlier.name == name else moment(str(event.get("firstTimestamp")))
         found[workload] = Blocked(workload, gate, name, pods, since) if gate and pods < wanted else None
     return tuple(each for each in found.values() if each is not None)
+
+
+# The API server's own words for a rejected pod. What follows them may quote the pod, or come from a webhook.
+_DENIAL = re.compile(
+    r'admission webhook "[\w.-]+" denied the request|\w+AdmissionPolicy \'[\w.-]+\'|(?:exceeded|failed) quota: [\w.-]+'
+    r'|violates PodSecurity "[\w:.]+"|PodSecurityPolicy|serviceaccount "[\w.-]+" not found'
+    r"|no PriorityClass with name [\w.-]+|(?:max|min)imum \S+ usage per \w+ is \w+|insufficient quota"
+    r'|RuntimeClass "[\w.-]+" not found'
+)
+
+
+def denied(events: Iterable[Mapping[str, Any]], workloads: Mapping[str, tuple[int, int]]) -> dict[str, str]:
+    """Map each workload that lacks pods to the rule that rejects its pods. The arguments are those of blocked()."""
+    last = {}
+    for event in sorted(events, key=lambda each: str(each.get("lastTimestamp"))):
+        about = event.get("involvedObject") or {}
+        last[f"{about.get('kind')}/{about.get('name')}"] = str(event.get("message"))
+    lacking = {name: last.get(name, "") for name, (wanted, pods) in workloads.items() if pods < wanted}
+    return {
+        name: rule[0]
+        for name, said in lacking.items()
+        if (rule := _DENIAL.search(said)) and not any(words.search(said) for words in _GATES.values())
+    }
 
 
 def conversions(log: Iterable[Line]) -> tuple[Conversion, ...]:

@@ -8,6 +8,7 @@ from dataclasses import dataclass, field
 from ..lists import read_lists, why_unread
 from ..records import Section
 from ..text.logs import moment
+from .scheduling import Placement, placement
 
 __all__ = ["NodeCondition", "Pods", "StartError", "WaitingPod", "parse"]
 
@@ -81,6 +82,7 @@ class Pods:
     # pods, cpu, memory
     allocatable: dict[str, str] = field(default_factory=dict)
     errors: tuple[StartError, ...] = ()
+    placement: Placement = field(default_factory=Placement)
 
     @property
     def failing(self) -> tuple[StartError, ...]:
@@ -114,6 +116,7 @@ def parse(section: Section) -> Pods:
         newest=_ago(newest, now) if moment(newest) else None,
         conditions=tuple(NodeCondition(r[1], r[2], " ".join(r[3:])) for r in rows if r[0] == "condition" and r[3:]),
         allocatable={row[1]: row[2] for row in rows if row[0] == "allocatable" and len(row) == 3},
+        placement=placement(section, lists[0].lines),
         errors=_errors(log, {uid: name for name, uid, *__ in pods}, now),
     )
 

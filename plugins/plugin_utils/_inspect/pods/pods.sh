@@ -9,6 +9,8 @@ kr_pods() {
   kr_val pods_at "$kr_now"
   kr_bound=$(kr_pods_bound)
   kr_text bound "$kr_bound"
+  if kr_pods_kept_off; then kr_out tenants kr_pods_tenants; fi
+  case $kr_bound in *"${NL}condition DiskPressure "*) kr_out overgrown kr_pods_overgrown ;; esac
   case ${KR_RUNTIME:-}:$kr_bound in
     docker:*) ;; # a pod stays ready in the API while Docker cannot tell the status of its containers
     *"${NL}pod "*) ;;
@@ -17,20 +19,52 @@ kr_pods() {
   kr_out start_errors kr_pods_log
 }
 
-# kr_pods_bound: print this node's Node object and pods from the API server's cache, with the kubelet's credential.
-# Print nothing if the kubelet has no connection: the request would run into its time limit.
-kr_pods_bound() {
+# kr_pods_aim: aim at the kubelet's API server, and set KR_PICK to the name of this node. Fail if the kubelet has no
+# connection: a request would run into its time limit.
+kr_pods_aim() {
   KR_URL=${KR_KUBELET_LOGIN#*'"server": "'} KR_URL=${KR_URL%%'"'*} KR_URL=${KR_URL%/}
-  case $KR_URL:${KR_CONNECTED:-} in https://*:yes | 'https://['*) ;; *) return 0 ;; esac
-  kr_have curl || return 0
+  case $KR_URL:${KR_CONNECTED:-} in https://*:yes | 'https://['*) ;; *) return 1 ;; esac
+  kr_have curl || return 1
   read -r kr_host_name </proc/sys/kernel/hostname
   kr_pick "$KUBELET_TEXT" hostname-override "$kr_host_name"
   case $KR_PICK in *[A-Z]*) KR_PICK=$(printf %s "$KR_PICK" | tr '[:upper:]' '[:lower:]') ;; esac
-  case $KR_PICK in '' | *[!a-z0-9.-]*) return 0 ;; esac
+  case $KR_PICK in '' | *[!a-z0-9.-]*) return 1 ;; esac
   KR_ARG_CA=$kr_ca_file
+}
+
+# kr_pods_bound: print this node's Node object and pods from the API server's cache, with the kubelet's credential.
+kr_pods_bound() {
+  kr_pods_aim || return 0
   kr_lists_within 3 kr_list "$KUBELET_KUBECONFIG" 4 "/api/v1/nodes/$KR_PICK?includeObject=Object&resourceVersion=0" \
     "/api/v1/pods?includeObject=Metadata&resourceVersion=0&fieldSelector=spec.nodeName%3D$KR_PICK" |
     kr_rows state waiting
+}
+
+# kr_pods_kept_off: succeed if the Node in kr_bound has a taint, other than for a control plane, a cordon or readiness.
+kr_pods_kept_off() {
+  kr_taints=${kr_bound%%"$NL@code="*}
+  while [ "$kr_taints" != "${kr_taints#*'"key":"'}" ]; do
+    kr_taints=${kr_taints#*'"key":"'}
+    case ${kr_taints%%'"'*} in */control-plane | */master | */unschedulable | */not-ready | */unreachable) ;;
+      *) return 0 ;;
+    esac
+  done
+  return 1
+}
+
+# kr_pods_tenants: print which taints the applications of this node tolerate, and why pods were evicted.
+kr_pods_tenants() (
+  kr_pods_aim || return 0
+  kr_lists_within 2 kr_list "$KUBELET_KUBECONFIG" 3 \
+    "/api/v1/pods?includeObject=Object&resourceVersion=0&fieldSelector=spec.nodeName%3D$KR_PICK" | kr_rows tenant
+)
+
+# kr_pods_overgrown: print the largest logs that are still written, on the kubelet's file system: BYTES MOUNT PATH.
+# Under pressure the kubelet deletes images, so the disk may not look full while the cause is still there.
+kr_pods_overgrown() {
+  kr_pick "$KUBELET_TEXT" root-dir /var/lib/kubelet
+  kr_mount=$(kr_limit 2 df -P "$KR_PICK" | awk 'NR == 2 && NF == 6 { print $6 }')
+  kr_ladder "$kr_mount" 2 | awk -F '\t' -v mount="$kr_mount" '$3 == "empty" && n++ < 20 { print $2, mount, $4 }'
 }
 
 # kr_pods_log: print the recent start errors of the running kubelet only: a repair of the cause restarts it.

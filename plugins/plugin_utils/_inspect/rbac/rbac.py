@@ -10,9 +10,10 @@ from dataclasses import dataclass, field
 from datetime import datetime
 from typing import Any
 
-from ..apiserver.webhooks import Blocked, Webhook, blocked, endpoints, webhooks
+from ..apiserver.webhooks import Blocked, Webhook, blocked, denied, endpoints, webhooks
 from ..lists import Listed, read_lists, why_unread
 from ..pki.certificates import fingerprints
+from ..pods.scheduling import DoomedNamespace, PendingPod, doomed, pending
 from ..records import Section
 from .rbac_defaults import has_kubeadm_subject, known
 
@@ -95,13 +96,20 @@ class RbacFacts:
     aggregated: tuple[AggregatedApi, ...] = ()
     webhooks: tuple[Webhook, ...] = ()
     blocked: tuple[Blocked, ...] = ()
+    # KIND/NAME in kube-system -> why the API server rejects its pods on purpose
+    denied: dict[str, str] = field(default_factory=dict)
     # namespaces that are being deleted
     terminating: tuple[str, ...] = ()
+    # why those namespaces still exist
+    doomed: tuple[DoomedNamespace, ...] = ()
+    # pods without a node; of more than 500, only those of kube-system
+    pending: tuple[PendingPod, ...] = ()
     # when the first of the objects was created; None: only names are known
     oldest: datetime | None = None
     # another control plane node was to read them
     skipped: bool = False
-    # Why a list is unread although the roles were read: auth_config, aggregated, webhooks, services (theirs), blocked.
+    # Why a list is unread although the roles were read: auth_config, aggregated, webhooks, services (theirs), blocked,
+    # pending, doomed.
     unread: dict[str, str] = field(default_factory=dict)
 
     @property
@@ -162,7 +170,10 @@ def _by_api(section: Section) -> dict[str, Any]:
     ]
     failures = list(_objects(events))
     workloads = _lists(section, "workloads", 2) if failures else []
+    unbound, deleted = (_lists(section, name, int(name in section.outputs)) for name in ("unbound", "doomed"))
     unread = {
+        "pending": why_unread((*lists[15:], *unbound)),
+        "doomed": why_unread((spaces, *deleted)),
         "auth_config": auth.why if auth.code != 404 else "",
         "aggregated": apis.why,
         "webhooks": why_unread(configurations),
@@ -173,7 +184,10 @@ def _by_api(section: Section) -> dict[str, Any]:
         "source": "api",
         "webhooks": () if unread["webhooks"] else tuple(hooks),
         "blocked": blocked(failures, _workloads(workloads)),
+        "denied": denied(failures, _workloads(workloads)),
         "terminating": tuple(row[0] for row in _rows(spaces) if row[1] == "Terminating"),
+        "pending": pending(line for each in unbound for line in each.lines),
+        "doomed": doomed(line for each in deleted for line in each.lines),
         "objects": objects,
         "config_maps": tuple(names),
         "oldest": datetime.fromisoformat(first.replace("Z", "+00:00"))

@@ -33,6 +33,7 @@ kr_rbac_api() {
     kr_val credential "$kr_c"
     case $KR_SAID in *"$NL@service "*) kr_rbac_webhooks ;; esac
     case $KR_SAID in *"$NL@failed"*) kr_rbac_workloads ;; esac
+    kr_rbac_backlog
     return 0
   done
   return 1
@@ -50,15 +51,21 @@ kr_rbac_objects() {
     "/apis/apiregistration.k8s.io/v1/apiservices?includeObject=None" \
     "/apis/admissionregistration.k8s.io/v1/validatingwebhookconfigurations?$kr_all" \
     "/apis/admissionregistration.k8s.io/v1/mutatingwebhookconfigurations?$kr_all" \
-    "$kr_space?includeObject=None" "$kr_space/kube-system/events?$kr_all&fieldSelector=reason%3DFailedCreate" |
+    "$kr_space?includeObject=None" "$kr_space/kube-system/events?$kr_all&fieldSelector=reason%3DFailedCreate" \
+    "/api/v1/pods?includeObject=None&$KR_UNBOUND" |
     awk "$KR_RBAC_TOLD" | kr_blob objects
 }
 
+# Selects the pods without a node in the API server's cache; etcd would scan all pods.
+KR_UNBOUND='resourceVersion=0&fieldSelector=spec.nodeName%3D,status.phase%3DPending'
+
 # An awk filter that passes all lines on, and prints on stderr what this script needs next: the status of the first
-# list, the Services of admission webhooks (at most sixty), and "@failed" if a pod could not be created.
+# list, the Services of admission webhooks (at most sixty), "@failed" if a pod could not be created, "@doomed" if a
+# namespace is being deleted, "@unbound" if a pod has no node, and "@crowd" if over 500 have none. Drops those pods.
 # shellcheck disable=SC2016 # fields of awk
 KR_RBAC_TOLD='
   function tell(text) { print text >"/dev/stderr" }
+  list == 15 && /^[{]/ { if (++unbound == 1) tell("@unbound"); else if (unbound == 501) tell("@crowd"); next }
   { print }
   /^@code=/ { if (!list++) tell($0 (/=40[13]/ ? "" : why)); next }
   /^curl: / { if (!list) tell($0); next }
@@ -71,6 +78,7 @@ KR_RBAC_TOLD='
       seen[name]
     }
   }
+  list == 13 && /"Terminating"/ && !doomed++ { tell("@doomed") }
   list == 14 && /"FailedCreate"/ && !failed++ { tell("@failed") }'
 
 # kr_rbac_webhooks: report for each webhook's Service whether it has a ready pod, and whether it exists.
@@ -92,6 +100,20 @@ kr_rbac_workloads() (
   kr_apps=/apis/apps/v1/namespaces/kube-system KR_LIST_SECONDS=15
   kr_out workloads kr_list "$kr_c" 9 "$kr_apps/replicasets?includeObject=None" "$kr_apps/daemonsets?includeObject=None"
 )
+
+# kr_rbac_backlog: report why namespaces are not deleted, and why pods have no node; of a crowd, only for kube-system.
+kr_rbac_backlog() {
+  case $KR_SAID in
+    *"$NL@doomed"*) kr_out doomed kr_rbac_reasons doomed "namespaces?fieldSelector=status.phase%3DTerminating" ;;
+  esac
+  case $KR_SAID in
+    *"$NL@crowd"*) kr_out unbound kr_rbac_reasons unbound "namespaces/kube-system/pods?$KR_UNBOUND" ;;
+    *"$NL@unbound"*) kr_out unbound kr_rbac_reasons unbound "pods?$KR_UNBOUND" ;;
+  esac
+}
+
+# kr_rbac_reasons KIND LIST: print the rows of that kind. The objects stay on the node: a pod may hold a secret.
+kr_rbac_reasons() { kr_lists_within 6 kr_list "$kr_c" 6 "/api/v1/$2&includeObject=Object" | kr_rows "$1"; }
 
 # kr_rbac_keys: report the etcd keys, never values, of roles, bindings and ConfigMaps. Works without a quorum.
 kr_rbac_keys() {
