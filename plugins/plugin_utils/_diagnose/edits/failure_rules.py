@@ -1,9 +1,9 @@
-"""The table of known failures (failure_rules.yml), and which of its rules a log line matches. Pure."""
+"""The table of log patterns (failure_rules.yml), and which of its rows a log line matches. Pure."""
 
 from __future__ import annotations
 
 import re
-from collections.abc import Mapping, Sequence
+from collections.abc import Iterable, Mapping, Sequence
 from dataclasses import dataclass
 from functools import cache, lru_cache
 from pathlib import Path
@@ -12,7 +12,7 @@ from ..._inspect.excerpt import excerpt
 from ..._inspect.text.yaml_text import load_yaml
 from ..log_lines import tidy
 
-__all__ = ["Match", "Rule", "cleaned", "match", "match_last_line", "rules"]
+__all__ = ["Match", "Rule", "cleaned", "match", "match_last_line", "matching", "rules", "search", "table"]
 
 # What a program puts around its message, and what grpc and Go put into it.
 _WRAPPED = re.compile(r'^"(?P<what>[^"]+)" err=(?:"(?P<error>(?:[^"\\]|\\.)*)"?.*|< (?P<lines>.*))$')
@@ -29,14 +29,14 @@ _HEADLINE = 400  # characters
 
 @dataclass(frozen=True)
 class Rule:
-    """One known way to fail. failure_rules.yml explains the fields."""
+    """One row of the table. failure_rules.yml explains the fields."""
 
     name: str
     pattern: str
-    check: str
-    cause: str
-    advice: str
     sample: str
+    check: str = ""
+    cause: str = ""
+    advice: str = ""
     about: str = ""
 
 
@@ -49,9 +49,28 @@ class Match:
 
 
 @cache
+def table() -> dict[str, Rule]:
+    """Load all rows, by name. A list of patterns becomes one pattern."""
+    rows = load_yaml(Path(__file__).with_suffix(".yml").read_text(encoding="utf-8"))
+    for row in rows:
+        if isinstance(row["pattern"], list):
+            row["pattern"] = "|".join(row["pattern"])
+    return {row["name"]: Rule(**row) for row in rows}
+
+
 def rules() -> tuple[Rule, ...]:
-    """Load the rules, in the order in which they are tried."""
-    return tuple(Rule(**row) for row in load_yaml(Path(__file__).with_suffix(".yml").read_text(encoding="utf-8")))
+    """Return the rows that give a cause, in the order in which they are tried."""
+    return tuple(rule for rule in table().values() if rule.cause)
+
+
+def search(line: str, *names: str) -> re.Match[str] | None:
+    """Return the match of the first of the named rows whose pattern is in the line, or None."""
+    return next(filter(None, (re.search(table()[name].pattern, line) for name in names)), None)
+
+
+def matching(lines: Iterable[str], *names: str) -> list[str]:
+    """Return the lines that contain the pattern of any of the named rows."""
+    return [line for line in lines if search(line, *names)]
 
 
 @lru_cache(maxsize=1024)
@@ -59,7 +78,7 @@ def match(line: str) -> Match | None:
     """Return the first rule that matches a raw log line, with its groups, or None."""
     text = _unescaped(line)
     for rule in rules():
-        if found := re.search(rule.pattern, text):
+        if found := search(text, rule.name):
             return Match(rule, {name: value for name, value in found.groupdict().items() if value is not None})
     return None
 

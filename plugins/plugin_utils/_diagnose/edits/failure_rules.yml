@@ -1,12 +1,14 @@
 ---
-# Why components fail. The first rule whose pattern is in the message counts, so the specific ones come first.
+# What the logs of components mean. A row with a cause is a rule: the first rule whose pattern is in a component's last
+# message says why the component fails, so the specific ones come first. Code asks for the other rows by name.
 #
-# pattern  a regular expression. Its group "subject" is the flag, setting or value to look for in the configuration.
-# check    what is examined on the node before the rule is believed: see failure_checks.py.
+# pattern  a regular expression, or a list of alternatives.
+#          Its group "subject" is the flag, setting or value to look for in the configuration.
+# check    what is examined on the node before the rule is believed: see failure_conditions.py.
 # about    a regular expression for KEY=VALUE: only such lines of the configuration can be meant.
 # cause    the headline. {place} is the key with its line, {message} the cleaned message; other names are groups.
 #          If a name has no value, the message is the headline.
-# sample   what a real program wrote, without its time, and shortened; if it wrote nothing, how it ended.
+# sample   the message, without its time, and shortened; if the program wrote nothing, how it ended.
 
 # The kubelet does not create the container.
 - name: word_is_mapping
@@ -421,3 +423,156 @@
   cause: the kubelet stops it again and again, as it does if a liveness or startup probe fails
   advice: correct the probe's port, path and scheme, or give it more time
   sample: stopped by the kubelet, exit code 0
+
+# Rows without a cause. Any component:
+- name: fatal # as Go, klog, zap, logrus, containerd, Docker and systemd log a fatal error
+  pattern:
+    - '^(?:F\d{4} |Error: |panic: |fatal error: |containerd: |failed to start daemon|unable to configure )'
+    - '"command failed"|failed to run Kubelet|"level":"(?:fatal|panic)"|level=fatal| C \| '
+    - 'Failed at step |Refusing\.$|Failed to load environment files'
+  sample: "Error: unknown flag: --port"
+- name: routine
+  pattern: '^I\d{4} |"level":"info"|level=info'
+  sample: 'level=info msg="API listen on /run/docker.sock"'
+- name: file_system_corrupted # EUCLEAN, and EBADMSG for a wrong checksum
+  pattern: '(?i)structure needs cleaning|/\S+: bad message'
+  sample: "open /var/lib/kubelet/actuated_pods_state: structure needs cleaning"
+- name: io_error
+  pattern: 'input/output error'
+  sample: "read /var/lib/etcd/member/snap/db: input/output error"
+- name: program_damaged # in the kubelet's log, the program is runc or a plugin
+  pattern: 'exec format error'
+  sample: "exec /usr/local/bin/kube-apiserver: exec format error"
+
+# etcd:
+- name: etcd_removed
+  pattern: 'the member has been permanently removed from the cluster'
+  sample: '{"level":"warn","msg":"server error","error":"the member has been permanently removed from the cluster"}'
+- name: etcd_leader_ahead
+  pattern: 'tocommit\(\d+\) is out of range \[lastIndex\((?P<last>\d+)\)\]'
+  sample: "panic: tocommit(71) is out of range [lastIndex(68)]. Was the raft log corrupted, truncated, or lost?"
+- name: etcd_wal_behind # the member's own WAL lacks what the member has committed
+  pattern: 'state\.commit \d+ is out of range \['
+  sample: "panic: state.commit 20707 is out of range [10001, 11535]"
+- name: etcd_conflict # the member has committed an entry that the leader does not know: the others have lost it
+  pattern: 'entry \d+ conflict with committed entry \[committed\(\d+\)\]'
+  sample: "panic: entry 5001 conflict with committed entry [committed(9000)]"
+- name: etcd_database_damaged # not the WAL
+  pattern:
+    - 'freepages: failed to get all reachable pages|invalid freelist page'
+    - 'Page expected to be: \d+, but self identifies as'
+    - 'page \d+ already freed|file size too small|invalid database|invalid page type: \d+: '
+    - 'pgid \(?\d+\)? above high water mark'
+    - '(?:failed to|cannot) open database.*checksum error'
+    - 'mvcc: cannot unmarshal event|failed to [Uu]nmarshal (?:mvccpb\.KeyValue|lease proto item)'
+  sample: "panic: invalid freelist page: 0, page type is unknown<00>"
+- name: etcd_cannot_recover
+  pattern:
+    - 'walpb: crc mismatch|failed to read WAL, cannot be repaired|wal: max entry size limit exceeded'
+    - 'cannot use none as id|applied\(\d+\) is out of range \[prevApplied'
+    - 'failed to recover v3 backend from snapshot|failed to find database snapshot file|wal: file not found'
+    - 'failed to repair WAL|failed to recover store from backend'
+    - '(?:etcdmain: |"discovery failed","error":")(?:proto|wal): ' # whatever its first reading of the WAL meets
+    - 'read wal error .* cannot be repaired|WAL error .* cannot be repaired' # etcd 3.4
+    - 'recovering backend from snapshot error' # etcd 3.4
+  sample: '{"level":"fatal","msg":"discovery failed","error":"walpb: crc mismatch"}'
+- name: etcd_data_differs # from that of the other members, and it is unknown whose is right
+  pattern: 'checkInitialHashKV failed|data inconsistency (?:detected )?with peers|data inconsistency detected'
+  sample: '{"level":"fatal","msg":"checkInitialHashKV failed","error":"found data inconsistency with peers"}'
+- name: etcd_wal_not_copied # logged before "failed to repair WAL", although the WAL may only be torn
+  pattern:
+    - 'failed to (?:create backup|copy).*(?:no space|quota exceeded|read-only|too many open|permission denied)'
+    - 'could not repair .*, failed to (?:create backup|copy|truncate|sync) file' # etcd 3.4 does not say why
+  sample: '{"level":"warn","msg":"failed to create backup file","error":"open 0.wal.broken: no space left on device"}'
+- name: etcd_outer_cause # appended to the messages about damage: a full disk keeps etcd from repairing a torn WAL
+  pattern:
+    - 'no space left on device|disk quota exceeded|read-only file system|too many open files|permission denied'
+    - 'cannot allocate memory'
+  sample: "open 0.wal.broken: no space left on device"
+- name: etcd_raft_panic
+  pattern: 'is out of range \[|conflict with committed entry|cannot use none as id'
+  sample: "panic: cannot use none as id"
+- name: etcd_crash # with bbolt in the stack trace, the database is truncated or has overwritten pages
+  pattern: '\[signal SIG(?:BUS|SEGV)|^panic: '
+  sample: "[signal SIGBUS: bus error"
+- name: etcd_bbolt_in_stack
+  pattern: 'go\.etcd\.io/bbolt\.'
+  sample: go.etcd.io/bbolt.(*Tx).page(0x23a32706a410?, 0x23a32748ad18?)
+- name: etcd_fatal
+  pattern: '"level":"(?:fatal|panic)"|^panic: | C \| '
+  sample: " C | etcdmain: walpb: crc mismatch"
+- name: etcd_denied
+  pattern: 'permission denied|error listing data dir' # etcd 3.4 does not say why
+  sample: "etcdmain: error listing data dir: /var/lib/etcd"
+- name: etcd_member_count_differs
+  pattern: 'member count is unequal'
+  sample: "error validating peerURLs: member count is unequal"
+- name: etcd_elects # so the member has its addresses, its database and its data
+  pattern: 'is starting a new election at term'
+  sample: '{"level":"info","msg":"91fd80ab4bd2f6ef is starting a new election at term 2"}'
+- name: etcd_serves
+  pattern: 'ready to serve client requests|serving client traffic'
+  sample: '{"level":"info","msg":"ready to serve client requests"}'
+
+# The container runtime:
+- name: runtime_database_damaged
+  pattern:
+    - 'invalid freelist page|freepages: |Page expected to be|invalid page type|already freed|cursor|bbolt'
+    - 'invalid database|file size too small|checksum error|boltdb'
+    - 'failed to recover state.*(?:not found|failed to reserve)' # records of the CRI plugin contradict each other
+  sample: 'level=warning msg="failed to load plugin io.containerd.metadata.v1.bolt" error="invalid database"'
+- name: runtime_outer_cause
+  pattern: 'out of memory|cannot allocate|no space left|permission denied|input/output error|timeout'
+  sample: "failed to start daemon: error while opening volume store metadata database: timeout"
+- name: runtime_plugin_failed
+  pattern: 'failed to load plugin'
+  sample: 'level=warning msg="failed to load plugin io.containerd.metadata.v1.bolt" error="invalid database"'
+- name: runtime_request_panics
+  pattern: '^http: panic'
+  sample: "http: panic serving @: page 3 already freed"
+- name: docker_records_damaged
+  pattern:
+    - 'network controller.*(?:networks have same bridge name|failed to allocate gateway.*No available addresses)'
+    - 'reference store repository: (?:EOF|unexpected EOF|invalid character)'
+    - 'key modified\) deleting object' # Docker retries forever
+  sample: Error (Unable to complete atomic operation, key modified) deleting object [endpoint d9], retrying
+- name: docker_networks
+  pattern: 'libnetwork|network controller|deleting object'
+  sample: "Error initializing network controller: error while populating kmap: invalid database"
+- name: docker_volumes
+  pattern: '/volume/|volume store'
+  sample: "error while opening volume store metadata database: invalid database"
+- name: docker_build_cache
+  pattern: 'buildkit|builder-next|^invalid database$'
+  sample: invalid database
+- name: docker_images
+  pattern: 'reference store'
+  sample: "Couldn't create reference store repository: EOF"
+- name: docker_containerd
+  pattern: '/containerd/|^containerd: '
+  sample: github.com/containerd/containerd/metadata.(*DB).Init(0x1)
+
+# The kubelet, about pods:
+- name: kubelet_gives_up # not its lines about a back-off, or about failing to report to the API server
+  pattern: 'process manifest file|Error syncing pod(?!.*CrashLoopBackOff)|MountVolume|admission denied'
+  sample: '"Could not process manifest file" err="static pods may not reference secrets"'
+- name: sandbox_not_created
+  pattern: 'CreatePodSandbox|RunPodSandbox|create sandbox'
+  sample: "CreatePodSandbox: blob not found"
+- name: image_damaged # a layer or blob is lost although the runtime has a record of it
+  pattern:
+    - 'blob not found|content digest sha256:\w+: not found|failed to stat parent|layer does not exist'
+    - '/overlay2/(?:l|[0-9a-f]{64}(?:/diff|/link|/lower)?): (?:invalid argument|no such file|not a directory)'
+    - 'stat \S*/pause: no such file'
+  sample: "Error response from daemon: readlink /var/lib/docker/overlay2/l: invalid argument"
+- name: unpacked_layer_lost
+  pattern: 'failed to stat parent: [^"\\]+|missing parent .*? bucket: not found|parent snapshot \S+ does not exist'
+  sample: "CreateContainerError: failed to stat parent: stat /6/fs"
+# The error begins like this if the kubelet only asked for a container's status. An error in creating a container would
+# name the pod or the image first.
+- name: container_layer_lost
+  pattern: '^Error response from daemon: \w+ \S+/overlay2/\S+: '
+  sample: "Error response from daemon: readlink /var/lib/docker/overlay2/l/SJG2: no such file or directory"
+- name: cgroup_is_no_slice # from runc, CRI-O and Docker: the name is not in systemd's format
+  pattern: 'expected cgroupsPath to be of format|did not receive slice as parent|should be a valid slice named'
+  sample: 'expected cgroupsPath to be of format "slice:prefix:name" for systemd cgroups'

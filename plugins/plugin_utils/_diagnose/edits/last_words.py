@@ -11,21 +11,10 @@ from ..._inspect.edits.history import ConfigFile
 from ...model import Node
 from .components import FailedComponent
 from .config_lines import places_in
-from .failure_rules import match
+from .failure_rules import match, search
 
 __all__ = ["LastWords", "last_words"]
 
-# The forms in which Go, klog, zap, logrus, containerd, Docker and systemd log a fatal error.
-_FATAL = re.compile(
-    r"^(?:F\d{4} |Error: |panic: |fatal error: |containerd: |failed to start daemon|unable to configure )"
-    r'|"command failed"|failed to run Kubelet|"level":"(?:fatal|panic)"|level=fatal| C \| '
-    r"|Failed at step |Refusing\.$|Failed to load environment files"
-)
-_ROUTINE = re.compile(r'^I\d{4} |"level":"info"|level=info')
-# Leaves out the kubelet's lines about a back-off, and about failing to report to the API server.
-_KUBELET_GIVES_UP = re.compile(
-    r"process manifest file|Error syncing pod(?!.*CrashLoopBackOff)|MountVolume|admission denied"
-)
 # exit codes: the process obeyed SIGTERM, was killed after ignoring it, or had no handler
 _AFTER_A_REQUEST = (0, 137, 143)
 _STARTING = 60  # seconds in which a process exits if it cannot start
@@ -84,7 +73,7 @@ def _from_log(seen: FailedComponent, is_current: bool) -> LastWords:
         return LastWords(
             _reason(seen.log, has_crashed=False) or _last_known_error(seen.log[-1:]), is_current=is_current
         )
-    log = [line for line in seen.log if not _KUBELET_GIVES_UP.search(line)]  # those are about pods, not the kubelet
+    log = [line for line in seen.log if not search(line, "kubelet_gives_up")]  # about pods, not the kubelet
     return LastWords(_last_known_error(log, ("server", "lock", "setting")), verb="does not work", is_current=is_current)
 
 
@@ -101,8 +90,9 @@ def _last_known_error(log: Sequence[str], checks: Sequence[str] = ()) -> str:
 
 def _reason(words: Sequence[str], has_crashed: bool) -> str:
     """Return the last fatal line, or after a crash the last line: some programs just print an error and exit."""
-    words = _joined([line for line in words if not _ROUTINE.search(line)])
-    line = next((line for line in reversed(words) if _FATAL.search(line)), words[-1] if words and has_crashed else "")
+    words = _joined([line for line in words if not search(line, "routine")])
+    last = words[-1] if words and has_crashed else ""
+    line = next((line for line in reversed(words) if search(line, "fatal")), last)
     if (found := match(line)) and found.rule.name == "waited_in_vain":  # an earlier line says for what
         return _last_known_error(words, ("server",)) or line
     return line
@@ -123,7 +113,7 @@ def _kubelet_error(node: Node, component: str) -> str:
     """Return the kubelet's newest error about starting the component's pod, or ""."""
     errors = node.kubelet.needs.errors if node.kubelet is not None else ()
     about = re.compile(rf'\b{component}-[^/"]+"|/{component}\.\w+"')
-    return next((line for line in reversed(errors) if about.search(line) and _KUBELET_GIVES_UP.search(line)), "")
+    return next((line for line in reversed(errors) if about.search(line) and search(line, "kubelet_gives_up")), "")
 
 
 def _is_outdated(run: Run, seen: FailedComponent, files: Sequence[ConfigFile]) -> bool:

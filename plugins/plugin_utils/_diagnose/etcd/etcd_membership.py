@@ -14,6 +14,7 @@ from ..._inspect.etcd.etcd import EtcdFacts
 from ..._inspect.etcd.etcd_gateway import Member
 from ..._inspect.text.flags import initial_members
 from ...model import Cluster, Node, once
+from ..edits.failure_rules import matching
 from ..node_gates import is_gone
 from .etcd_access import no_reference
 from .etcd_corruption import DIFFERS, is_corrupt
@@ -365,7 +366,7 @@ def _used(facts: EtcdFacts) -> str:
 
 def _member_count_error(facts: EtcdFacts) -> tuple[str, ...]:
     """Return the last log line about an unequal member count, if any."""
-    return tuple(shown(line) for line in facts.log_tail if "member count is unequal" in line)[-1:]
+    return tuple(map(shown, matching(facts.log_tail, "etcd_member_count_differs")))[-1:]
 
 
 def is_first(facts: EtcdFacts) -> bool:

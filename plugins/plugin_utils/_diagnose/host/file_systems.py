@@ -2,16 +2,13 @@
 
 from __future__ import annotations
 
-import re
-
 from ..._inspect.host.host import Disk
 from ...model import Node
+from ..edits.failure_rules import matching
 
 __all__ = ["FSCK", "disk_with", "stopped_by_corruption"]
 
 FSCK = "unmount it and run fsck (xfs_repair for XFS); for the root file system, reboot with fsck.mode=force"
-# The messages of EUCLEAN, and of EBADMSG for a wrong checksum.
-_CORRUPTED = re.compile(r"structure needs cleaning|/\S+: bad message", re.IGNORECASE)
 
 
 def disk_with(node: Node, path: str) -> Disk | None:
@@ -34,4 +31,4 @@ def stopped_by_corruption(node: Node) -> dict[str, str]:
     }
     if node.etcd is not None and not node.etcd.listening and node.kubelet is not None and node.kubelet.healthy:
         logs["etcd"] = node.etcd.log_tail
-    return {name: line for name, log in logs.items() for line in log if _CORRUPTED.search(line)}
+    return {name: line for name, log in logs.items() for line in matching(log, "file_system_corrupted")}

@@ -6,24 +6,18 @@ and ignores its own.
 
 from __future__ import annotations
 
-import re
-
 from ..._inspect.excerpt import excerpt
 from ..._inspect.kubelet.kubelet import KubeletFacts
 from ..._inspect.runtime.runtime import RuntimeFacts
 from ..._inspect.text.scalars import integer
 from ...model import Cluster, Node, facts_of
+from ..edits.failure_rules import matching
 from ..edits.named import values_of
 from ..engine import Found, NotApplicable, Ok, Verdict, check
 from ..kubelet.kubelet_exit import rejected_driver
 from ..kubelet.kubelet_flags_file import has_damaged_flags
 
 __all__: list[str] = []
-
-# The errors of runc, CRI-O and Docker for a cgroup name that is not in systemd's format.
-_NO_SLICE = re.compile(
-    "expected cgroupsPath to be of format|did not receive slice as parent|should be a valid slice named"
-)
 
 
 @check("kubelet.cgroup_driver", needs=("kubelet",), explained_by=("kubelet.node_reset", "runtime.config_empty"))
@@ -41,7 +35,7 @@ def _kubelet(node: Node, cluster: Cluster) -> Verdict:
     if own:
         summary = f"the kubelet exits immediately, because its cgroup driver is {own}, and that of Docker {other}"
         return Found("critical", summary, (kubelet.log_tail[-1],))
-    said = [line for line in (*kubelet.needs.errors, *kubelet.needs.stuck) if _NO_SLICE.search(line)]
+    said = matching((*kubelet.needs.errors, *kubelet.needs.stuck), "cgroup_is_no_slice")
     if not said:
         return Ok()
     path = kubelet.config.path if kubelet.config is not None else "its configuration"

@@ -8,13 +8,13 @@ from ..._inspect.runtime.runtime import CRICTL, RuntimeFacts
 from ..._inspect.runtime.runtimes import abilities
 from ...model import Cluster, Node, facts_of
 from ..edits.failure import RUNTIME, failure_of
-from ..edits.failure_rules import match, match_last_line
+from ..edits.failure_rules import match, match_last_line, search
 from ..edits.failures import with_reason
 from ..engine import CouldNotTell, Found, NotApplicable, Ok, Verdict, check
 from ..host.file_systems import stopped_by_corruption
 from ..node_gates import briefly
 from .runtime import config_donors, config_problem, is_off
-from .runtime_data import BOLT, corruption, damaged_images, without_layer
+from .runtime_data import corruption, damaged_images, without_layer
 
 __all__: list[str] = []
 
@@ -98,9 +98,9 @@ def _database(node: Node, cluster: Cluster) -> Verdict:
         )
         return Found("critical", summary, (found.crash.said,))
     does = "is running without its interface for the kubelet (CRI)" if found.is_running else "does not run"
-    if not found.is_running and "failed to load plugin" in found.crash.said:
+    if not found.is_running and search(found.crash.said, "runtime_plugin_failed"):
         does = "is running without its services"
-    if found.crash.said.startswith("http: panic"):
+    if search(found.crash.said, "runtime_request_panics"):
         does = "starts no container"
     root = facts_of(node, RuntimeFacts).roots.get(found.crash.unit)
     evidence = (found.crash.said, *([f"in {root}/{found.part}"] if root else []))
@@ -228,7 +228,7 @@ def _interface(node: Node, cluster: Cluster) -> Verdict:
     Repair: reported only, with the reason that containerd gives.
     """
     facts = facts_of(node, RuntimeFacts)
-    if not facts.cri_error or BOLT.search(facts.cri_error):
+    if not facts.cri_error or search(facts.cri_error, "runtime_database_damaged"):
         return Ok()
     found = match(facts.cri_error)
     advice = f": {found.rule.advice}" if found else ""

@@ -8,7 +8,13 @@ import pytest
 from builders.captured import captured, changed
 
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._diagnose.edits.failure_conditions import EXAMINATIONS
-from ansible_collections.kuberevive.cluster.plugins.plugin_utils._diagnose.edits.failure_rules import Rule, match, rules
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._diagnose.edits.failure_rules import (
+    Rule,
+    match,
+    rules,
+    search,
+    table,
+)
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._inspect.edits.ending import Ending, PathState, Run
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._run.judgement import judged
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils.model import Cluster, Finding
@@ -22,6 +28,12 @@ def test_a_sample_is_matched_by_its_own_rule(rule: Rule) -> None:
     assert found is not None
     assert found.rule is rule
     assert rule.check in EXAMINATIONS
+
+
+@pytest.mark.parametrize("name", table())
+def test_each_row_finds_its_sample_and_not_every_line(name: str) -> None:
+    assert search(table()[name].sample.replace("\\", ""), name)
+    assert not search("Started kubelet", name)
 
 
 def _first(message: str, file_changed: int = -100) -> Finding:
