@@ -19,10 +19,12 @@ from ._inspect.encryption.encryption import EncryptionProof
 from ._inspect.etcd.etcd import EtcdFacts
 from ._inspect.etcd.etcd_cluster_match import addresses, remote
 from ._inspect.etcd.salvage import Salvage
+from ._inspect.functions.questions import Asked, Services
 from ._inspect.host.host import HostFacts
 from ._inspect.host.run_lock import Holder
 from ._inspect.kubelet.kubelet import KubeletFacts
 from ._inspect.layout import Layout
+from ._inspect.network.traces import Traces
 from ._inspect.pki.pki import PkiFacts
 from ._inspect.pods.canary import PodCanary
 from ._inspect.rbac.rbac import RbacFacts
@@ -95,6 +97,8 @@ class Node:
     is_bare: bool = False
     # The roles that the inventory gives the node, if they differ from the machine's real roles.
     listed_as: tuple[str, ...] = ()
+    # What the second look read about failed connections; None if none concerns this node.
+    traces: Traces | None = None
 
     def seen(self, layer: str) -> datetime | None:
         """Return the time at which the layer was read."""
@@ -153,6 +157,9 @@ class Cluster:
     salvages: dict[tuple[str, str], Salvage] = field(default_factory=dict)
     # Host -> public key -> path of a copy of the private key. Searched for only if the cluster has lost a key.
     found_keys: dict[str, dict[str, str]] = field(default_factory=dict)
+    # Host -> what its pods were asked. A large cluster has only a sample.
+    asked: dict[str, Asked] = field(default_factory=dict)
+    services: Services = field(default_factory=Services)
 
     def node(self, name: str) -> Node:
         """Return the node with this inventory name, or raise KeyError."""

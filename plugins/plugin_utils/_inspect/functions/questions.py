@@ -6,8 +6,9 @@ from dataclasses import dataclass
 from datetime import datetime
 from typing import Literal
 
-__all__ = ["Asked", "Question", "Reply"]
+__all__ = ["CANARY", "Asked", "Question", "Reply", "Services"]
 
+CANARY = "kube-system/kuberevive-canary-"
 # "refused" and "unreachable" are errors of the connection. "error" is an answer of DNS, such as SERVFAIL.
 Reply = Literal["answered", "timeout", "refused", "unreachable", "error"]
 
@@ -39,6 +40,14 @@ class Question:
     resolver: str = ""
     # The error of the connection, or of DNS.
     said: str = ""
+    # The network policy that may forbid the connection, or why the policies are unknown. Only set after a failure.
+    policy: str = ""
+    policies_unread: str = ""
+
+    @property
+    def is_of_canary(self) -> bool:
+        """Tell whether a canary pod asked."""
+        return self.pod.startswith(CANARY)
 
     @property
     def has_failed(self) -> bool:
@@ -54,3 +63,19 @@ class Asked:
     # Why no pod could ask.
     untried: str = ""
     at: datetime | None = None
+    # "ok" if the API server sent a log of this node, else its error; empty if no log was tried.
+    log: str = ""
+    # The canary's address and the node's range, if the canary is outside that range while other pods are in theirs.
+    stray: tuple[str, ...] = ()
+    # The policy of iptables' FORWARD chain; only read after a failure.
+    forward_policy: str = ""
+
+
+@dataclass(frozen=True)
+class Services:
+    """The addresses of the Services that every pod needs."""
+
+    api: str = ""
+    dns: tuple[str, ...] = ()
+    # Why no pod was asked anything; empty if the Services were read.
+    unread: str = "no pod was asked"
