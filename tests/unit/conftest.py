@@ -11,6 +11,7 @@ import tempfile
 from collections.abc import Iterator
 from pathlib import Path
 from typing import Any
+from zlib import crc32
 
 import pytest
 from builders.confined import abroad
@@ -23,18 +24,29 @@ for _number in (signal.SIGHUP, signal.SIGINT, signal.SIGTERM):
         signal.signal(_number, lambda *_: None)
 
 _OTHER_SHELL = re.compile(r"(?:^|-)(bash|busybox)\b")  # as the names of tests say it
+_ANY_SHELL = re.compile(rf"(?<=[\[-])({'|'.join(SHELLS)})(?=[\]-])")
 
 _ansible = tempfile.TemporaryDirectory(prefix="kuberevive-unit-")  # where it is imported Ansible makes its directory
 os.environ["ANSIBLE_LOCAL_TEMP"] = _ansible.name
 
 
 def pytest_collection_modifyitems(config: pytest.Config, items: list[pytest.Item]) -> None:
-    """KUBEREVIVE_SHELLS=one (`make unit`): what runs in three shells runs in dash alone."""
-    if os.environ.get("KUBEREVIVE_SHELLS") != "one":
-        return
-    others = [i for i in items if hasattr(i, "callspec") and _OTHER_SHELL.search(i.callspec.id)]
-    config.hook.pytest_deselected(items=others)
-    items[:] = [i for i in items if i not in set(others)]
+    """Apply KUBEREVIVE_SHELLS to the cases of all shells. one: only dash runs them. turns: the shells take turns."""
+    mode = os.environ.get("KUBEREVIVE_SHELLS")
+    if mode == "one":
+        others = {i for i in items if hasattr(i, "callspec") and _OTHER_SHELL.search(i.callspec.id)}
+    else:
+        others = _out_of_turn(items) if mode == "turns" else set()
+    config.hook.pytest_deselected(items=list(others))
+    items[:] = [i for i in items if i not in others]
+
+
+def _out_of_turn(items: list[pytest.Item]) -> set[pytest.Item]:
+    """Return all but one of each group of items that differ only in their shell. The name of the case chooses."""
+    cases: dict[str, list[pytest.Item]] = {}
+    for item in items:
+        cases.setdefault(_ANY_SHELL.sub("", item.nodeid, count=1), []).append(item)
+    return {i for name, same in cases.items() for i in same if i is not same[crc32(name.encode()) % len(same)]}
 
 
 def pytest_runtest_setup(item: pytest.Item) -> None:
