@@ -1,4 +1,4 @@
-"""The second look: read the configuration and its history on nodes with a problem, and on a healthy peer."""
+"""The second look, at nodes with a problem and a healthy peer: what changed, and where failed connections go."""
 
 from __future__ import annotations
 
@@ -9,10 +9,12 @@ from functools import partial
 from typing import Any
 
 from .._diagnose.edits.peers import candidates, peer_of, troubled_hosts, wants_stored
+from .._diagnose.network.failed import to_ask
 from .._diagnose.nodes.lost_directory import has_lost_directory
 from .._inspect.edits import history as history_facts
 from .._inspect.edits import mirror_pods
 from .._inspect.edits.history import History
+from .._inspect.network import traces
 from .._inspect.probe_script import assemble
 from .._inspect.records import ProbeError, Section, read_probe
 from .._run.store import RunStore
@@ -20,7 +22,7 @@ from .._transport.waiting import adopt_factor, scaled
 from ..model import Cluster, Finding
 from .look import in_parallel, overrides_of, run_probe
 
-__all__ = ["history_of", "second_look"]
+__all__ = ["follow_connections", "history_of", "second_look"]
 
 _MOST = 50  # nodes per judgement; the rest get their turn once these are repaired
 _AT_ONCE = 10
@@ -30,7 +32,34 @@ _Ask = Callable[[str, str], "Section | str"]  # host and section -> its answer, 
 
 
 def second_look(action: Any, task_vars: Mapping[str, Any], cluster: Cluster, findings: Collection[Finding]) -> bool:
-    """Add the history of nodes with a problem to the run store. Return whether there is anything new to judge."""
+    """Add what explains the problems to the run store. Return whether there is anything new to judge."""
+    return _read_histories(action, task_vars, cluster, findings) | follow_connections(action, task_vars, cluster)
+
+
+def follow_connections(action: Any, task_vars: Mapping[str, Any], cluster: Cluster) -> bool:
+    """Ask nodes about the failed connections, once after each inspection. Return whether any node was asked."""
+    store, asked = RunStore.of_this_run(), to_ask(cluster)
+
+    def is_known(host: str) -> bool:
+        known = cluster.node(host).traces
+        return known is not None and set(asked[host]) <= set(known.asked)
+
+    def follow(host: str) -> None:
+        given = {"CONNECTIONS": traces.rows(host, asked[host])}
+        found = traces.parse(asked[host], _ask_all(action, task_vars, cluster, host, traces.PARSERS, given))
+        with store.locked(f"look-{host}"):
+            if seen := store.node(host):
+                store.put_node(replace(seen, traces=found))
+
+    due = [host for host in asked if not is_known(host)]
+    if due:
+        adopt_factor(action, task_vars)
+        _for_each(due, follow)
+    return bool(due)
+
+
+def _read_histories(action: Any, task_vars: Mapping[str, Any], cluster: Cluster, findings: Collection[Finding]) -> bool:
+    """Add the history of nodes with a problem to the run store. Return whether any was read."""
     store = RunStore.of_this_run()
     problems = troubled_hosts(cluster, findings)
     due = [name for name in problems[:_MOST] if _is_outdated(store, name, cluster.node(name).history)]
@@ -61,19 +90,26 @@ def _is_outdated(store: RunStore, host: str, history: History | None) -> bool:
 
 def _ask(action: Any, task_vars: Mapping[str, Any], cluster: Cluster, host: str, section: str) -> Section | str:
     """Run one probe section on the host. Return the section, or why there is none."""
-    given = {**overrides_of(action, host, task_vars), "NODE": _node_name(cluster, host)}
+    return _ask_all(action, task_vars, cluster, host, [section], {})[section]
+
+
+def _ask_all(
+    action: Any, task_vars: Mapping[str, Any], cluster: Cluster, host: str, names: Collection[str], more: dict[str, str]
+) -> dict[str, Section | str]:
+    """Run probe sections on the host. Map the name of each to the section, or to why there is none."""
+    given = {**overrides_of(action, host, task_vars), "NODE": _node_name(cluster, host), **more}
     # Never over the task's own connection: judge may be delegated to the controller.
-    answer = run_probe(action, host, task_vars, assemble([section], given, scaled(1)), None, is_connected=False)
+    answer = run_probe(action, host, task_vars, assemble(names, given, scaled(1)), None, is_connected=False)
     if isinstance(answer, str):
-        return answer
+        return dict.fromkeys(names, answer)
     try:
         probe = read_probe(str(answer.get("stdout", "")))
     except ProbeError as error:
-        return str(error)
+        return dict.fromkeys(names, str(error))
     if probe.uid != "0":
-        return "the login is not root: set ansible_become: true for this host"
-    found = probe.sections.get(section)
-    return found if found is not None and found.state == "ok" else "the node did not finish its answer in time"
+        return dict.fromkeys(names, "the login is not root: set ansible_become: true for this host")
+    whole = {name: section for name, section in probe.sections.items() if section.state == "ok"}
+    return {name: whole.get(name, "the node did not finish its answer in time") for name in names}
 
 
 def _node_name(cluster: Cluster, host: str) -> str:

@@ -12,6 +12,7 @@ from ..model import LAYERS, Cluster, Finding, Node, Outcome, Severity, once
 from .causes import link
 from .edits.changed import with_changes
 from .functions.functions import declare
+from .network.paths import with_hops
 from .node_gates import is_gone
 from .nodes.gone_hosts import joining
 from .runbooks import refs_of
@@ -115,7 +116,7 @@ _ORDER = """
     etcd.etcd_cluster apiserver.health_probes host.host kubelet.kubelet kubelet.kubelet_credential
     kubelet.kubelet_flags kubelet.kubelet_serving kubelet.mirror_pods nodes.node_names nodes.nodes pki.pki
     pki.pki_files pki.pki_identity pki.pki_loaded pki.pki_trust pods.pod_needs pods.pods rbac.rbac nodes.rebuild
-    nodes.roles runtime.runtime kubelet.static_pods apiserver.webhooks
+    nodes.roles runtime.runtime kubelet.static_pods apiserver.webhooks network.paths
 """
 _MODULES = [f"{__package__}.{name}_checks" for name in _ORDER.split()]
 CHECKS: list[Check] = []
@@ -189,7 +190,7 @@ def judge(cluster: Cluster, layers: Iterable[str] = LAYERS) -> tuple[tuple[Findi
                 outcomes.append(_outcome(each, node, verdict, names))
                 if isinstance(verdict, Found):
                     findings.append(_finding(each, node, verdict))
-    linked = with_changes(link(tuple(findings), cluster, causes()), cluster)
+    linked = with_changes(link(with_hops(tuple(findings), cluster), cluster, causes()), cluster)
     return linked, explained(_uncovered(outcomes), findings, cluster, layers_of())
 
 

@@ -28,12 +28,12 @@ LIMITS: dict[str, int] = {
     "controllers": 18,
 }
 # Time limits for the second look, which only a node with a problem and its peers get (second_look.py).
-SECOND: dict[str, int] = {"changes": 25, "stored": 30}
+SECOND: dict[str, int] = {"changes": 25, "stored": 30, "clients": 25}
 # Time limit for finding the node's paths, which comes first. If that times out, the probe reports no section.
 DISCOVERY = 15
 
 # The extra sh files of sections that span several files.
-_MORE = {"pki": ("identity",), "etcd": ("etcd_files", "etcd_content")}
+_MORE = {"clients": ("changes", "balancers"), "pki": ("identity",), "etcd": ("etcd_files", "etcd_content")}
 
 
 def assemble(
@@ -51,6 +51,7 @@ def assemble(
     PEERS: set if there are other control plane nodes;
     CLUSTER: set where another node reads what concerns the whole cluster: roles, nodes, their leases, signing requests.
     NODE: the name of the node whose mirror pods are wanted.
+    CONNECTIONS: the failed connections to follow (network/traces.py).
     factor: scales all time limits.
     site: further sections by name, each with its call of a function of site.sh and its time limit.
     """

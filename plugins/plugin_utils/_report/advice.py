@@ -7,6 +7,7 @@ from typing import NamedTuple
 
 from .._diagnose.edits.components import unit_of
 from .._diagnose.edits.failure import RUNTIME, failure_of
+from .._diagnose.network.paths import broken_at
 from .._diagnose.pods.pods import obstacles
 from ..model import Cluster, Finding, Node
 
@@ -104,6 +105,9 @@ _ADVICE = {
 
 def advice_for(finding: Finding, cluster: Cluster) -> Advice:
     """Return advice for a finding: the line to correct if a component names one, else the usual for its code."""
+    for __, hop in broken_at(cluster, finding.host, finding.code):
+        if hop.command:
+            return Advice(hop.advice or "correct what stops the connection", hop.command, is_exact=True)
     usual = _ADVICE[max((start for start in _ADVICE if finding.code.startswith(start)), key=len)]
     node = next((each for each in cluster.hosts if each.name == finding.host), None)
     if finding.code == "kubelet.pods_stuck" and node is not None:

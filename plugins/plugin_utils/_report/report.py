@@ -19,6 +19,7 @@ from .._run.settling import NO_OBSTACLE
 from ..codec import to_plain
 from ..model import Cluster, Judgement, Node, Outcome, Refusal, Step
 from .consequences import with_consequences
+from .page.connections import plain_paths
 from .terminal import Tone, plain
 from .what_changed import what_changed
 
@@ -160,6 +161,7 @@ def save(
         ],
         "findings": [{**to_plain(f), "playbook": playbook_for(f.repair)} for f in judgement.findings],
         "changes": to_plain(what_changed(judgement, cluster)),
+        "paths": plain_paths(cluster),
         "could_not_tell": to_plain(judgement.unknown),
         "steps": to_plain(judgement.steps),
         "refused": [{**to_plain(r), "means": _means(r.consent)} for r in judgement.refusals],

@@ -31,6 +31,8 @@ class Hop:
     command: str = ""
     # What a repair needs to know. Each repair looks for its own type.
     remedy: object = None
+    # What the operator has to do, in the imperative, if the command does not say it.
+    advice: str = ""
 
 
 @dataclass(frozen=True)

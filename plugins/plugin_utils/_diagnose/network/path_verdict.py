@@ -8,6 +8,8 @@ from .paths import broken_at
 
 __all__ = ["hop_verdict"]
 
+# After these hops the connection is on its way to a wrong address, so later hops say nothing.
+_MISLEADING = ("name", "resolver")
 _SHOWN = 3  # connections in the evidence
 
 
@@ -20,6 +22,8 @@ def hop_verdict(node: Node, cluster: Cluster, code: str) -> Verdict:
     lines = []
     for __, hop in found:
         lines += [hop.says * (hop.says != first.says), hop.origin, hop.compared]
-        lines += [f"to repair it by hand, on {hop.host}: {hop.command}"] * bool(hop.command)
+        lines += [f"to {hop.advice or 'repair it'} by hand: {hop.command}"] * bool(hop.command)
+    later = (hop for path, own in found for hop in path.hops if hop.state == "fails" and hop.code and hop is not own)
+    lines += [f"later on the path, on {hop.host}: {hop.says}" for hop in later if first.kind not in _MISLEADING][:1]
     lines += [f"{path.title}: {path.connection.error}" for path, __ in found[:_SHOWN]]
     return Found("critical", first.says, tuple(dict.fromkeys(filter(None, lines))))

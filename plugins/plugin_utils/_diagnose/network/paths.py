@@ -2,19 +2,43 @@
 
 from __future__ import annotations
 
-from ..._inspect.network.traces import Connection
-from ...model import Cluster, once
-from .failed import failed_connections
-from .hops import Hop, Path
+from collections.abc import Iterator
+from dataclasses import replace
 
-__all__ = ["broken_at", "paths"]
+from ..._inspect.network.traces import Connection
+from ...model import Cluster, Finding, once
+from .balancers import balancer_hop
+from .client_side import facts_on, trial_of
+from .connections import blocked, kubelets_tried
+from .failed import failed_connections, onward
+from .hops import Hop, Path
+from .names import name_hop, resolver_hop
+from .proxies import environment_hop
+
+__all__ = ["broken_at", "paths", "symptoms_of", "with_hops"]
+
+_OF_CONTROLLERS = ("controllers.down", "controllers.lease_stale")
+# The two ends of a connection -> the findings on the client's node that its failure causes.
+_SYMPTOMS = {
+    ("kubelet", "apiserver"): ("node.not_ready", "kubelet.endpoint_unreachable", "kubelet.endpoint_unresolved"),
+    ("kube-controller-manager", "apiserver"): _OF_CONTROLLERS,
+    ("kube-scheduler", "apiserver"): _OF_CONTROLLERS,
+    ("kube-apiserver", "etcd"): ("apiserver.down", "apiserver.not_ready"),
+    ("kube-apiserver", "webhook"): ("apiserver.admission_failing", "apiserver.canary_failed"),
+}
+# The findings on the server's node.
+_AT_THE_SERVER = {
+    "apiserver": ("network.blocked",),
+    "etcd": ("network.blocked",),
+    "kubelet": ("network.kubelet_blocked", "node.logs_unavailable"),
+}
 
 
 @once
 def paths(cluster: Cluster) -> tuple[Path, ...]:
     """Return the path of each failed connection that the second look has followed."""
     followed = (c for c in failed_connections(cluster) if (t := cluster.node(c.host).traces) and c in t.asked)
-    return tuple(Path(each, _in_kernel(cluster, each)) for each in followed)
+    return tuple(Path(each, _followed(cluster, each)) for each in followed)
 
 
 def broken_at(cluster: Cluster, host: str, code: str) -> list[tuple[Path, Hop]]:
@@ -22,5 +46,94 @@ def broken_at(cluster: Cluster, host: str, code: str) -> list[tuple[Path, Hop]]:
     return [(path, hop) for path in paths(cluster) if (hop := path.broken) and (hop.host, hop.code) == (host, code)]
 
 
+def symptoms_of(connection: Connection) -> list[str]:
+    """Return the ids that the findings have which only say that this connection fails."""
+    ends = connection.client, connection.server
+    own = ("node.pod_network_broken",) if connection.client == "pod" else _SYMPTOMS.get(ends, ())
+    far = (f"{code}@{connection.to_host}" for code in _AT_THE_SERVER.get(connection.server, ()))
+    return [*(f"{code}@{connection.host}" for code in own), *far]
+
+
+def with_hops(findings: tuple[Finding, ...], cluster: Cluster) -> tuple[Finding, ...]:
+    """Give each symptom the finding of its failing hop as its cause, or the hop as evidence if that has no finding."""
+    ids = {each.id for each in findings}
+    hops = {one: hop for path in paths(cluster)[::-1] if (hop := path.broken) for one in symptoms_of(path.connection)}
+
+    def explained(finding: Finding, hop: Hop) -> Finding:
+        if (cause := f"{hop.code}@{hop.host}") in ids - {finding.id}:
+            return replace(finding, cause=finding.cause or cause)
+        return replace(finding, evidence=(*finding.evidence, *filter(None, (hop.says, hop.origin, hop.compared))))
+
+    return tuple(explained(each, hops[each.id]) if each.id in hops else each for each in findings)
+
+
+def _followed(cluster: Cluster, connection: Connection) -> tuple[Hop, ...]:
+    hops: list[Hop] = []
+    try:
+        hops.extend(_hops(cluster, connection))
+    except Exception as error:  # a mistake costs the rest of this path, not the diagnosis
+        hops.append(Hop("rest", connection.host, "unread", f"following it failed: {type(error).__name__}: {error}"))
+    return tuple(hops)
+
+
+def _hops(cluster: Cluster, connection: Connection) -> Iterator[Hop]:
+    """Yield the hops in the order in which the client meets them."""
+    facts, traces = facts_on(cluster, connection.host), cluster.node(connection.host).traces
+    if facts is None:
+        why = traces.unread.get("clients", "it was not asked") if traces is not None else ""
+        yield Hop("client", connection.host, "unread", f"its settings were not read: {why}")
+    elif connection.server == "dns":
+        yield resolver_hop(cluster, connection, facts)
+    elif connection.client != "pod":
+        yield environment_hop(cluster, connection, facts)
+        if connection.name and connection.server != "webhook":  # the API server looks up a Service itself
+            yield name_hop(cluster, connection, facts)
+    if connection.address:
+        yield from _network(cluster, connection)
+    if connection.client != "pod":
+        yield from _at_the_server(cluster, connection)
+
+
+def _network(cluster: Cluster, connection: Connection) -> Iterator[Hop]:
+    """Yield the hops in the kernel. Where a trial has connected, no reading of rules can say otherwise."""
+    if trial_of(cluster, connection).result in ("answers", "untrusted"):
+        yield Hop("network", connection.host, "passes", f"a connection to {connection.address} was made")
+        return
+    there = connection.to_host
+    ports = [each.to.port for each in (*blocked(cluster).get(there, ()), kubelets_tried(cluster).get(there)) if each]
+    for hop in _in_kernel(cluster, connection):
+        # network.blocked reports the firewall of a server's node, and opens it for all nodes at once.
+        is_firewall = (hop.kind, hop.host) == ("filter", there) and connection.port in ports
+        yield replace(hop, code="", remedy=None) if is_firewall else hop
+
+
 def _in_kernel(cluster: Cluster, connection: Connection) -> tuple[Hop, ...]:
     return (Hop("network", connection.host, "unread", "routes and rules were not read"),)
+
+
+def _at_the_server(cluster: Cluster, connection: Connection) -> Iterator[Hop]:
+    """Yield the listener, a balancer and its way to a backend, and TLS."""
+    host, trial = connection.to_host or connection.host, trial_of(cluster, connection)
+    there = facts_on(cluster, connection.to_host)
+    if trial.result in ("answers", "untrusted", "closed") or (there and connection.port in there.ports):
+        yield Hop("listener", host, "passes", f"a process listens on port {connection.port}")
+    elif there is not None and there.ports:
+        yield Hop("listener", host, "fails", f"no process listens on port {connection.port} of {host}")
+    elif trial.result == "refused":
+        yield Hop("listener", host, "fails", f"{connection.at} refuses connections")
+    else:
+        yield Hop("listener", host, "unread", f"the machine at {connection.at} was not inspected")
+    if connection.server == "apiserver" and (balancer := balancer_hop(cluster, connection)):
+        yield balancer
+        if trial.result == "closed" and (second := onward(cluster, connection)):
+            yield from _in_kernel(cluster, second)
+    if trial.result == "answers":
+        yield Hop("TLS", host, "passes", "the cluster's CA verifies the server")
+    elif trial.result == "closed":
+        yield Hop("TLS", host, "fails", f"{connection.at} accepts the connection, but does not answer: {trial.said}")
+    elif trial.result != "untrusted":
+        yield Hop("TLS", host, "unread", "no request got as far")
+    elif connection.server == "apiserver":
+        yield Hop("TLS", host, "fails", f"the certificate at {connection.at} is not accepted: {trial.said}")
+    else:
+        yield Hop("TLS", host, "unread", "the server speaks TLS, with a CA of its own that was not tried")

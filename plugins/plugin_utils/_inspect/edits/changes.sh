@@ -180,6 +180,18 @@ kr_boots() (
   kr_limit 2 journalctl --list-boots --no-pager 2>/dev/null </dev/null | tail -n 6 | sed "s/^/val${TAB}boot$TAB/"
 )
 
+# kr_config_stamps: report when the files in KR_TIMED changed, and the checksums of those in KR_SUMMED.
+kr_config_stamps() {
+  # Use ctime, because mv and cp -p give a new file an old mtime.
+  # shellcheck disable=SC2086 # lists of paths
+  (
+    IFS=$NL
+    set -f
+    stat -L -c "val${TAB}time$TAB%Z %n" $KR_TIMED 2>/dev/null
+    kr_out sums sha256sum /dev/null $KR_SUMMED
+  )
+}
+
 kr_section_changes() {
   KR_SUMMED=
   kr_val now "$(date +%s)"
@@ -191,14 +203,7 @@ kr_section_changes() {
   kr_config_of_plane kube-scheduler "$SCHEDULER_MANIFEST" "$SCHEDULER_UNIT" "$SCHEDULER_TEXT"
   # The kubelet makes these at its first start: what is older came with the installation.
   stat -c "val${TAB}set_up$TAB%Y" "$KUBELET_PKI"/* "$KUBELET_ROOT/plugins" "$KUBELET_ROOT/plugins_registry" 2>/dev/null
-  # Use ctime, because mv and cp -p give a new file an old mtime.
-  # shellcheck disable=SC2086 # lists of paths
-  (
-    IFS=$NL
-    set -f
-    stat -L -c "val${TAB}time$TAB%Z %n" $KR_TIMED 2>/dev/null
-    kr_out sums sha256sum /dev/null $KR_SUMMED
-  )
+  kr_config_stamps
   kr_packages
   kr_boots
 }

@@ -57,7 +57,7 @@ kr_unreached() {
 }
 
 # kr_kubelets ADDRESS…: report the kubelets that cannot be reached; the API server needs them for logs, metrics and
-# exec. One curl asks all of them, with TLS, or each kubelet would log the attempt. The kubelets that curl did not
+# exec. One curl asks all of them, in plain HTTP, since only the connection counts. The kubelets that curl did not
 # reach, or had no time for, are then tried in parallel.
 kr_kubelets() {
   [ $# -gt 0 ] || return 0
@@ -66,9 +66,9 @@ kr_kubelets() {
   set --
   for kr_at in $kr_near; do
     case $kr_at in *:*) kr_at="[$kr_at]" ;; esac
-    set -- "$@" -o /dev/null "https://$kr_at:10250/healthz"
+    set -- "$@" -o /dev/null "http://$kr_at:10250/healthz"
   done
-  kr_met=$(kr_limit 3 curl -gsk -m "$KR_FACTOR" --noproxy '*' -w '%{url_effective} %{time_connect}\n' "$@" 2>/dev/null)
+  kr_met=$(kr_limit 3 curl -gs -m "$KR_FACTOR" --noproxy '*' -w '%{url_effective} %{time_connect}\n' "$@" 2>/dev/null)
   (
     for kr_at in $kr_near; do
       case $kr_met in

@@ -7,6 +7,8 @@ from dataclasses import dataclass, field
 from typing import Any
 
 from ..records import Section
+from .clients import ClientFacts
+from .clients import parse as parse_clients
 
 __all__ = ["PARSERS", "Connection", "Traces", "parse", "rows"]
 
@@ -17,7 +19,7 @@ class Connection:
 
     # The client's node, by its inventory name.
     host: str
-    # kubelet | kube-controller-manager | kube-scheduler | kube-apiserver | etcd | pod
+    # kubelet | kube-controller-manager | kube-scheduler | kube-apiserver | etcd | balancer | pod
     client: str
     # apiserver | etcd | kubelet | webhook | pod | service | dns
     server: str
@@ -52,10 +54,11 @@ class Traces:
     asked: tuple[Connection, ...] = ()
     # Section -> why it is unread.
     unread: dict[str, str] = field(default_factory=dict)
+    clients: ClientFacts | None = None
 
 
 # The sections of this look. Each has a field of Traces with its name, and a time limit in probe_script.SECOND.
-PARSERS: dict[str, Callable[[Section], object]] = {}
+PARSERS: dict[str, Callable[[Section], object]] = {"clients": parse_clients}
 
 
 def rows(host: str, asked: Iterable[Connection]) -> str:

@@ -63,7 +63,7 @@ KR_BY_LINE=$KR_RULES'
     else {
       new = name = substr(text, 1, RLENGTH); rest = substr(text, RLENGTH + 1); gsub(/export |[ \t=:]/, "", name)
       is_strict = at_program = tolower(name) ~ /^ex|start(pre|post)/
-      in_environment = tolower(name) ~ /^en/ && name !~ /File/
+      in_environment = tolower(name) ~ /^(default|manager)?en/ && name !~ /File/
       if (mode == "env" || name ~ /^[A-Z0-9_]+$|_/) { is_strict = at_program = 0; new = new safe_variable(name, rest) }
       else if (is_strict || in_environment) new = new safe_words(safe_urls(rest, rest ~ /issuer/), in_environment)
       else new = new (name ~ /^StandardInput./ ? hidden(rest) : safe_setting(name, rest))

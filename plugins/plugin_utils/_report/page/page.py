@@ -26,6 +26,7 @@ from ..report import end, not_attempted, repairs_title, tone, verdict
 from ..terminal import command, plain
 from ..what_changed import what_changed
 from .changes import Past, change_timelines
+from .connections import Connections, connections
 from .expiries import Expiries, expiries
 from .overview import Overview, overview
 from .timeline import Timeline, timeline
@@ -65,6 +66,7 @@ class Page:
     to_do: list[tuple[str, str]]
     cluster: Overview
     problems: Section
+    connections: Connections | None
     changes: list[Past]
     # At the end of --check.
     forecast: list[Section]
@@ -128,6 +130,7 @@ def page_of(
         to_do=[(text, _shell(words)) for text, words in next_steps(judgement, cluster, done or (), inside, again)],
         cluster=overview(*observed, writer.names),
         problems=writer.problems(judgement),
+        connections=connections(observed[1]),
         changes=change_timelines(what_changed(*observed), writer.names),
         forecast=writer.forecast(judgement.forecast) if judgement.forecast else [],
         unknown=writer.could_not_tell(judgement),

@@ -187,7 +187,7 @@ def test_kubelets_that_one_program_does_not_reach_are_tried_again(shell: list[st
         tmp_path / "bin",
         "curl",
         """case $* in
-          *-gsk*) echo 'https://10.0.0.1:10250/healthz 0.000312'; echo 'https://[fd00::2]:10250/healthz 0.000000' ;;
+          *time_c*) echo 'http://10.0.0.1:10250/healthz 0.000312'; echo 'http://[fd00::2]:10250/healthz 0.000000' ;;
           *fd00::2*) echo '* connect to fd00::2 port 10250 failed: No route to host' ;;
           *10.0.0.3*) echo '* Connected to 10.0.0.3 (10.0.0.3) port 10250 (#0)' ;;
           *) echo "* Connection refused" ;;

@@ -1,0 +1,67 @@
+"""Checks of the hops outside the kernel at which failed connections end."""
+
+from __future__ import annotations
+
+from dataclasses import replace
+
+from ...model import Cluster, Node
+from ..engine import Found, Verdict, check
+from .balancers import BALANCER
+from .client_side import Edit
+from .names import CLUSTER_DNS, HOSTS_LINE, OLD_PODS
+from .path_verdict import hop_verdict
+from .paths import broken_at
+from .proxies import PROXY
+
+__all__: list[str] = []
+
+
+@check(PROXY, layer="kubelet", on="machines", needs=())
+def _proxy(node: Node, cluster: Cluster) -> Verdict:
+    """The kubelet or a component of the control plane sends requests within the cluster to a proxy that does not pass
+    them on. The finding names the variable, its file and its line.
+
+    Repair: `connection_setting`, with consent: adds the server to `NO_PROXY`.
+    """
+    return hop_verdict(node, cluster, PROXY)
+
+
+@check(HOSTS_LINE, layer="kubelet", needs=())
+def _hosts_line(node: Node, cluster: Cluster) -> Verdict:
+    """`/etc/hosts` gives the name of a server an address that does not answer, and a node that reaches the server has
+    another address for it.
+
+    Repair: `connection_setting`, with consent: writes that address.
+    """
+    return hop_verdict(node, cluster, HOSTS_LINE)
+
+
+@check(BALANCER, layer="kubelet", needs=(), explained_by=("host.address_changed@master",))
+def _balancer(node: Node, cluster: Cluster) -> Verdict:
+    """haproxy or nginx on this node, as a unit or a static pod, has no working API server among its backends, although
+    there is one.
+
+    Repair: `connection_setting`, with consent: lists the control plane nodes instead.
+    """
+    return hop_verdict(node, cluster, BALANCER)
+
+
+@check(CLUSTER_DNS, needs=(), breaks=("dns@here",))
+def _cluster_dns(node: Node, cluster: Cluster) -> Verdict:
+    """Pods resolve no names, because the kubelet's `clusterDNS` or `clusterDomain` is not that of the cluster.
+
+    Repair: `connection_setting`, with consent: sets it back, and names the pods that keep the wrong value.
+    """
+    verdict = hop_verdict(node, cluster, CLUSTER_DNS)
+    edits = (hop.remedy for __, hop in broken_at(cluster, node.name, CLUSTER_DNS))
+    notes = [each.note for each in edits if isinstance(each, Edit) and each.note][:1]
+    return replace(verdict, evidence=(*notes, *verdict.evidence)) if isinstance(verdict, Found) else verdict
+
+
+@check(OLD_PODS, layer="controllers", needs=(), breaks=("dns@here",))
+def _old_pods(node: Node, cluster: Cluster) -> Verdict:
+    """Pods keep a DNS address or domain that the kubelet had when they started. New pods resolve names.
+
+    Repair: `pod_resolver`, with consent: replaces these pods.
+    """
+    return hop_verdict(node, cluster, OLD_PODS)
