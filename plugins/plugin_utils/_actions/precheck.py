@@ -4,13 +4,14 @@ from __future__ import annotations
 
 from collections.abc import Mapping
 from dataclasses import replace
-from typing import Any, NamedTuple
+from typing import NamedTuple, cast
 
 from ansible.errors import AnsibleError
 
 from .._diagnose.pods.pod_choice import Scope
 from .._inspect.pods.listed_pods import ListedPod
 from .._repair.plan import if_allowed
+from .._repair.pods.pod_network_plan import ReplaceArgs
 from .._repair.pods.pod_replacement import Replacer, choice_of
 from .._repair.registry import KINDS
 from .._repair.work import StepRefused
@@ -74,7 +75,9 @@ def _pods(work: StepBase, step: Step, listed: dict[str, list[ListedPod] | str]) 
     if isinstance(pods := listed[host], str):
         return _Found(pods)
     try:
-        return _Found(pods=choice_of(pods, Scope(**step.args["replaces"])).lines() or ("no pod is left to replace",))
+        return _Found(
+            pods=choice_of(pods, Scope(**_reading(step)["replaces"])).lines() or ("no pod is left to replace",)
+        )
     except StepRefused as refusal:
         return _Found(str(refusal))
 
@@ -97,6 +100,6 @@ def _host(step: Step) -> str:
     return host_of(step.args) if host_of else step.host
 
 
-def _reading(step: Step) -> dict[str, Any]:
+def _reading(step: Step) -> ReplaceArgs:
     """Return the step's arguments without the CA's key, so that no administrator's certificate is signed."""
-    return {**step.args, "precheck": True, "ca_key": ""}
+    return cast(ReplaceArgs, {**step.args, "precheck": True, "ca_key": ""})

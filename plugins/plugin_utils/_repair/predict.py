@@ -10,11 +10,12 @@ from __future__ import annotations
 
 from collections.abc import Iterable
 from dataclasses import replace
+from typing import Any
 
-from ..model import Cluster, Finding, Step
+from ..model import LAYERS, Cluster, Finding, Node, Step
 from . import registry
 
-__all__ = ["predict", "would_be_repaired"]
+__all__ = ["predict", "uninspected", "would_be_repaired"]
 
 
 def predict(cluster: Cluster, steps: Iterable[Step]) -> Cluster:
@@ -27,6 +28,12 @@ def predict(cluster: Cluster, steps: Iterable[Step]) -> Cluster:
             nodes[step.host] = registry.KINDS[step.kind].after(nodes[step.host], step.args)
     after, etcd_only = (tuple(nodes[node.name] for node in each) for each in (cluster.nodes, cluster.etcd_only))
     return replace(cluster, nodes=after, etcd_only=etcd_only, predicted=frozenset(predicted))
+
+
+def uninspected(node: Node, why: str, layers: Iterable[str] = LAYERS) -> Node:
+    """Predict the node with these layers unknown: the next phases inspect them again."""
+    unknown: dict[str, Any] = dict.fromkeys(layers)
+    return replace(node, **unknown, sections={**node.sections, **dict.fromkeys(unknown, why)})
 
 
 def would_be_repaired(finding: Finding, cluster: Cluster) -> bool:

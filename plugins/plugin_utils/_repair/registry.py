@@ -7,7 +7,7 @@ from collections.abc import Callable, Iterable, Mapping
 from dataclasses import InitVar, dataclass, field, replace
 from functools import cache
 from pathlib import Path
-from typing import Any, Generic, Literal, cast
+from typing import Any, Generic, Literal, TypedDict, TypeVar, cast
 
 from .._diagnose.file_owners import named_by
 from .._inspect.edits.history import BLANKED
@@ -18,6 +18,7 @@ __all__ = [
     "KINDS",
     "PHASES",
     "Case",
+    "Conditions",
     "Option",
     "Plan",
     "Planned",
@@ -31,6 +32,7 @@ __all__ = [
     "load",
     "modules",
     "with_repairs",
+    "with_sh",
 ]
 
 # The order of the repair plays. A phase is a layer, or a part of a layer that must come earlier: before anything is
@@ -41,6 +43,27 @@ PHASES = (
 )
 # The phases in which any host may need a repair after a change of keys, because the old keys signed its credentials.
 AFTER_KEYS = ("pki_trust", "pki", "kubelet", "etcd", "apiserver", "rbac", "controllers")
+
+
+_Args = TypeVar("_Args", bound=Mapping[str, object])
+
+
+class Conditions(TypedDict, total=False):
+    """The arguments that the engine reads, of any kind of step."""
+
+    # The hosts whose lost etcd members must be held before the step.
+    unheld: str
+    # The step restarts working components, so it is refused after it has failed on another node.
+    working: str | bool
+    # The kinds of earlier steps that must have succeeded when this one begins.
+    relies_on: list[str]
+    # A later step repairs more of the kubelet's files, and only the last one stops the kubelet.
+    keeps_kubelet: bool
+
+
+def with_sh(args: _Args, sh: Mapping[str, object]) -> _Args:
+    """Return the typed arguments together with arguments that only scripts read."""
+    return cast(_Args, {**sh, **args})
 
 
 @dataclass(frozen=True)
@@ -59,7 +82,7 @@ class Planned(Generic[Args_co]):
 
     def __post_init__(self, sh: Mapping[str, object] | None) -> None:
         """Add `sh` to the arguments. Refuse a step that would write the redactor's placeholder to a node."""
-        object.__setattr__(self, "args", {**(sh or {}), **self.args})
+        object.__setattr__(self, "args", with_sh(self.args, sh or {}))
         if any(BLANKED in str(self.args.get(name)) for name in ("content", "server")):
             raise Refuse(f"a value that may be a secret was not read, so do this manually: {self.title}")
 

@@ -4,12 +4,12 @@ from __future__ import annotations
 
 from collections.abc import Iterator, Sequence
 from dataclasses import replace
-from typing import Any
 
 from .._diagnose.edits.failure import RUNTIME
 from .._diagnose.start_needs import Lack, is_running, lacks
 from ..model import Cluster, Node, Refusal, Step
 from . import registry
+from .registry import Conditions
 
 __all__ = ["guard_restart"]
 
@@ -17,13 +17,11 @@ __all__ = ["guard_restart"]
 def guard_restart(step: Step, cluster: Cluster, before: Sequence[Step], after: Sequence[Step]) -> Step | Refusal:
     """Return the refusal of a step that would stop what could not start again, or the step with its conditions.
 
-    before, after: the other planned steps of its host. The conditions are two arguments:
-    relies_on: the kinds of earlier steps that must have succeeded when this one begins.
-    keeps_kubelet: a later step repairs more of the kubelet's files, and only the last one stops the kubelet.
+    before, after: the other planned steps of its host.
     """
     then = registry.KINDS[step.kind].then
     earlier = [each for each in before if cluster.attempts.get((each.kind, each.host)) not in ("failed", "refused")]
-    conditions: dict[str, Any] = {}
+    conditions: Conditions = {}
     for node, component, lack in _lacks(step, cluster):
         is_here = node.name == step.host
         if is_here and _repairs(step, lack):

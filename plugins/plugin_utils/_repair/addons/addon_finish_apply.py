@@ -8,13 +8,14 @@ from ...model import Step
 from ..pods.pod_replacement import Replacer
 from ..step_report import Part
 from ..work import Work
+from .addons_plan import FinishArgs
 
 __all__ = ["apply"]
 
 
-def apply(work: Work, step: Step) -> Iterator[Part]:
+def apply(work: Work, step: Step[FinishArgs]) -> Iterator[Part]:
     """Put the objects back first, so that new pods of kube-proxy read them."""
     yield work.outcome(work.pipe("api.sh x509.sh admin.sh addon_lib.sh addon_finish.sh", step.args), step.title)
     if "replaces" in step.args:
-        yield from Replacer(work, step.args).replace_all()
+        yield from Replacer(work, step.args).replace_all(step.args["replaces"])
         yield work.outcome(work.pipe("mark.sh", {"finished": step.args["pod_marks"]}), step.title)

@@ -11,6 +11,7 @@ from ..etcd.etcd_client import did
 from ..pods.pod_replacement import Replacer
 from ..step_report import Part
 from ..work import Work
+from .addon_follow_plan import FollowArgs
 
 __all__ = ["apply"]
 
@@ -18,12 +19,12 @@ _FOLLOW = "api.sh x509.sh admin.sh addon_lib.sh address_text.sh addon_follow.sh"
 _SEARCH = "api.sh x509.sh admin.sh addon_lib.sh address_search.sh"
 
 
-def apply(work: Work, step: Step) -> Iterator[Part]:
+def apply(work: Work, step: Step[FollowArgs]) -> Iterator[Part]:
     """Update ConfigMaps and tokens for the new CA or address, then replace the outdated pods.
 
     A mark for the pods replaces the marks of the change, and stays while any pod is postponed.
     """
-    args = {key: value for key, value in step.args.items() if key not in ("marks", "root_copies", "replaces")}
+    args = step.args
     scope, marks = Scope(**step.args["replaces"]), step.args["marks"]
     if not scope.before:
         answer = work.pipe(_FOLLOW, {**args, "pods_mark": f"pods-{scope.what}"})
@@ -46,7 +47,7 @@ def apply(work: Work, step: Step) -> Iterator[Part]:
         yield from _unmark(work, step, marks)
 
 
-def _unmark(work: Work, step: Step, marks: Mapping[str, list[str]]) -> Iterator[Part]:
+def _unmark(work: Work, step: Step[FollowArgs], marks: Mapping[str, list[str]]) -> Iterator[Part]:
     """Remove the marks of unfinished work from each host."""
     for host, paths in marks.items():
         yield work.outcome(work.pipe("mark.sh", {"finished": paths}, at=host), step.title)

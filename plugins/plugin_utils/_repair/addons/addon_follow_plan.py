@@ -2,6 +2,8 @@
 
 from __future__ import annotations
 
+from typing import NotRequired
+
 from ..._diagnose.network.lost_addresses import MOVE_ALL, former_addresses, is_listed_at_old, moves, outdated
 from ..._diagnose.node_gates import briefly
 from ..._diagnose.pki.ca_copies import foreign_copies, outdated_copies
@@ -9,18 +11,26 @@ from ..._diagnose.pki.lost_keys import TO_NEW, TO_OLD
 from ..._diagnose.pods.pod_choice import REPLACE_PODS
 from ..._diagnose.unfinished import CA_RENEWED, MOVED, NEW_KEYS, OLD_KEYS, marks, outdated_pods
 from ...model import Cluster, Finding, Node
+from ..pods.pod_network_plan import ReplaceArgs
 from ..rbac.rbac_plan import admin_args
 from ..registry import Planned, Refuse, StepKind, Undoing
 from .addons_plan import check_all_included
 
-__all__: list[str] = []
+__all__ = ["FollowArgs"]
 
 _LATE = "addon.repair_unfinished"  # the consent, if that of the change is not given any more
 _ROOTS = "/root/.kube/config"
 _CONSENTS = {CA_RENEWED: "pki.ca_renew_same_key", OLD_KEYS: TO_OLD, NEW_KEYS: TO_NEW}
 
 
-def _plan(node: Node, cluster: Cluster, findings: tuple[Finding, ...]) -> Planned:
+class FollowArgs(ReplaceArgs):
+    marks: dict[str, list[str]]
+    old: NotRequired[list[str]]
+    new_ca: NotRequired[bool]
+    root_copies: NotRequired[dict[str, dict[str, str]]]
+
+
+def _plan(node: Node, cluster: Cluster, findings: tuple[Finding, ...]) -> Planned[FollowArgs]:
     """Plan the update of objects and pods. It waits for all nodes, as it removes the marks that they follow."""
     if waiting := [each.name for each in cluster.nodes if _is_behind(each, cluster)]:
         raise Refuse(f"{briefly(waiting)} must follow the change first", later=True)
@@ -29,8 +39,8 @@ def _plan(node: Node, cluster: Cluster, findings: tuple[Finding, ...]) -> Planne
     check_all_included(cluster)
     pods = {each.name: outdated_pods(each.name) for master in cluster.masters for each in marks(master)}
     names = {name for name, (__, before) in pods.items() if not before}
-    common = {
-        **admin_args(node),
+    sh = admin_args(node)
+    common: FollowArgs = {
         "marks": {m.name: [each.path for each in marks(m)] for m in cluster.masters if marks(m)},
         "replaces": {
             "what": max((scope for scope, __ in pods.values()), key=("proxy", "ca", "keys").index),
@@ -42,25 +52,23 @@ def _plan(node: Node, cluster: Cluster, findings: tuple[Finding, ...]) -> Planne
         title = "replace the pods that have the earlier CA or address of the API server, one by one"
         if REPLACE_PODS not in cluster.allow:
             raise Refuse(f"{title}: this needs consent", REPLACE_PODS)
-        return Planned(title, common, REPLACE_PODS)
+        return Planned(title, common, REPLACE_PODS, sh=sh)
     given = [_given(name, cluster) for name in sorted(names)]
     if not all(given):
         raise Refuse(
             "pods would be replaced, and this run does not have the consent of the change that needs it", _LATE
         )
-    args = {
+    sh |= {"new": list(moves(cluster).values()), "new_keys": NEW_KEYS in names}
+    args: FollowArgs = {
         **common,
         "old": list(moves(cluster)),
-        "new": list(moves(cluster).values()),
         "new_ca": any(not name.startswith(MOVED) for name in names),
-        "new_keys": NEW_KEYS in names,
         "root_copies": {
             m.name: rows for m in cluster.masters if names & {OLD_KEYS, NEW_KEYS} and (rows := _root_copy(m))
         },
     }
-    return Planned(
-        "update the ConfigMaps of the cluster, and replace the pods that have their earlier content", args, given[0]
-    )
+    title = "update the ConfigMaps of the cluster, and replace the pods that have their earlier content"
+    return Planned(title, args, given[0], sh=sh)
 
 
 def _is_behind(node: Node, cluster: Cluster) -> bool:
@@ -87,7 +95,7 @@ def _given(mark: str, cluster: Cluster) -> str:
     return next((name for name in sorted(cluster.allow) if name.startswith((*own, _LATE))), "")
 
 
-StepKind(
+StepKind[FollowArgs](
     "addon_follow",
     "controllers",
     38,

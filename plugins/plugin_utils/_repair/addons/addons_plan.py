@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import re
+from typing import NotRequired
 
 from ..._diagnose.addons.addons import restorable
 from ..._diagnose.controllers.leases import heartbeats
@@ -13,17 +14,11 @@ from ..._inspect.controllers.controllers import ControllersFacts
 from ..._inspect.runtime.runtime import RuntimeFacts
 from ...model import Cluster, Finding, Node, facts_of
 from ..apiserver.apiserver_plan import loopback
+from ..pods.pod_network_plan import ReplaceArgs
 from ..rbac.rbac_plan import admin_args
-from ..registry import (
-    Case,
-    Planned,
-    Refuse,
-    StepKind,
-    Undoing,
-    critical,
-)
+from ..registry import Case, Planned, Refuse, StepKind, Undoing, critical
 
-__all__ = ["check_all_included"]
+__all__ = ["FinishArgs", "check_all_included"]
 
 
 def _is_restorable(finding: Finding, node: Node, cluster: Cluster) -> bool:
@@ -53,16 +48,21 @@ def check_all_included(cluster: Cluster, addon: str = "kube-proxy") -> None:
         raise Refuse(f"{addon} would be restarted on all nodes: run this without --limit")
 
 
-def _plan_finish(node: Node, cluster: Cluster, findings: tuple[Finding, ...]) -> Planned:
+class FinishArgs(ReplaceArgs):
+    pod_marks: NotRequired[list[str]]
+
+
+def _plan_finish(node: Node, cluster: Cluster, findings: tuple[Finding, ...]) -> Planned[FinishArgs]:
     found = unfinished(node, cluster, OF_ADDONS)
-    args = {**admin_args(node), "marks": [each.path for each in found if each.name != "proxy-pods"]}
+    args: FinishArgs = {}
+    sh = {**admin_args(node), "marks": [each.path for each in found if each.name != "proxy-pods"]}
     if pod_marks := [each.path for each in found if each.name == "proxy-pods"]:
         check_all_included(cluster)
         args |= {"pod_marks": pod_marks, "replaces": {"what": "proxy"}}
-    return Planned("finish the interrupted repair of an add-on", args)
+    return Planned("finish the interrupted repair of an add-on", args, sh=sh)
 
 
-def _plan_server(node: Node, cluster: Cluster, findings: tuple[Finding, ...]) -> Planned:
+def _plan_server(node: Node, cluster: Cluster, findings: tuple[Finding, ...]) -> Planned[ReplaceArgs]:
     """Plan to give kube-proxy the workers' API server. A master's kubelet may use its local one, so counts last."""
     if causes := sorted({f.cause for f in findings if f.cause}):
         raise Refuse(f"its cause must be repaired first: {', '.join(causes)}", later=True)
@@ -77,11 +77,12 @@ def _plan_server(node: Node, cluster: Cluster, findings: tuple[Finding, ...]) ->
         )
     return Planned(
         f"let kube-proxy use {server} instead of {old}, and restart it",
-        {**admin_args(node), "server": server, "replaces": {"what": "proxy"}},
+        {"replaces": {"what": "proxy"}},
+        sh={**admin_args(node), "server": server},
     )
 
 
-StepKind(
+StepKind[FinishArgs](
     "addon_finish",
     "controllers",
     39,
@@ -96,7 +97,7 @@ of kube-proxy for M(kuberevive.cluster.proxy_server). Somebody may have edited t
 up again, and this needs the consent C(addon.repair_unfinished). Needs C(kubectl) on the node.
 """,
 ).register()
-StepKind(
+StepKind[ReplaceArgs](
     "proxy_server",
     "controllers",
     40,

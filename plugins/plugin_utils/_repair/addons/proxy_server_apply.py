@@ -5,6 +5,7 @@ from __future__ import annotations
 from collections.abc import Iterator
 
 from ...model import Step
+from ..pods.pod_network_plan import ReplaceArgs
 from ..pods.pod_replacement import Replacer
 from ..step_report import Part
 from ..work import Work
@@ -12,9 +13,9 @@ from ..work import Work
 __all__ = ["apply"]
 
 
-def apply(work: Work, step: Step) -> Iterator[Part]:
+def apply(work: Work, step: Step[ReplaceArgs]) -> Iterator[Part]:
     """Change kube-proxy's server and replace its pods. The mark is removed last, so that addon_finish can resume."""
     answer = work.pipe("api.sh x509.sh admin.sh object_lib.sh addon_lib.sh proxy_server.sh", step.args)
     yield work.outcome(answer, step.title)
-    yield from Replacer(work, step.args).replace_all()
+    yield from Replacer(work, step.args).replace_all(step.args["replaces"])
     yield work.outcome(work.pipe("mark.sh", {"finished": [answer.values["mark"]]}), step.title)

@@ -8,12 +8,12 @@ from ...model import Step
 from ..rbac.kubeadm_stored import edit_stored
 from ..step_report import Part
 from ..work import Work
-from .etcd_servers_plan import without_servers
+from .etcd_servers_plan import ServersArgs, without_servers
 
 __all__ = ["apply"]
 
 
-def apply(work: Work, step: Step) -> Iterator[Part]:
+def apply(work: Work, step: Step[ServersArgs]) -> Iterator[Part]:
     """Change the node's manifest and, once its API server is ready again, the ConfigMap kubeadm-config."""
 
     def edit(old: str) -> str:

@@ -2,16 +2,16 @@
 
 from __future__ import annotations
 
-import base64
 import hashlib
 from typing import Any
 
+from ..._inspect.etcd.etcd_gateway import coded
 from ..._inspect.records import FileFact
 from ...model import Cluster, Node
 from ..registry import Refuse
 from .apiserver_plan import asking_args, kubelet_reset_args, refuse_if_last_keys
 
-__all__ = ["encoded", "replacing_args", "rewritable", "sha256"]
+__all__ = ["replacing_args", "rewritable", "sha256"]
 
 
 def rewritable(node: Node, cluster: Cluster, what: str) -> FileFact:
@@ -41,7 +41,7 @@ def replacing_args(node: Node, cluster: Cluster, manifest: FileFact, text: str) 
         **dict.fromkeys(("authn_file", "authn", "authn_sha256", "patch_file", "patch", "ca_key"), ""),
         "file": manifest.path,
         "sha256": sha256(manifest.content),
-        "content": encoded(text),
+        "content": coded(text),
         "new_sha256": sha256(text),
         "mode": manifest.mode or "600",
         "owner": manifest.owner or "root:root",
@@ -51,8 +51,3 @@ def replacing_args(node: Node, cluster: Cluster, manifest: FileFact, text: str) 
 def sha256(text: str) -> str:
     """Return the text's SHA-256 in hex, as sha256sum prints it."""
     return hashlib.sha256(text.encode()).hexdigest()
-
-
-def encoded(text: str) -> str:
-    """Return the text in base64."""
-    return base64.b64encode(text.encode()).decode()

@@ -20,7 +20,7 @@ from ..._inspect.pki.pki import Served
 from ..._inspect.text.flags import flag_values
 from ...model import Cluster, Finding, Node
 from ..etcd.etcd_start import unheld
-from ..registry import Case, Planned, Refuse, Restarts, StepKind, Undoing
+from ..registry import Case, Conditions, Planned, Refuse, Restarts, StepKind, Undoing
 
 __all__ = [
     "asking_args",
@@ -217,19 +217,20 @@ def _restarted(node: Node, args: Mapping[str, Any]) -> Node:
     return with_loaded(replace(node, pki=replace(node.pki, served=served)), (_APISERVER,))
 
 
-def _plan_reset(node: Node, cluster: Cluster, findings: tuple[Finding, ...]) -> Planned:
+def _plan_reset(node: Node, cluster: Cluster, findings: tuple[Finding, ...]) -> Planned[Conditions]:
     """Plan a kubelet restart to reset CrashLoopBackOff. Refuses while the cause remains: the crash would recur."""
     causes = sorted({f.cause for f in findings if f.cause})
     if causes:
         raise Refuse(f"its cause must be repaired first: {', '.join(causes)}", later=True)
     if node.kubelet is not None and not node.kubelet.running:
         raise Refuse("the kubelet is not running; its start resets CrashLoopBackOff anyway")
+    # The container in back-off may be etcd.
     return Planned(
         "restart the kubelet to reset CrashLoopBackOff",
-        {
+        {"unheld": unheld(node, cluster)},
+        sh={
             "kubelet_started": node.apiserver.kubelet_started if node.apiserver else 0,
             "healthz": node.kubelet.healthz_at if node.kubelet else "",
-            "unheld": unheld(node, cluster),  # the container in back-off may be etcd
         },
     )
 
@@ -272,7 +273,7 @@ Refused if the unit is masked. For a static pod, refused if the kubelet is not r
 again) or if the node has no client of the container runtime.
 """,
 ).register()
-StepKind(
+StepKind[Conditions](
     "kubelet_backoff_reset",
     "apiserver",
     20,
@@ -292,7 +293,7 @@ Only planned if the cause of the crashes is repaired.
 """,
 ).register()
 # The same for the controllers, once the API server that they need is ready.
-StepKind(
+StepKind[Conditions](
     "controller_backoff_reset",
     "controllers",
     5,

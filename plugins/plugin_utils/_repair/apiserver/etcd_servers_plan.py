@@ -10,10 +10,10 @@ from ..._diagnose.etcd.etcd_membership import reference
 from ..._diagnose.nodes.gone_hosts import gone_servers
 from ..._inspect.apiserver.apiserver import ApiserverFacts
 from ...model import Cluster, Finding, Node, facts_of
-from ..registry import Planned, Refuse, Restarts, StepKind, Undoing
+from ..registry import Conditions, Planned, Refuse, Restarts, StepKind, Undoing
 from .apiserver_manifest import replacing_args, rewritable
 
-__all__ = ["without_servers"]
+__all__ = ["ServersArgs", "without_servers"]
 
 
 def without_servers(text: str, urls: Iterable[str]) -> str:
@@ -23,7 +23,11 @@ def without_servers(text: str, urls: Iterable[str]) -> str:
     return text
 
 
-def _plan(node: Node, cluster: Cluster, findings: tuple[Finding, ...]) -> Planned:
+class ServersArgs(Conditions):
+    gone: list[str]
+
+
+def _plan(node: Node, cluster: Cluster, findings: tuple[Finding, ...]) -> Planned[ServersArgs]:
     api, gone = facts_of(node, ApiserverFacts), gone_servers(node, cluster)
     title = f"remove {', '.join(gone)} from --etcd-servers of kube-apiserver"
     if api.unit:
@@ -36,10 +40,10 @@ def _plan(node: Node, cluster: Cluster, findings: tuple[Finding, ...]) -> Planne
     text = without_servers(manifest.content, gone)
     if text == manifest.content:
         raise Refuse(f"{manifest.path} does not have them in one list: {title}")
-    return Planned(title, {**replacing_args(node, cluster, manifest, text), "gone": gone, "working": True})
+    return Planned(title, {"gone": gone, "working": True}, sh=replacing_args(node, cluster, manifest, text))
 
 
-StepKind(
+StepKind[ServersArgs](
     "apiserver_etcd_servers",
     "apiserver",
     6,

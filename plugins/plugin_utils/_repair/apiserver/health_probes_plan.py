@@ -5,18 +5,19 @@ from __future__ import annotations
 import re
 from collections.abc import Mapping
 from dataclasses import dataclass, field, replace
-from typing import Any
+from typing import Any, TypedDict
 
 from ..._diagnose.apiserver.health_probes import misdirected, unauthorized
 from ..._diagnose.rbac.rbac import apiserver_version
 from ..._inspect.apiserver.apiserver import ApiserverFacts
+from ..._inspect.etcd.etcd_gateway import coded
 from ..._inspect.rbac.rbac_defaults import minor_of
 from ..._inspect.records import FileFact
 from ..._inspect.text.flags import flag_value
 from ...model import Cluster, Finding, Node, facts_of
 from ..kubelet.manifests import manifest_edit as edit
 from ..registry import Option, Planned, Refuse, Restarts, StepKind, Undoing
-from .apiserver_manifest import encoded, replacing_args, rewritable, sha256
+from .apiserver_manifest import replacing_args, rewritable, sha256
 
 # Since this version, anonymous requests can be allowed for single paths without a feature gate.
 _CONDITIONS_SINCE = 32
@@ -45,7 +46,17 @@ class _Change:
     patched: tuple[str, ...] = ()
 
 
-def _plan(node: Node, cluster: Cluster, findings: tuple[Finding, ...]) -> Planned:
+class KubeadmChange(TypedDict):
+    remove: list[str]
+    add: dict[str, str]
+    mount: str
+
+
+class ProbesArgs(TypedDict):
+    kubeadm: KubeadmChange
+
+
+def _plan(node: Node, cluster: Cluster, findings: tuple[Finding, ...]) -> Planned[ProbesArgs]:
     manifest, api = rewritable(node, cluster, "its probes"), facts_of(node, ApiserverFacts)
     found = _IMAGE.search(manifest.content)
     minor = minor_of(found.group(1) if found else apiserver_version(node, cluster))
@@ -56,7 +67,8 @@ def _plan(node: Node, cluster: Cluster, findings: tuple[Finding, ...]) -> Planne
         change = _change(api, manifest, minor, anonymous, node.layout.conf_dir)
     except edit.ManifestError as error:
         raise Refuse(f"{manifest.path}: {error}") from None
-    return Planned("; ".join(change.says), _args(node, cluster, api, manifest, change))
+    kubeadm: KubeadmChange = {"remove": list(change.remove), "add": change.add, "mount": change.mount}
+    return Planned("; ".join(change.says), {"kubeadm": kubeadm}, sh=_args(node, cluster, api, manifest, change))
 
 
 def _named(kinds: tuple[str, ...]) -> str:
@@ -124,13 +136,12 @@ def _args(node: Node, cluster: Cluster, api: ApiserverFacts, manifest: FileFact,
     return {
         **replacing_args(node, cluster, manifest, change.text),
         "authn_file": change.authn_file,
-        "authn": encoded(change.authn),
+        "authn": coded(change.authn),
         "authn_sha256": sha256(old) if old else "",
         "patch_file": f"{node.layout.conf_dir}/patches/kube-apiserver+strategic.yaml" if patch else "",
-        "patch": encoded(patch),
+        "patch": coded(patch),
         "started": api.started,
         "conf_dir": node.layout.conf_dir,
-        "kubeadm": {"remove": list(change.remove), "add": change.add, "mount": change.mount},
     }
 
 
@@ -139,7 +150,7 @@ def _effect(node: Node, args: Mapping[str, Any]) -> Node:
     return node if api is None else replace(node, apiserver=replace(api, probes=(), open_paths=None))
 
 
-StepKind(
+StepKind[ProbesArgs](
     "apiserver_probes",
     "apiserver",
     5,

@@ -2,9 +2,8 @@
 
 from __future__ import annotations
 
-from collections.abc import Mapping
 from dataclasses import replace
-from typing import Any
+from typing import TypedDict
 
 from ..._diagnose.controllers.controllers import COMPONENTS, is_rejected, outdated
 from ..._diagnose.controllers.leases import heartbeats, names_of
@@ -20,7 +19,11 @@ _MANAGER = "kube-controller-manager"
 _ENOUGH = 0.8
 
 
-def _plan(node: Node, cluster: Cluster, findings: tuple[Finding, ...]) -> Planned:
+class _RestartArgs(TypedDict):
+    components: list[str]
+
+
+def _plan(node: Node, cluster: Cluster, findings: tuple[Finding, ...]) -> Planned[_RestartArgs]:
     facts = node.controllers
     if facts is None:
         raise Refuse("the controllers of this node could not be inspected")
@@ -35,8 +38,9 @@ def _plan(node: Node, cluster: Cluster, findings: tuple[Finding, ...]) -> Planne
             raise Refuse(why, later=True)
         later = f", once {_ENOUGH:.0%} of the nodes send heartbeats"
     # The controller-manager last.
-    args = restart_args(node, cluster, tuple(sorted(wanted, reverse=True)))
-    return Planned(f"restart {' and '.join(args['components'])} with the current certificates{later}", args)
+    names = sorted(wanted, reverse=True)
+    title = f"restart {' and '.join(names)} with the current certificates{later}"
+    return Planned(title, {"components": names}, sh=restart_args(node, cluster, tuple(names)))
 
 
 def _expired(node: Node, cluster: Cluster, names: set[str]) -> str:
@@ -76,11 +80,11 @@ def _too_early(cluster: Cluster) -> str:
     )
 
 
-def _effect(node: Node, args: Mapping[str, Any]) -> Node:
+def _effect(node: Node, args: _RestartArgs) -> Node:
     facts = node.controllers
     if facts is None:
         return node
-    again = set(args.get("components", ()))
+    again = set(args["components"])
     controllers = tuple(
         replace(
             c, started=max(facts.now, c.kubeconfig_mtime), renewed=False, unauthorized_at=None, unauthorized_line=""
@@ -93,7 +97,7 @@ def _effect(node: Node, args: Mapping[str, Any]) -> Node:
 
 
 # It queries the node's own services, hence api.sh. The limit is enough for two components, one after the other.
-StepKind(
+StepKind[_RestartArgs](
     "controller_restart",
     "controllers",
     10,

@@ -2,7 +2,6 @@
 
 from __future__ import annotations
 
-import base64
 import hashlib
 from collections.abc import Iterator, Mapping, Sequence
 from dataclasses import replace
@@ -10,12 +9,14 @@ from typing import Any
 
 from ..._diagnose.edits.named import named_in
 from ..._inspect.etcd.etcd import wal_of
+from ..._inspect.etcd.etcd_gateway import coded
 from ...model import Step
 from ..step_report import Part
 from ..transfer.named import missing_on
 from ..transfer.node_files import read_bytes
 from ..trial import has_helped
 from ..work import StepRefused, Work
+from .config_revert_plan import ComponentRevert, RevertArgs, RevertWay
 from .line_changes import NotApplicable, applied
 
 __all__ = ["apply"]
@@ -25,14 +26,14 @@ _SCRIPTS = "api.sh kubelet_lib.sh runtime_lib.sh config_revert.sh"
 _Texts = Mapping[str, str | None]
 
 
-def apply(work: Work, step: Step) -> Iterator[Part]:
+def apply(work: Work, step: Step[RevertArgs]) -> Iterator[Part]:
     """Take back the edits of one component after the other."""
     for each in step.args["components"]:
         texts = {path: _as_inspected(work, path, checksum) for path, checksum in each["sums"].items()}
         yield _try_reverts(work, step.title, each, texts)
 
 
-def _try_reverts(work: Work, title: str, of: Mapping[str, Any], texts: dict[str, str]) -> Part:
+def _try_reverts(work: Work, title: str, of: ComponentRevert, texts: dict[str, str]) -> Part:
     """Apply the first way that helps. If the component worked before, its start proves nothing: the findings decide."""
     ways, lines = _possible(work, of["ways"], texts), list[str]()
     while True:
@@ -45,7 +46,7 @@ def _try_reverts(work: Work, title: str, of: Mapping[str, Any], texts: dict[str,
         if not of["suspected"] or has_helped(work, of["suspected"]):
             return part
         why = f"that did not help against {' and '.join(of['suspected'])}"
-        back = work.pipe(_SCRIPTS, _args(of, new, [({"title": "take the change back", "port": ""}, texts)]))
+        back = work.pipe(_SCRIPTS, _args(of, new, [({**way, "title": "take the change back", "port": ""}, texts)]))
         if "way" not in back.values:
             return replace(part, failed=f"{title}: {why}, and could not be taken back: {back.why}")
         lines.append(f"{way['title']}: taken back")
@@ -53,7 +54,7 @@ def _try_reverts(work: Work, title: str, of: Mapping[str, Any], texts: dict[str,
             return Part(False, tuple(lines), part.backup, f"{title}: {why}, so the files are as they were")
 
 
-def _args(of: Mapping[str, Any], texts: _Texts, ways: Sequence[tuple[Mapping[str, Any], _Texts]]) -> dict[str, Any]:
+def _args(of: ComponentRevert, texts: _Texts, ways: Sequence[tuple[RevertWay, _Texts]]) -> dict[str, Any]:
     """Return the arguments with which the script tries these ways on files that have these texts now."""
     sums = ["" if text is None else hashlib.sha256(_bytes(text)).hexdigest() for text in texts.values()]
     args = {**of["node"], "paths": list(texts), "sums": sums, "ways": len(ways)}
@@ -78,8 +79,8 @@ def _as_inspected(work: Work, path: str, checksum: str) -> str:
 
 
 def _possible(
-    work: Work, ways: list[dict[str, Any]], texts: dict[str, str]
-) -> list[tuple[dict[str, Any], dict[str, str | None]]]:
+    work: Work, ways: list[RevertWay], texts: dict[str, str]
+) -> list[tuple[RevertWay, dict[str, str | None]]]:
     """Return each applicable way with the new texts of all files (None removes a file). Refuse if no way applies."""
     found, code, why = [], "secret", ""
     for way in ways:
@@ -101,10 +102,10 @@ def _possible(
 
 def _encoded(text: str | None) -> str:
     """Encode a file's content for the script: "=" and base64, or "none" for no file."""
-    return "none" if text is None else f"={base64.b64encode(_bytes(text)).decode()}"
+    return "none" if text is None else f"={coded(_bytes(text))}"
 
 
-def _wal(of: Mapping[str, Any], texts: Mapping[str, str | None]) -> str:
+def _wal(of: ComponentRevert, texts: Mapping[str, str | None]) -> str:
     """Return the directory in which etcd would have its write-ahead log with these files."""
     manifest = texts.get(of["etcd_manifest"])
-    return wal_of(manifest) if manifest else str(of["etcd_wal"])
+    return wal_of(manifest) if manifest else of["etcd_wal"]

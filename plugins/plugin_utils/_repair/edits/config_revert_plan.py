@@ -3,8 +3,7 @@
 from __future__ import annotations
 
 import re
-from collections.abc import Mapping
-from typing import Any
+from typing import Any, TypedDict
 
 from ..._diagnose.edits.changes import CHANGED_BEFORE, changes_of
 from ..._diagnose.edits.components import failed_component, unit_of
@@ -19,14 +18,14 @@ from ...model import Cluster, Finding, Node, once
 from ..apiserver.apiserver_plan import asking_args, kubelet_reset_args, refuse_if_last_keys
 from ..etcd.etcd_start import start_problem, unheld, unheld_of_etcd, unheld_of_kubelet
 from ..kubelet.kubelet_flags import is_obsolete
-from ..registry import Case, Planned, Refuse, Restarts, StepKind, Undoing, Visits
+from ..registry import Case, Conditions, Planned, Refuse, Restarts, StepKind, Undoing, Visits, with_sh
 from .config_syntax import parses
 from .config_usual import usual_flags, usual_lines
 from .config_ways import ConfigProblem, RevertCandidate, revert_candidates
 from .hand_written import CONSENT, is_torn
 from .line_changes import Hunk, hunks, shown
 
-__all__: list[str] = []
+__all__ = ["ComponentRevert", "RevertArgs", "RevertWay"]
 
 _API = "kube-apiserver"
 _GENERATED = "kubelet.manifest_generated"  # a consent
@@ -59,6 +58,32 @@ _BACK_OFF = ("apiserver.crash_loop_backoff", "controllers.crash_loop_backoff")  
 _VALUE = re.compile(r"""[^\s"'=,]{4,}""")
 # While these repairs are needed, the kubelet starts with no configuration, so no revert could be verified.
 _OF_ITS_OWN = frozenset(("kubelet_credential", "kubelet_checkpoint", "kubelet_cgroup"))
+
+
+class RevertWay(TypedDict):
+    title: str
+    # By path, each Hunk as a list.
+    hunks: dict[str, list[Any]]
+    removes: list[str]
+    port: str
+    diff: list[str]
+
+
+class _OnNode(TypedDict):
+    component: str
+
+
+class ComponentRevert(TypedDict):
+    sums: dict[str, str]
+    ways: list[RevertWay]
+    suspected: dict[str, str]
+    etcd_manifest: str
+    etcd_wal: str
+    node: _OnNode
+
+
+class RevertArgs(Conditions):
+    components: list[ComponentRevert]
 
 
 @once
@@ -140,7 +165,7 @@ def _by_an_edit(finding: Finding, node: Node, cluster: Cluster) -> bool:
     return bool(_components(finding, cluster))
 
 
-def _plan(node: Node, cluster: Cluster, findings: tuple[Finding, ...]) -> Planned:
+def _plan(node: Node, cluster: Cluster, findings: tuple[Finding, ...]) -> Planned[RevertArgs]:
     """Plan the reverts of the earliest phase; later phases plan the others. The consent covers the whole node."""
     named = {each for finding in findings for each in _components(finding, cluster)}
     components = [each for each in COMPONENTS if each in named]
@@ -150,8 +175,7 @@ def _plan(node: Node, cluster: Cluster, findings: tuple[Finding, ...]) -> Planne
     if CONSENT not in cluster.allow:
         diff = tuple(line for each in components for line in _diff(cluster, node, each))
         raise Refuse(f"this would {_title(cluster, node, components)}", CONSENT, diff=diff)
-    parts = [{**_args(node, cluster, each), "suspected": _suspected(node, cluster, each, findings)} for each in due]
-    args = {"components": parts, "unheld": waits_for}
+    args: RevertArgs = {"components": [_args(node, cluster, each, findings) for each in due], "unheld": waits_for}
     return Planned(_title(cluster, node, due), args, CONSENT, phase)
 
 
@@ -211,13 +235,19 @@ def _check_start(node: Node, cluster: Cluster, component: str) -> str:
     return unheld_of_kubelet(node, cluster) if component == "kubelet" else ""
 
 
-def _args(node: Node, cluster: Cluster, component: str) -> dict[str, Any]:
-    trouble, ways, unit = (
-        _trouble(cluster, node.name, component),
-        _ways(cluster, node.name, component),
-        unit_of(node, component),
-    )
+def _args(node: Node, cluster: Cluster, component: str, findings: tuple[Finding, ...]) -> ComponentRevert:
+    trouble, ways = _trouble(cluster, node.name, component), _ways(cluster, node.name, component)
+    unit = unit_of(node, component)
     runtime, etcd = node.runtime, node.etcd if component == "etcd" else None
+    sh = {
+        **asking_args(node),
+        **kubelet_reset_args(node, cluster),
+        "unit": unit,
+        "program": (abilities(unit).program or unit) if component == RUNTIME else component,
+        "runtime": unit if component == RUNTIME else "",
+        "socket": runtime.socket if runtime and not runtime.shim else "",
+        "healthz": node.kubelet.healthz_at if node.kubelet else "",
+    }
     return {
         "sums": {path: trouble.files[path].sha256 for way in ways for path in way.texts},
         "ways": [
@@ -232,16 +262,8 @@ def _args(node: Node, cluster: Cluster, component: str) -> dict[str, Any]:
         ],
         "etcd_manifest": etcd.manifest.path if etcd and etcd.manifest else "",
         "etcd_wal": etcd.wal_dir if etcd else "",
-        "node": {
-            **asking_args(node),
-            **kubelet_reset_args(node, cluster),
-            "component": component,
-            "unit": unit,
-            "program": (abilities(unit).program or unit) if component == RUNTIME else component,
-            "runtime": unit if component == RUNTIME else "",
-            "socket": runtime.socket if runtime and not runtime.shim else "",
-            "healthz": node.kubelet.healthz_at if node.kubelet else "",
-        },
+        "node": with_sh(_OnNode(component=component), sh),
+        "suspected": _suspected(node, cluster, component, findings),
     }
 
 
@@ -256,12 +278,12 @@ def _port(trouble: ConfigProblem, way: RevertCandidate, component: str) -> str:
     return "".join(urls[-1:])
 
 
-def _changes_path(args: Mapping[str, Any], path: str) -> bool:
+def _changes_path(args: RevertArgs, path: str) -> bool:
     """Tell whether the first way that the step tries changes a line with this path."""
     return any(path in line for each in args["components"] for line in each["ways"][0]["diff"])
 
 
-StepKind(
+StepKind[RevertArgs](
     "config_revert",
     "runtime",
     1,

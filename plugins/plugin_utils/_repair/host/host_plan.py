@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from collections.abc import Mapping
 from dataclasses import replace
-from typing import Any
+from typing import Any, NotRequired, TypedDict
 
 from ..._diagnose.etcd import etcd_membership
 from ..._diagnose.host.file_systems import disk_with
@@ -17,7 +17,7 @@ from ..._diagnose.sizes import human
 from ..._inspect.host.host import Disk, HostFacts, Unit
 from ...model import LAYERS, Cluster, Finding, Node, facts_of
 from ..etcd.etcd_start import unheld, unheld_of_kubelet
-from ..registry import Case, Planned, Refuse, StepKind, Undoing
+from ..registry import Case, Conditions, Planned, Refuse, StepKind, Undoing
 
 __all__ = ["with_running_runtime"]
 
@@ -30,7 +30,11 @@ _INODES_SHARE = 0.10
 _STOPPED = ("inactive", "failed")
 
 
-def _plan_disk(node: Node, cluster: Cluster, findings: tuple[Finding, ...]) -> Planned:
+class _DiskArgs(TypedDict):
+    estimates: dict[str, list[int]]
+
+
+def _plan_disk(node: Node, cluster: Cluster, findings: tuple[Finding, ...]) -> Planned[_DiskArgs]:
     host = facts_of(node, HostFacts)
     wants, left, says = [], [], []
     estimates = {}  # mount -> bytes and inodes that may be freed
@@ -57,10 +61,11 @@ def _plan_disk(node: Node, cluster: Cluster, findings: tuple[Finding, ...]) -> P
         wants.append(f"{target if lacks[0] else 0} {_inode_target(disk) if lacks[1] else 0} {disk.mount}")
     if not wants:
         raise Refuse("; ".join(left) or "no disk is low on space any more")
-    args = {"wants": wants, "estimates": estimates, "audit": host.audit_log}
+    args: _DiskArgs = {"estimates": estimates}
+    sh = {"wants": wants, "audit": host.audit_log}
     if node.etcd is not None and node.etcd.unit and etcd_membership.may_start_empty(cluster, node.name):
-        args["stop"] = node.etcd.unit  # only the full disk keeps systemd from starting it without its data
-    return Planned(f"free {', '.join(says)}", args)
+        sh["stop"] = node.etcd.unit  # only the full disk keeps systemd from starting it without its data
+    return Planned(f"free {', '.join(says)}", args, sh=sh)
 
 
 def _can_free(finding: Finding, node: Node, cluster: Cluster) -> bool:
@@ -94,7 +99,7 @@ def _inode_target(disk: Disk) -> int:
     return int(disk.inodes * _INODES_SHARE)
 
 
-def _effect_disk(node: Node, args: Mapping[str, Any]) -> Node:
+def _effect_disk(node: Node, args: _DiskArgs) -> Node:
     host = facts_of(node, HostFacts)
     gains = args["estimates"]
     disks = tuple(_freed(disk, *gains.get(disk.mount, (0, 0))) for disk in host.disks)
@@ -109,7 +114,7 @@ def _freed(disk: Disk, size: int, files: int) -> Disk:
 
 
 # reclaimable.sh is also part of the probe. Searching a full disk takes long.
-StepKind(
+StepKind[_DiskArgs](
     "disk_space",
     "host",
     10,
@@ -219,7 +224,15 @@ Loads the kernel module C(br_netfilter) and sets C(net.bridge.bridge-nf-call-ipt
 ).register()
 
 
-def _plan_services(node: Node, cluster: Cluster, findings: tuple[Finding, ...]) -> Planned:
+class _ServiceArgs(Conditions):
+    start: list[str]
+    enable: list[str]
+    begin: list[str]
+    attempt: list[str]
+    lost: NotRequired[str]
+
+
+def _plan_services(node: Node, cluster: Cluster, findings: tuple[Finding, ...]) -> Planned[_ServiceArgs]:
     host = facts_of(node, HostFacts)
     attempt = [u.name for u in failed_time_units(host) if not u.masked]
     attempt += [u.name for u in stopped_balancers(node, cluster)]
@@ -242,8 +255,8 @@ def _plan_services(node: Node, cluster: Cluster, findings: tuple[Finding, ...]) 
     if not done:
         raise Refuse("all services are enabled, or are started after etcd was repaired")
     waits = unheld(node, cluster) if {host.runtime_unit, RESOLVER_UNIT} & set(start) else ""
-    args = {"start": start, "enable": enable, "begin": begin, "attempt": attempt, "unheld": waits}
-    return Planned(", ".join(done), {**args, "lost": unheld_of_kubelet(node, cluster)})
+    args: _ServiceArgs = {"start": start, "enable": enable, "begin": begin, "attempt": attempt}
+    return Planned(", ".join(done), {**args, "unheld": waits, "lost": unheld_of_kubelet(node, cluster)})
 
 
 def _may_start(finding: Finding, node: Node, cluster: Cluster) -> bool:
@@ -277,12 +290,10 @@ def _plane_units_to_start(node: Node, cluster: Cluster) -> list[str]:
     return wanted
 
 
-def _effect_services(node: Node, args: Mapping[str, Any]) -> Node:
+def _effect_services(node: Node, args: _ServiceArgs) -> Node:
     host = facts_of(node, HostFacts)
-    start, enable = (
-        {*args.get("start", ()), *args.get("begin", ()), *args.get("attempt", ())},
-        set(args.get("enable", ())) - ({"kubelet"} if args.get("lost") else set()),
-    )
+    start = {*args["start"], *args["begin"], *args["attempt"]}
+    enable = set(args["enable"]) - ({"kubelet"} if args.get("lost") else set())
     units = [_serviced(u, u.name in start) if u.name in start | enable else u for u in host.units]
     node = replace(node, host=replace(host, units=tuple(units)))
     if RESOLVER_UNIT in start and node.kubelet is not None:
@@ -310,7 +321,7 @@ def with_running_runtime(node: Node) -> Node:
     return node
 
 
-StepKind(
+StepKind[_ServiceArgs](
     "service_start",
     "host",
     30,

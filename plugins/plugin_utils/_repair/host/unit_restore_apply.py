@@ -11,11 +11,12 @@ from ..step_report import Part
 from ..transfer.named import need_named, need_named_by
 from ..transfer.node_files import agreed, copied, read, written
 from ..work import StepRefused, Work
+from .unit_restore_plan import UnitArgs
 
 __all__ = ["apply"]
 
 
-def apply(work: Work, step: Step) -> Iterator[Part]:
+def apply(work: Work, step: Step[UnitArgs]) -> Iterator[Part]:
     """Restore the unit files, encrypted in transit because a drop-in may hold the password of a proxy."""
     texts = {path: own for path in step.args.get("local", ()) if (own := _adapted(work, path, step.args["swaps"]))}
     sources = [agreed(work, path, step.args["peers"]) for path in step.args["paths"] if path not in texts]

@@ -2,9 +2,8 @@
 
 from __future__ import annotations
 
-from collections.abc import Mapping
 from dataclasses import replace
-from typing import Any
+from typing import NotRequired
 
 from ..._diagnose.node_gates import briefly
 from ..._diagnose.nodes.backups import describe_backup, or_backup, saved_file
@@ -14,19 +13,28 @@ from ..._inspect.etcd.etcd import EtcdFacts
 from ..._inspect.kubelet.kubelet import KubeletFacts
 from ...model import Cluster, Finding, Node, facts_of
 from ..etcd.etcd_start import unheld
-from ..pods.pod_needs_plan import COPY_SECRET, with_needs
+from ..pods.pod_needs_plan import COPY_SECRET, CopyArgs, with_needs
+from ..predict import uninspected
 from ..registry import Case, Planned, Refuse, StepKind, Undoing, Visits
 
-__all__: list[str] = []
+__all__ = ["UnitArgs"]
 
 
 _OF_ETCD = "etcd.unit_damaged"
 
 
-def _plan_units(node: Node, cluster: Cluster, findings: tuple[Finding, ...]) -> Planned:
+class UnitArgs(CopyArgs):
+    cut: list[str]
+    useless: bool
+    swaps: dict[str, dict[str, str]]
+    local: NotRequired[list[str]]
+    held: NotRequired[list[str]]
+
+
+def _plan_units(node: Node, cluster: Cluster, findings: tuple[Finding, ...]) -> Planned[UnitArgs]:
     if any(finding.code == _OF_ETCD for finding in findings):
         etcd = facts_of(node, EtcdFacts)
-        args = {
+        args: UnitArgs = {
             "paths": list(etcd.empty_files),
             "peers": [],
             "cut": [],
@@ -62,20 +70,20 @@ def _is_saved(finding: Finding, node: Node, cluster: Cluster) -> bool:
     return all(saved_file(node, cluster, path) for path in facts_of(node, EtcdFacts).empty_files)
 
 
-def _effect_units(node: Node, args: Mapping[str, Any]) -> Node:
+def _effect_units(node: Node, args: UnitArgs) -> Node:
     """Predict the node after unit_restore. The kubelet's facts are dropped if its damaged unit named wrong files."""
     if args.get("held"):
-        return replace(node, etcd=None, sections={**node.sections, "etcd": "its settings would be restored"})
+        return uninspected(node, "its settings would be restored", ["etcd"])
     names = {path.rpartition("/")[2].removesuffix(".service") for path in args["paths"]}
     if node.host is not None:
         units = (replace(u, load="loaded", enabled="enabled") if u.name in names else u for u in node.host.units)
         node = replace(node, host=replace(node.host, units=tuple(units)))
     if any("/kubelet.service" in path for path in args["paths"]):
-        return replace(node, kubelet=None, sections={**node.sections, "kubelet": "its unit would be restored"})
+        return uninspected(node, "its unit would be restored", ["kubelet"])
     return with_needs(node, unit_files=())
 
 
-StepKind(
+StepKind[UnitArgs](
     "unit_restore",
     "host",
     15,

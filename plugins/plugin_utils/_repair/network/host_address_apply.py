@@ -7,13 +7,14 @@ from collections.abc import Iterator
 from ...model import Step
 from ..step_report import Part
 from ..work import Work
+from .host_address_plan import AddressArgs
 
 __all__ = ["apply"]
 
 _SCRIPT = "host_address.sh"
 
 
-def apply(work: Work, step: Step) -> Iterator[Part]:
+def apply(work: Work, step: Step[AddressArgs]) -> Iterator[Part]:
     """Check from the other control plane nodes that the address is free, then let the node check again and add it."""
     for host in step.args["askers"]:
         yield work.outcome(work.pipe(_SCRIPT, {**step.args, "do": "ask"}, 60, at=host), f"{step.title}: {host}")

@@ -3,9 +3,7 @@
 from __future__ import annotations
 
 import ipaddress
-from collections.abc import Mapping
 from dataclasses import replace
-from typing import Any
 
 from ..._diagnose.etcd.etcd_servers import hosts_of
 from ..._diagnose.network.lost_addresses import holder, home, likely_address, lost, move_begun, move_consent, moves_to
@@ -14,14 +12,20 @@ from ..._inspect.kubelet.kubelet import KubeletFacts
 from ..._inspect.text.flags import initial_members
 from ...model import Cluster, Finding, Node, facts_of
 from ..etcd.etcd_start import start_problem, unheld
-from ..registry import Case, Planned, Refuse, StepKind, Undoing
+from ..registry import Case, Conditions, Planned, Refuse, StepKind, Undoing
 
-__all__: list[str] = []
+__all__ = ["AddressArgs"]
 
 _CONSENT = "host.address_changed"
 
 
-def _plan(node: Node, cluster: Cluster, findings: tuple[Finding, ...]) -> Planned:
+class AddressArgs(Conditions):
+    address: str
+    interface: str
+    askers: list[str]
+
+
+def _plan(node: Node, cluster: Cluster, findings: tuple[Finding, ...]) -> Planned[AddressArgs]:
     old, *more = dict.fromkeys(each.address for each in lost(node))
     if more or ":" in old:
         raise Refuse(f"only a single IPv4 address is given back: restore {' and '.join((old, *more))} by hand")
@@ -48,10 +52,10 @@ def _plan(node: Node, cluster: Cluster, findings: tuple[Finding, ...]) -> Planne
             "because a DHCP server may give it to another machine",
             _CONSENT,
         )
-    args: dict[str, Any] = {"address": old, "interface": place.interface, "tool": place.tool, "now": place.now}
-    args["askers"] = [n.name for n in cluster.masters if n is not node and n.reachable and not n.outside]
-    args["members"] = _members(old, node, cluster)
-    return Planned(title, {**args, "unheld": unheld(node, cluster)}, _CONSENT)
+    askers = [n.name for n in cluster.masters if n is not node and n.reachable and not n.outside]
+    args: AddressArgs = {"address": old, "interface": place.interface, "askers": askers}
+    sh = {"tool": place.tool, "now": place.now, "members": _members(old, node, cluster)}
+    return Planned(title, {**args, "unheld": unheld(node, cluster)}, _CONSENT, sh=sh)
 
 
 def _members(old: str, node: Node, cluster: Cluster) -> list[str]:
@@ -69,9 +73,9 @@ def _members(old: str, node: Node, cluster: Cluster) -> list[str]:
     return sorted(found - {old} - {address for __, address in facts_of(node, KubeletFacts).addresses})
 
 
-def _effect(node: Node, args: Mapping[str, Any]) -> Node:
+def _effect(node: Node, args: AddressArgs) -> Node:
     kubelet = facts_of(node, KubeletFacts)
-    addresses = (*kubelet.addresses, (str(args["interface"]), str(args["address"])))
+    addresses = (*kubelet.addresses, (args["interface"], args["address"]))
     return replace(node, kubelet=replace(kubelet, addresses=addresses))
 
 
@@ -83,7 +87,7 @@ def _may_return(finding: Finding, node: Node, cluster: Cluster) -> bool:
 
 
 # Before a firewall is opened for the addresses that the nodes have.
-StepKind(
+StepKind[AddressArgs](
     "host_address",
     "host",
     3,

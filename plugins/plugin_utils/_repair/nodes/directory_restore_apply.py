@@ -10,11 +10,12 @@ from ...model import Step
 from ..step_report import Part
 from ..transfer.archived import archived
 from ..work import Work
+from .directory_restore_plan import DirectoryArgs
 
 __all__ = ["apply"]
 
 
-def apply(work: Work, step: Step) -> Iterator[Part]:
+def apply(work: Work, step: Step[DirectoryArgs]) -> Iterator[Part]:
     """Write each manifest in the order of the plan. One without a text comes from the backup."""
     for each in step.args["manifests"]:
         text = each["text"] or archived(work, step.host, each["path"]).decode()

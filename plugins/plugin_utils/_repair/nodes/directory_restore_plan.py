@@ -3,9 +3,7 @@
 from __future__ import annotations
 
 import posixpath
-from collections.abc import Mapping
-from dataclasses import replace
-from typing import Any
+from typing import TypedDict
 
 from ..._diagnose.controllers.leases import kubelet_version
 from ..._diagnose.edits.mirror_manifest import manifest_of
@@ -15,17 +13,28 @@ from ..._diagnose.nodes.node_names import owns_address
 from ..._diagnose.pki.lost_keys import TO_NEW
 from ..._inspect.kubelet.kubelet import KubeletFacts
 from ..._inspect.text.manifests import CONTROL_PLANE
-from ...model import LAYERS, Cluster, Finding, Node, facts_of
+from ...model import Cluster, Finding, Node, facts_of
+from ..predict import uninspected
 from ..registry import PHASES, Case, Planned, Refuse, StepKind, Undoing, Visits
 
-__all__: list[str] = []
+__all__ = ["DirectoryArgs"]
 
 # Consents.
 _GENERATED, _ADMIN = "kubelet.manifest_generated", "pki.admin_conf_missing"
 _CONSEQUENCES = ("apiserver.manifest_broken", "etcd.manifest_broken", "kubelet.named_file_missing")
 
 
-def _plan(node: Node, cluster: Cluster, findings: tuple[Finding, ...]) -> Planned:
+class _Manifest(TypedDict):
+    path: str
+    text: str
+
+
+class DirectoryArgs(TypedDict):
+    manifests: list[_Manifest]
+    source: str
+
+
+def _plan(node: Node, cluster: Cluster, findings: tuple[Finding, ...]) -> Planned[DirectoryArgs]:
     kubelet, archived = facts_of(node, KubeletFacts), _archived(node, cluster)
     texts = dict.fromkeys(archived, "") or _mirrored(node, cluster)
     source = describe_backup(cluster) if archived else "the mirror pods in the data of etcd"
@@ -41,7 +50,7 @@ def _plan(node: Node, cluster: Cluster, findings: tuple[Finding, ...]) -> Planne
     there = {pod.path for pod in kubelet.pods}
     # etcd comes first, because its data may be refused. The finding stays until kube-apiserver has its manifest.
     paths = sorted(texts.keys() - there, key=lambda path: ("/kube-apiserver." in path, "/etcd." not in path, path))
-    args = {"manifests": [{"path": path, "text": texts[path]} for path in paths], "source": source}
+    args: DirectoryArgs = {"manifests": [{"path": path, "text": texts[path]} for path in paths], "source": source}
     return Planned(f"restore the manifests of {node.name} from {source}", args, _GENERATED)
 
 
@@ -75,18 +84,12 @@ def _mirrored(node: Node, cluster: Cluster) -> dict[str, str]:
     return texts
 
 
-def _effect(node: Node, args: Mapping[str, Any]) -> Node:
-    """Predict the node with all layers unknown: the next phases inspect it again."""
-    unknown: dict[str, Any] = dict.fromkeys(LAYERS)
-    return replace(node, **unknown, sections=dict.fromkeys(LAYERS, "its manifests would be restored"))
-
-
-StepKind(
+StepKind[DirectoryArgs](
     "directory_restore",
     "rebuild",
     20,
     _plan,
-    _effect,
+    lambda node, args: uninspected(node, "its manifests would be restored"),
     answers=(
         "host.directory_lost",
         *(Case(code, when=lambda finding, node, cluster: has_lost_directory(node)) for code in _CONSEQUENCES),

@@ -10,18 +10,18 @@ from ...model import Step
 from ..rbac.kubeadm_stored import edit_stored
 from ..step_report import Part
 from ..work import Work
+from .nodes_plan import DeleteArgs
 
 __all__ = ["apply", "without"]
 
 
-def apply(work: Work, step: Step) -> Iterator[Part]:
+def apply(work: Work, step: Step[DeleteArgs]) -> Iterator[Part]:
     """Delete the Node objects and their entries in ClusterStatus, whose etcd members kubeadm join would query."""
-    args = dict(step.args)
-    names: dict[str, str] = args.pop("nodes")  # and when their kubelets last renewed their leases
+    names = step.args["nodes"]
     for name, renewed in names.items():
-        answer = work.pipe("api.sh x509.sh admin.sh node_delete.sh", {**args, "node": name, "renewed": renewed})
+        answer = work.pipe("api.sh x509.sh admin.sh node_delete.sh", {**step.args, "node": name, "renewed": renewed})
         yield work.outcome(answer, step.title)
-    args = {**args, "why": f": its ClusterStatus no longer has {', '.join(names)}"}
+    args = {**step.args, "why": f": its ClusterStatus no longer has {', '.join(names)}"}
     yield edit_stored(work, args, step.title, "ClusterStatus", lambda text: without(names, text))
 
 

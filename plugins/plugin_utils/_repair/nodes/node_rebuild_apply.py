@@ -30,6 +30,7 @@ from ..step_report import Part
 from ..transfer.archived import stage, unpacked, workplace
 from ..transfer.machines import read_machine
 from ..work import StepRefused, Work
+from .node_rebuild_plan import RebuildArgs
 
 __all__ = ["PUT", "apply"]
 
@@ -42,7 +43,7 @@ _JOINS = re.compile(rb"""(?i)(initial[-_]cluster[-_]state["']?[=: ]+["']?)existi
 _ONCE = ("bootstrap-kubelet.conf", "super-admin.conf")  # files that kubeadm gives to one node, or for a short time
 
 
-def apply(work: Work, step: Step) -> Iterator[Part]:
+def apply(work: Work, step: Step[RebuildArgs]) -> Iterator[Part]:
     """Check the machine, then write its files and load images. A mark on it makes an interrupted rebuild start over."""
     is_saved = step.args["source"] == BACKUP
     machine, files = _saved(work, step.host) if is_saved else _read_peer(work, step)
@@ -78,7 +79,7 @@ def _saved(work: Work, host: str) -> tuple[Machine, _Files]:
     return machine, [(entry, _JOINS.sub(rb"\1new", data) if entry.part == EVENTS else data) for entry, data in files]
 
 
-def _read_peer(work: Work, step: Step) -> tuple[Machine, _Files]:
+def _read_peer(work: Work, step: Step[RebuildArgs]) -> tuple[Machine, _Files]:
     """Read the peer's record and files, without those that belong to that node only."""
     peer = _inspected(work, step.args["source"])
     try:
@@ -120,7 +121,7 @@ def _inspected(work: Work, host: str) -> Node:
     return node
 
 
-def _adapted(work: Work, step: Step, model: Machine, files: _Files, answer: Answer) -> _Files:
+def _adapted(work: Work, step: Step[RebuildArgs], model: Machine, files: _Files, answer: Answer) -> _Files:
     """Adapt the model's files and certificates to this machine, whose name and addresses are in `answer`."""
     hostname = answer.values["hostname"]
     addresses = [each.split() for each in answer.values["addresses"].split(",") if len(each.split()) == 2]
@@ -148,7 +149,7 @@ def _adapted(work: Work, step: Step, model: Machine, files: _Files, answer: Answ
     return [*same, *successor.files([each for each in files if each not in same])]
 
 
-def _signed(work: Work, step: Step, request: Request) -> bytes:
+def _signed(work: Work, step: Step[RebuildArgs], request: Request) -> bytes:
     """Sign the request on a host with its CA's key, and return the certificate; b"" if no known CA signed the model.
 
     The lifetime is that of the model certificate and at least a year, but ends with the CA's.
@@ -213,7 +214,7 @@ def _put_args(machine: Machine, files: _Files, source: str) -> dict[str, Any]:
     }
 
 
-def _images(work: Work, step: Step, machine: Machine, files: _Files) -> Iterator[Part]:
+def _images(work: Work, step: Step[RebuildArgs], machine: Machine, files: _Files) -> Iterator[Part]:
     """Load missing images from the backup, and pull the image of the held etcd, whose tools the restore needs."""
     store = {"runtime": machine.runtime, "socket": machine.socket}
     backup = work.store.backup()

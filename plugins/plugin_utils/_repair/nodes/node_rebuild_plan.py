@@ -2,9 +2,7 @@
 
 from __future__ import annotations
 
-from collections.abc import Mapping
-from dataclasses import replace
-from typing import Any
+from typing import Any, NotRequired, TypedDict
 
 from ..._diagnose.apiserver.working_apiservers import is_serving
 from ..._diagnose.controllers.leases import heartbeats, kubelet_version
@@ -17,11 +15,12 @@ from ..._diagnose.nodes.machines import unfit
 from ..._diagnose.nodes.node_names import owns_address
 from ..._diagnose.pki.identity import CAS, ca_of, dispute
 from ..._inspect.backup import BACKUP, Machine
-from ...model import LAYERS, Cluster, Finding, Node
+from ...model import Cluster, Finding, Node
 from ..pki.certificate_rows import own_name_problem
-from ..registry import Case, Planned, Refuse, StepKind, Undoing, Visits
+from ..predict import uninspected
+from ..registry import Case, Planned, Refuse, StepKind, Undoing, Visits, with_sh
 
-__all__: list[str] = []
+__all__ = ["RebuildArgs"]
 
 _CONSENT = "node.rebuild=HOST"
 _LATER = (
@@ -38,29 +37,49 @@ _LATER = (
 )
 
 
-def _plan(node: Node, cluster: Cluster, findings: tuple[Finding, ...]) -> Planned:
+class _Signer(TypedDict):
+    host: str
+    signer_ca: str
+    signer_key: str
+    pem: str
+    key: str
+
+
+class RebuildArgs(TypedDict):
+    source: str
+    keeps_etcd: bool
+    # The rest is only set if the source is a peer.
+    node_name: NotRequired[str]
+    members: NotRequired[dict[str, str]]
+    signers: NotRequired[list[_Signer]]
+    only_kubelet: NotRequired[bool]
+    server: NotRequired[str]
+    manifests: NotRequired[list[str]]
+
+
+def _plan(node: Node, cluster: Cluster, findings: tuple[Finding, ...]) -> Planned[RebuildArgs]:
     """Plan to rebuild the node from a working peer of its role, else from the backup, else from any usable peer.
 
     A working peer is newer than any backup. A broken one may have a fault that the backup lacks.
     """
     peer, machine = _peer(node, cluster), saved(node, cluster)
     # Its etcd may have survived, as a unit with its settings elsewhere.
-    common = {"keeps_etcd": node.etcd is not None and node.etcd.parses and node.etcd.data_there, "do": "check"}
-    common["stopped"] = ["kube-apiserver", *([] if common["keeps_etcd"] else ["etcd"])]
+    keeps_etcd = node.etcd is not None and node.etcd.parses and node.etcd.data_there
+    sh = {"do": "check", "stopped": ["kube-apiserver", *([] if keeps_etcd else ["etcd"])]}
     if machine is not None and (peer is None or not _works(peer, cluster) or not _is_alike(peer, node, cluster)):
-        args = {**common, **_backup_args(machine), "source": BACKUP}
+        sh |= _backup_args(machine)
         if MOVE_ALL in cluster.allow or moves_to(node, cluster):  # address_move follows
-            args["addresses"] = []
-        return Planned(
-            f"rebuild {node.name} from {describe_backup(cluster)}", args, _consent(node, cluster, is_saved=True)
-        )
+            sh["addresses"] = []
+        args: RebuildArgs = {"source": BACKUP, "keeps_etcd": keeps_etcd}
+        title = f"rebuild {node.name} from {describe_backup(cluster)}"
+        return Planned(title, args, _consent(node, cluster, is_saved=True), sh=sh)
     if peer is None:
         lacks = ", and the backup does not have it" if cluster.backup is not None else ""
         raise Refuse(
             f"no node of the same role is left to rebuild {node.name} from,"
             f" or none has the keys of the CAs{lacks}{backup_hint(cluster)}"
         )
-    args = {**common, **_peer_args(node, peer, cluster), "source": peer.name}
+    args = with_sh(_peer_args(node, peer, cluster, keeps_etcd), sh)
     return Planned(f"rebuild {node.name} like {peer.name}, with certificates of its own", args, _consent(node, cluster))
 
 
@@ -97,7 +116,7 @@ def _backup_args(machine: Machine) -> dict[str, Any]:
     }
 
 
-def _peer_args(node: Node, peer: Node, cluster: Cluster) -> dict[str, Any]:
+def _peer_args(node: Node, peer: Node, cluster: Cluster, keeps_etcd: bool) -> RebuildArgs:
     """Return the step's arguments for a rebuild from the peer. Raises Refuse for a clock or name problem."""
     if node.reachable and (why := clock_problem(node, cluster)):
         raise Refuse(f"{why}: new certificates would not be valid on all nodes; correct the clock first")
@@ -109,9 +128,9 @@ def _peer_args(node: Node, peer: Node, cluster: Cluster) -> dict[str, Any]:
     members = known.etcd.members if (known := reference(cluster)) is not None and known.etcd is not None else ()
     admin = peer.pki.cert("admin.conf") if peer.pki is not None else None
     is_alike = _is_alike(peer, node, cluster)
-    return {
-        "programs": ["- etcd"] * (peer.kubelet is None) or [f"{version or '-'} kubelet"],
-        "hostname": name if is_named_by_host else "",
+    args: RebuildArgs = {
+        "source": peer.name,
+        "keeps_etcd": keeps_etcd,
         "node_name": name,
         "members": {url: each.name for each in members for url in each.peer_urls},
         "signers": _signers(cluster),
@@ -123,6 +142,8 @@ def _peer_args(node: Node, peer: Node, cluster: Cluster) -> dict[str, Any]:
         else admin.server,
         "manifests": _shared_manifests(peer, cluster) if is_alike else [],
     }
+    programs = ["- etcd"] * (peer.kubelet is None) or [f"{version or '-'} kubelet"]
+    return with_sh(args, {"programs": programs, "hostname": name if is_named_by_host else ""})
 
 
 def _node_name(node: Node, cluster: Cluster) -> str:
@@ -145,25 +166,15 @@ def _shared_manifests(peer: Node, cluster: Cluster) -> list[str]:
     return [pod.path for pod in own if pod.content or all(any(pod.pod == p.pod for p in each.pods) for each in others)]
 
 
-def _signers(cluster: Cluster) -> list[dict[str, str]]:
+def _signers(cluster: Cluster) -> list[_Signer]:
     """Return for each CA a host that has its key. Skip a CA that the nodes disagree about."""
-    found: dict[str, dict[str, str]] = {}
+    found: dict[str, _Signer] = {}
     for host in (each for each in cluster.control_plane if each.reachable and not is_blank(each)):
-        for ca in (
-            each
-            for name in CAS
-            if (each := ca_of(host, name)) and each.key_state == "ok" and not dispute(cluster, name)
-        ):
-            found.setdefault(
-                ca.public_sha256,
-                {
-                    "host": host.name,
-                    "signer_ca": ca.path,
-                    "signer_key": ca.key_path,
-                    "pem": ca.pem,
-                    "key": ca.public_sha256,
-                },
-            )
+        for name in CAS:
+            if (ca := ca_of(host, name)) and ca.key_state == "ok" and not dispute(cluster, name):
+                key = ca.public_sha256
+                signer = _Signer(host=host.name, signer_ca=ca.path, signer_key=ca.key_path, pem=ca.pem, key=key)
+                found.setdefault(key, signer)
     return list(found.values())
 
 
@@ -205,18 +216,12 @@ def _can_be_rebuilt(finding: Finding, node: Node, cluster: Cluster) -> bool:
     return node.is_bare and (saved(node, cluster) is not None or _peer(node, cluster) is not None)
 
 
-def _effect(node: Node, args: Mapping[str, Any]) -> Node:
-    """Predict the node with all layers unknown: the next phases inspect it again."""
-    unknown: dict[str, Any] = dict.fromkeys(LAYERS)
-    return replace(node, **unknown, sections=dict.fromkeys(LAYERS, "the node would be rebuilt"))
-
-
-StepKind(
+StepKind[RebuildArgs](
     "node_rebuild",
     "rebuild",
     10,
     _plan,
-    _effect,
+    lambda node, args: uninspected(node, "the node would be rebuilt"),
     answers=(
         "kubelet.node_reset",
         "etcd.host_reset",

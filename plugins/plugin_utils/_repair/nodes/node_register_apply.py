@@ -7,14 +7,15 @@ from collections.abc import Iterator
 from ...model import Step
 from ..step_report import Part
 from ..work import Work
+from .nodes_plan import RegisterArgs
 
 __all__ = ["apply"]
 
 
-def apply(work: Work, step: Step) -> Iterator[Part]:
+def apply(work: Work, step: Step[RegisterArgs]) -> Iterator[Part]:
     """Confirm that the Node object is gone, then restart the kubelet. A master asks: workers lack admin rights."""
-    args = dict(step.args)
-    asked = work.pipe("api.sh x509.sh admin.sh node_absent.sh", args.pop("absent"), at=args.pop("asker"))
+    args = step.args
+    asked = work.pipe("api.sh x509.sh admin.sh node_absent.sh", args["absent"], at=args["asker"])
     confirmed = work.outcome(asked, step.title)
     yield confirmed
     if not confirmed.failed:

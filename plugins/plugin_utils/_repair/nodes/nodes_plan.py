@@ -4,7 +4,8 @@ from __future__ import annotations
 
 import json
 import re
-from typing import Any
+from collections.abc import Mapping
+from typing import TypedDict
 
 from ..._diagnose.controllers.leases import Pulse, heartbeats, names_of
 from ..._diagnose.nodes.gone_hosts import left_objects
@@ -16,7 +17,7 @@ from ..kubelet.kubelet_start_plan import plan_own_start
 from ..rbac.rbac_plan import admin_args
 from ..registry import Planned, Refuse, Restarts, StepKind, Undoing
 
-__all__: list[str] = []
+__all__ = ["DeleteArgs", "RegisterArgs"]
 
 
 # As kubeadm sets them; before 1.24 also with the older name.
@@ -25,7 +26,12 @@ _GONE = "node.gone=HOST"
 _LABELS = json.dumps({"metadata": {"labels": dict.fromkeys(_ROLES, "")}})
 
 
-def _plan(node: Node, cluster: Cluster, findings: tuple[Finding, ...]) -> Planned:
+class RegisterArgs(TypedDict):
+    asker: str
+    absent: Mapping[str, object]
+
+
+def _plan(node: Node, cluster: Cluster, findings: tuple[Finding, ...]) -> Planned[RegisterArgs]:
     """Plan to restart the kubelet, so that it registers the node. Refuse if it must not or could not start."""
     kubelet = facts_of(node, KubeletFacts)
     if started_empty(cluster):
@@ -35,14 +41,14 @@ def _plan(node: Node, cluster: Cluster, findings: tuple[Finding, ...]) -> Planne
     if not kubelet.healthy:
         raise Refuse("the kubelet is not healthy: it registers the node when it starts")
     plan_own_start(node, cluster, ())
-    args: dict[str, Any] = {"healthz": kubelet.healthz_at, "mark": "", "labels": ""}
+    sh = {"healthz": kubelet.healthz_at, "mark": "", "labels": ""}
     if node.is_master:
-        args |= {**admin_args(node), "mark": kubelet.node_name, "labels": "" if _has_workers(cluster) else _LABELS}
+        sh |= {**admin_args(node), "mark": kubelet.node_name, "labels": "" if _has_workers(cluster) else _LABELS}
     asker = next((m for m in witnesses(cluster) if m.controllers is not None and m.controllers.nodes_listed), None)
     if asker is None:
         raise Refuse("no API server has listed the Node objects")
-    args |= {"asker": asker.name, "absent": {**admin_args(asker), "name": names_of(node)[0]}}
-    return Planned("restart the kubelet, so that it registers the node again", args)
+    args: RegisterArgs = {"asker": asker.name, "absent": {**admin_args(asker), "name": names_of(node)[0]}}
+    return Planned("restart the kubelet, so that it registers the node again", args, sh=sh)
 
 
 def _has_workers(cluster: Cluster) -> bool:
@@ -52,7 +58,7 @@ def _has_workers(cluster: Cluster) -> bool:
     return bool(cluster.workers) or any(not re.search("control-plane|master", each.roles) for each in others)
 
 
-StepKind(
+StepKind[RegisterArgs](
     "node_register",
     "controllers",
     20,
@@ -71,7 +77,12 @@ Refused unless an API server says, directly before, that no Node has that name.
 ).register()
 
 
-def _plan_delete(node: Node, cluster: Cluster, findings: tuple[Finding, ...]) -> Planned:
+class DeleteArgs(TypedDict):
+    # By name, when the kubelet last renewed its lease.
+    nodes: dict[str, str]
+
+
+def _plan_delete(node: Node, cluster: Cluster, findings: tuple[Finding, ...]) -> Planned[DeleteArgs]:
     """Plan to delete the Node objects of gone hosts for which there is consent, and whose kubelets are silent."""
     beats, left = heartbeats(cluster), left_objects(cluster)
     pulses = {
@@ -89,8 +100,9 @@ def _plan_delete(node: Node, cluster: Cluster, findings: tuple[Finding, ...]) ->
             " ".join(consents.values()),
         )
     nodes = {left[host].name: _renewed(pulses[host]) for host in chosen}
-    args = {**admin_args(node), "nodes": nodes}
-    return Planned(f"delete the Node object of {', '.join(chosen)}", args, consents[chosen[0]])
+    args: DeleteArgs = {"nodes": nodes}
+    sh = admin_args(node)
+    return Planned(f"delete the Node object of {', '.join(chosen)}", args, consents[chosen[0]], sh=sh)
 
 
 def _renewed(pulse: Pulse | None) -> str:
@@ -98,7 +110,7 @@ def _renewed(pulse: Pulse | None) -> str:
     return f"{pulse.lease.renewed:%Y-%m-%dT%H:%M:%S}" if pulse is not None and pulse.lease.renewed is not None else "-"
 
 
-StepKind(
+StepKind[DeleteArgs](
     "node_delete",
     "controllers",
     30,

@@ -12,6 +12,7 @@ from ..edits.hand_written import CONSENT, is_hand_written
 from ..step_report import Part
 from ..transfer.node_files import read, written
 from ..work import StepRefused, Work
+from .pod_network_plan import NetworkConfigArgs
 
 __all__ = ["apply"]
 
@@ -20,7 +21,7 @@ _SUBNET = re.compile(r'("subnet"\s*:\s*")([^"]*)')
 _OF_ONE_NODE = re.compile(r'"(gateway|gw|rangeStart|rangeEnd|addresses|master|device|mac|dataDir)"\s*:')
 
 
-def apply(work: Work, step: Step) -> Iterator[Part]:
+def apply(work: Work, step: Step[NetworkConfigArgs]) -> Iterator[Part]:
     """Write a peer's CNI configuration with this node's range.
 
     The range follows from the last address that host-local gave to a pod, which it remembers across reboots.

@@ -8,11 +8,12 @@ from ...model import Step
 from ..step_report import Part
 from ..transfer.node_files import agreed, copied
 from ..work import Work
+from .pod_needs_plan import CopyArgs
 
 __all__ = ["apply"]
 
 
-def apply(work: Work, step: Step) -> Iterator[Part]:
+def apply(work: Work, step: Step[CopyArgs]) -> Iterator[Part]:
     """Find a source with the same architecture for every program, then copy them."""
     machine = work.pipe("file_copy.sh", {"do": "seen", "path": "/bin/sh"}, 60).values.get("meta", "").rpartition(" ")[2]
     sources = [agreed(work, path, step.args["peers"], machine) for path in step.args["paths"]]

@@ -7,12 +7,13 @@ from collections.abc import Iterator
 from ...model import Step
 from ..step_report import Part
 from ..work import Work
+from .pod_network_plan import NetworkPodArgs
 from .pod_replacement import Replacer
 
 __all__ = ["apply"]
 
 
-def apply(work: Work, step: Step) -> Iterator[Part]:
+def apply(work: Work, step: Step[NetworkPodArgs]) -> Iterator[Part]:
     """Back up the node's CNI configuration, then replace the network plugin's pod through a master."""
     yield work.outcome(work.pipe("network_keep.sh", {}, 60), step.title)
-    yield from Replacer(work, step.args, step.args["master"]).replace_all()
+    yield from Replacer(work, step.args, step.args["master"]).replace_all(step.args["replaces"])

@@ -19,9 +19,9 @@ from ..._inspect.runtime.runtimes import abilities
 from ...model import Cluster, Finding, Node, facts_of
 from ..etcd.etcd_start import unheld
 from ..kubelet.kubelet_start_plan import plan_own_start
-from ..registry import Case, Planned, Refuse, Restarts, StepKind, Undoing, Visits
+from ..registry import Case, Conditions, Planned, Refuse, Restarts, StepKind, Undoing, Visits
 
-__all__ = ["COPY_SECRET", "with_needs"]
+__all__ = ["COPY_SECRET", "CopyArgs", "NamedFileArgs", "with_needs"]
 
 COPY_SECRET = "kubelet.copy_secret_file"  # a consent
 # Flags whose files may hold a password, a token or a key.
@@ -128,9 +128,14 @@ def _copyable(node: Node) -> list[str]:
     return [name for name in facts_of(node, KubeletFacts).needs.missing_plugins if name in REFERENCE_PLUGINS]
 
 
-def _plan_network(node: Node, cluster: Cluster, findings: tuple[Finding, ...]) -> Planned:
+class CopyArgs(Conditions):
+    paths: list[str]
+    peers: list[str]
+
+
+def _plan_network(node: Node, cluster: Cluster, findings: tuple[Finding, ...]) -> Planned[CopyArgs]:
     names, place = _copyable(node), facts_of(node, KubeletFacts).needs.programs[0][0]
-    args = {"paths": [f"{place}/{name}" for name in names], "peers": donors(node, cluster.nodes)}
+    args: CopyArgs = {"paths": [f"{place}/{name}" for name in names], "peers": donors(node, cluster.nodes)}
     return Planned(f"copy {briefly(names)} to {place} from another node", args)
 
 
@@ -139,7 +144,7 @@ def _effect_network(node: Node, args: Mapping[str, Any]) -> Node:
     return with_needs(node, programs=tuple((place, (*there, *copied)) for place, there in needs.programs))
 
 
-StepKind(
+StepKind[CopyArgs](
     "network_plugin",
     "kubelet",
     2,
@@ -194,7 +199,14 @@ than ten minutes.
 # named_file
 
 
-def _plan_files(node: Node, cluster: Cluster, findings: tuple[Finding, ...]) -> Planned:
+class NamedFileArgs(CopyArgs):
+    secret: list[str]
+    cut: list[str]
+    restart: bool
+    healthz: str
+
+
+def _plan_files(node: Node, cluster: Cluster, findings: tuple[Finding, ...]) -> Planned[NamedFileArgs]:
     kubelet = facts_of(node, KubeletFacts)
     lost = missing_files(node, cluster)
     secret = [each for each in lost if each.flag in _SECRET]
@@ -207,9 +219,15 @@ def _plan_files(node: Node, cluster: Cluster, findings: tuple[Finding, ...]) -> 
     restart = bool(kubelet.needs.errors) and kubelet.healthy and can_start
     if restart:
         plan_own_start(node, cluster, ())
-    args = {"paths": paths, "peers": donors(node, cluster.masters), "restart": restart, "healthz": kubelet.healthz_at}
-    args |= {"unheld": unheld(node, cluster), "secret": [each.file.path for each in secret]}
-    args["cut"] = [each.file.path for each in lost if each.file.state == "torn"]
+    args: NamedFileArgs = {
+        "paths": paths,
+        "peers": donors(node, cluster.masters),
+        "restart": restart,
+        "healthz": kubelet.healthz_at,
+        "unheld": unheld(node, cluster),
+        "secret": [each.file.path for each in secret],
+        "cut": [each.file.path for each in lost if each.file.state == "torn"],
+    }
     return Planned(f"copy {briefly(paths)} from the other control plane nodes{or_backup(cluster)}", args)
 
 
@@ -217,7 +235,7 @@ def _effect_files(node: Node, args: Mapping[str, Any]) -> Node:
     return with_needs(node, files=())
 
 
-StepKind(
+StepKind[NamedFileArgs](
     "named_file",
     "kubelet",
     4,
@@ -240,7 +258,11 @@ Restarts the kubelet if the component does not run, because the kubelet would wa
 # kubelet_resolver
 
 
-def _plan_resolver(node: Node, cluster: Cluster, findings: tuple[Finding, ...]) -> Planned:
+class _ResolverArgs(Conditions):
+    value: str
+
+
+def _plan_resolver(node: Node, cluster: Cluster, findings: tuple[Finding, ...]) -> Planned[_ResolverArgs]:
     kubelet = facts_of(node, KubeletFacts)
     needs, config = kubelet.needs, kubelet.config
     if not needs.resolver_instead or needs.resolver == needs.resolver_instead:
@@ -251,16 +273,16 @@ def _plan_resolver(node: Node, cluster: Cluster, findings: tuple[Finding, ...]) 
     if config is None or not kubelet.config_kind_ok or settings_in(config.content).get("resolvConf") != needs.resolver:
         raise Refuse(f"{needs.resolver} is not set in the kubelet's configuration file, but by a flag: change it there")
     plan_own_start(node, cluster, ())
-    args = {"path": config.path, "key": "resolvConf", "value": needs.resolver_instead, "healthz": kubelet.healthz_at}
-    args["unheld"] = unheld(node, cluster)
-    return Planned(f"set resolvConf to {needs.resolver_instead} in {config.path}", args)
+    args: _ResolverArgs = {"value": needs.resolver_instead, "unheld": unheld(node, cluster)}
+    sh = {"path": config.path, "key": "resolvConf", "healthz": kubelet.healthz_at}
+    return Planned(f"set resolvConf to {needs.resolver_instead} in {config.path}", args, sh=sh)
 
 
-def _effect_resolver(node: Node, args: Mapping[str, Any]) -> Node:
-    return with_needs(node, resolver=str(args["value"]), resolver_state="ok")
+def _effect_resolver(node: Node, args: _ResolverArgs) -> Node:
+    return with_needs(node, resolver=args["value"], resolver_state="ok")
 
 
-StepKind(
+StepKind[_ResolverArgs](
     "kubelet_resolver",
     "kubelet",
     61,

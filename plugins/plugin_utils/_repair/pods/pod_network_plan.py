@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import re
+from typing import NotRequired, TypedDict
 
 from ..._diagnose.addons.addons import lacks_proxy
 from ..._diagnose.apiserver.webhooks import unanswered, why_unknown
@@ -14,13 +15,26 @@ from ...model import Cluster, Finding, Node, facts_of
 from ..edits.hand_written import CONSENT
 from ..lists import need_lists
 from ..rbac.rbac_plan import admin_args
-from ..registry import Case, Planned, Refuse, StepKind, Undoing
+from ..registry import Case, Conditions, Planned, Refuse, StepKind, Undoing
 
-__all__: list[str] = []
+__all__ = ["NetworkConfigArgs", "NetworkPodArgs", "ReplaceArgs", "ScopeArgs"]
 
 _CONSENT = "network.delete_pod"
 # The kubelet's errors about stuck pods that a new pod of the network plugin corrects.
 _OF_ITS_POD = re.compile("flannel/subnet.env|ClusterInformation|Cilium")
+
+
+class ScopeArgs(TypedDict):
+    """The fields of pod_choice.Scope."""
+
+    what: str
+    node: NotRequired[str]
+    before: NotRequired[int]
+    only_addons: NotRequired[bool]
+
+
+class ReplaceArgs(Conditions):
+    replaces: NotRequired[ScopeArgs]
 
 
 def _needs_pod(finding: Finding, node: Node, cluster: Cluster) -> bool:
@@ -37,7 +51,11 @@ def _needs_pod(finding: Finding, node: Node, cluster: Cluster) -> bool:
     return has_network_pods(cluster)
 
 
-def _plan_pod(node: Node, cluster: Cluster, findings: tuple[Finding, ...]) -> Planned:
+class NetworkPodArgs(ReplaceArgs):
+    master: str
+
+
+def _plan_pod(node: Node, cluster: Cluster, findings: tuple[Finding, ...]) -> Planned[NetworkPodArgs]:
     """Plan to replace the pod of the network plugin. Refuse unless a new pod can be created."""
     beats = heartbeats(cluster)
     own = beats.node(node) if beats is not None else None
@@ -54,12 +72,15 @@ def _plan_pod(node: Node, cluster: Cluster, findings: tuple[Finding, ...]) -> Pl
     master = serving(cluster)[0]
     if lacks_proxy(master, cluster):
         raise Refuse("kube-proxy does not work, so a new pod may not reach the API server: repair that first")
-    pods = {"what": "network", "node": own.lease.name}
-    args = {**admin_args(master), "master": master.name, "replaces": pods, "working": "yes"}
-    return Planned(f"delete the pod of the network plugin on {node.name}, so that a new one installs it again", args)
+    pods: ScopeArgs = {"what": "network", "node": own.lease.name}
+    args: NetworkPodArgs = {"master": master.name, "replaces": pods, "working": "yes"}
+    sh = admin_args(master)
+    return Planned(
+        f"delete the pod of the network plugin on {node.name}, so that a new one installs it again", args, sh=sh
+    )
 
 
-StepKind(
+StepKind[NetworkPodArgs](
     "network_pod",
     "controllers",
     45,
@@ -83,7 +104,16 @@ Needs C(kubectl) on a control plane node, and the consent C(network.delete_pod).
 ).register()
 
 
-def _plan_config(node: Node, cluster: Cluster, findings: tuple[Finding, ...]) -> Planned:
+class NetworkConfigArgs(TypedDict):
+    path: str
+    network: str
+    # The nodes with and without a configuration.
+    peers: list[str]
+    others: list[str]
+    may_replace: bool
+
+
+def _plan_config(node: Node, cluster: Cluster, findings: tuple[Finding, ...]) -> Planned[NetworkConfigArgs]:
     theirs = {n.name: n.kubelet.needs for n in cluster.nodes if n.kubelet is not None and n.kubelet.needs.network}
     files = {(each.network_config, each.network) for each in theirs.values()}
     if len(files) != 1:
@@ -101,12 +131,18 @@ def _plan_config(node: Node, cluster: Cluster, findings: tuple[Finding, ...]) ->
             "not all nodes were inspected, and one of them may have the address range of this one now:"
             f" write {path} manually"
         )
-    args = {"path": path, "network": network, "peers": list(theirs), "may_replace": CONSENT in cluster.allow}
-    args["others"] = [n.name for n in cluster.nodes if n is not node and n.kubelet is not None and n.name not in theirs]
+    others = [n.name for n in cluster.nodes if n is not node and n.kubelet is not None and n.name not in theirs]
+    args: NetworkConfigArgs = {
+        "path": path,
+        "network": network,
+        "peers": list(theirs),
+        "others": others,
+        "may_replace": CONSENT in cluster.allow,
+    }
     return Planned(f"reconstruct {path} from the other nodes, with the address range of {node.name}", args)
 
 
-StepKind(
+StepKind[NetworkConfigArgs](
     "network_config",
     "controllers",
     35,

@@ -4,7 +4,6 @@ from __future__ import annotations
 
 from collections.abc import Iterator, Mapping, Sequence
 from dataclasses import dataclass, field
-from typing import Any
 
 from ansible.errors import AnsibleError
 
@@ -14,6 +13,7 @@ from ..._transport.answer import Answer
 from ..._transport.waiting import wait
 from ..step_report import Part
 from ..work import StepRefused, Work
+from .pod_network_plan import ScopeArgs
 
 __all__ = ["Replacer", "choice_of"]
 
@@ -47,7 +47,7 @@ class Replacer:
 
     work: Work
     # The arguments of a step, with those of admin.sh.
-    args: Mapping[str, Any]
+    args: Mapping[str, object]
     # The control plane node; empty: the host of the task.
     at: str = ""
     _has_awaited_nodes: bool = field(default=False, init=False)
@@ -59,9 +59,9 @@ class Replacer:
             raise _Unread(f"the pods could not be listed: {answer.why}")
         return parse_pods(answer.rest)
 
-    def replace_all(self) -> Iterator[Part]:
+    def replace_all(self, replaces: ScopeArgs) -> Iterator[Part]:
         """Replace the pods of the step's scope. Raises StepRefused if one of them has to wait for a later run."""
-        scope = Scope(**self.args["replaces"])
+        scope = Scope(**replaces)
         choice = choice_of(self.pods(node=scope.node), scope)
         yield from self.replace(choice)
         if choice.postponed:

@@ -6,19 +6,20 @@ import base64
 from collections.abc import Iterator
 from typing import Any
 
+from ..._inspect.etcd.etcd_gateway import coded
 from ..._transport.answer import Answer
 from ...model import Step
 from ..step_report import Part
 from ..work import StepRefused, Work
 from .kubeadm_config import COMPONENTS, KubeadmConfigError, MasterSettings, compare, describe, text_of
+from .rbac_plan import KubeadmArgs
 
 __all__ = ["apply"]
 
 
-def apply(work: Work, step: Step) -> Iterator[Part]:
+def apply(work: Work, step: Step[KubeadmArgs]) -> Iterator[Part]:
     """Read the manifests, complete a configuration until kubeadm generates the same from it, and save it."""
-    args = dict(step.args)
-    names, unlike = tuple(args.pop("names")), list(args.pop("unlike"))
+    args = step.args
     shown = work.pipe("api.sh kubeadm_config_seen.sh", args)
     yield work.outcome(shown, step.title)
     values = shown.values
@@ -28,8 +29,8 @@ def apply(work: Work, step: Step) -> Iterator[Part]:
         work.host,
         values.get("server", ""),
         values.get("domain", "") or "cluster.local",
-        names,
-        bool(args.get("has_own_dns")),
+        tuple(args["names"]),
+        args["has_own_dns"],
     )
     try:
         config, lost = _proven(work, seen, args, step.title)
@@ -41,14 +42,12 @@ def apply(work: Work, step: Step) -> Iterator[Part]:
     )
     notes = {
         "settings that need patches (kubeadm --patches)": lost,
-        "kube-apiserver flags that differ on other nodes": unlike,
+        "kube-apiserver flags that differ on other nodes": args["unlike"],
     }
     yield done.then(Part(lines=tuple(f"{note}: {'; '.join(items)}" for note, items in notes.items() if items)))
 
 
-def _proven(
-    work: Work, seen: MasterSettings, args: dict[str, Any], title: str
-) -> tuple[dict[str, Any], tuple[str, ...]]:
+def _proven(work: Work, seen: MasterSettings, args: KubeadmArgs, title: str) -> tuple[dict[str, Any], tuple[str, ...]]:
     """Return a configuration from which kubeadm generates the running manifests, and the settings it cannot hold."""
     config = describe(seen)
     lacked: tuple[str, ...] = ()
@@ -69,7 +68,6 @@ def _manifests(answer: Answer) -> dict[str, str]:
     return {c: base64.b64decode(answer.values[c]).decode() for c in COMPONENTS if c in answer.values}
 
 
-def _with(args: dict[str, Any], config: dict[str, Any], seen: MasterSettings) -> dict[str, Any]:
+def _with(args: KubeadmArgs, config: dict[str, Any], seen: MasterSettings) -> dict[str, Any]:
     """Return the script's arguments plus the encoded configuration, and whether etcd is a static pod."""
-    text = base64.b64encode(text_of(config, seen).encode()).decode()
-    return {**args, "config": text, "etcd": "yes" if "etcd" in seen.manifests else ""}
+    return {**args, "config": coded(text_of(config, seen)), "etcd": "yes" if "etcd" in seen.manifests else ""}

@@ -4,8 +4,7 @@ from __future__ import annotations
 
 import base64
 import json
-from collections.abc import Callable
-from typing import Any
+from collections.abc import Callable, Mapping
 
 from ..step_report import Part
 from ..work import Work
@@ -14,7 +13,7 @@ __all__ = ["edit_stored"]
 
 
 def edit_stored(
-    work: Work, args: dict[str, Any], title: str, key: str, edit: Callable[[str], str], at: str = ""
+    work: Work, args: Mapping[str, object], title: str, key: str, edit: Callable[[str], str], at: str = ""
 ) -> Part:
     """Rewrite one entry of the ConfigMap kubeadm-config.
 

@@ -3,8 +3,9 @@
 from __future__ import annotations
 
 import json
+from contextlib import suppress
 from ipaddress import ip_network
-from typing import Any
+from typing import Any, TypedDict
 
 from ..._diagnose.etcd.etcd_membership import reference
 from ..._diagnose.pki.auth_config import missing_authorities
@@ -15,17 +16,9 @@ from ..._inspect.rbac.rbac_defaults import Meaning
 from ..._inspect.text.flags import flag_values
 from ...model import Cluster, Finding, Node
 from ..apiserver.apiserver_plan import asking_args, common_server, refuse_if_last_keys, restart_args
-from ..registry import (
-    Case,
-    Planned,
-    Refuse,
-    Restarts,
-    StepKind,
-    Undoing,
-    critical,
-)
+from ..registry import Case, Planned, Refuse, Restarts, StepKind, Undoing, critical
 
-__all__ = ["admin_args"]
+__all__ = ["KubeadmArgs", "admin_args"]
 
 _GROUP = "rbac.authorization.k8s.io"
 _PLURALS = {
@@ -147,11 +140,20 @@ def _has_own_dns(cluster: Cluster) -> bool:
     servers = (settings_in(text).get("clusterDNS") for text in set(texts))
     used = {str(each[0]) for each in servers if isinstance(each, list) and each}
     flags = (flag_values(n.apiserver.flags) for n in cluster.masters if n.apiserver is not None)
-    ranges = {each.get("service-cluster-ip-range", "").partition(",")[0] for each in flags} - {""}
-    return bool(used and ranges) and used.isdisjoint(str(ip_network(each, strict=False)[10]) for each in ranges)
+    usual = set()
+    for each in flags:
+        with suppress(ValueError, IndexError):  # a missing, malformed or tiny range tells nothing
+            usual.add(str(ip_network(each.get("service-cluster-ip-range", "").partition(",")[0], strict=False)[10]))
+    return bool(used and usual) and used.isdisjoint(usual)
 
 
-def _plan_kubeadm_config(node: Node, cluster: Cluster, findings: tuple[Finding, ...]) -> Planned:
+class KubeadmArgs(TypedDict):
+    names: list[str]
+    unlike: list[str]
+    has_own_dns: bool
+
+
+def _plan_kubeadm_config(node: Node, cluster: Cluster, findings: tuple[Finding, ...]) -> Planned[KubeadmArgs]:
     args = admin_args(node)
     api, served = node.apiserver, node.pki.cert("apiserver") if node.pki else None
     if api is None or api.manifest is None or api.manifest.path != f"{_KUBEADM_MANIFESTS}/kube-apiserver.yaml":
@@ -159,14 +161,12 @@ def _plan_kubeadm_config(node: Node, cluster: Cluster, findings: tuple[Finding, 
     args.update(
         server=common_server(node, cluster),
         manifests=_KUBEADM_MANIFESTS,
-        names=[name.partition(":")[2] for name in served.sans] if served else [],
         kubelet_config=node.kubelet.config.path if node.kubelet and node.kubelet.config else "",
-        unlike=_differing_flags(node, cluster),
-        has_own_dns=_has_own_dns(cluster),
     )
-    return Planned(
-        "reconstruct kubeadm-config from the running control plane, if kubeadm generates the same from it", args
-    )
+    names = [name.partition(":")[2] for name in served.sans] if served else []
+    own: KubeadmArgs = {"names": names, "unlike": _differing_flags(node, cluster), "has_own_dns": _has_own_dns(cluster)}
+    title = "reconstruct kubeadm-config from the running control plane, if kubeadm generates the same from it"
+    return Planned(title, own, sh=args)
 
 
 def _differing_flags(node: Node, cluster: Cluster) -> list[str]:
@@ -262,7 +262,7 @@ kube-apiserver never repairs this ConfigMap if it contains an invalid value, but
 Backs up the content on the node, deletes the ConfigMap and waits until it exists again.
 """,
 ).register()
-StepKind(
+StepKind[KubeadmArgs](
     "kubeadm_config",
     "rbac",
     50,

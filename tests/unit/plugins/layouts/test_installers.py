@@ -157,6 +157,12 @@ def test_a_name_server_that_is_not_kubeadms_is_recognised(address, is_own):
     assert rbac._plan_kubeadm_config(cluster.node("m1"), cluster, ()).args["has_own_dns"] is is_own
 
 
+@pytest.mark.parametrize("services", ["10.96.0.0/99", "$(RANGE)", "10.96.0.0/30"])
+def test_a_malformed_service_range_says_nothing_about_the_name_server(services):
+    cluster = changed(HEALTHY, "m2", "apiserver", flags=(f"--service-cluster-ip-range={services}",))
+    assert rbac._plan_kubeadm_config(cluster.node("m1"), cluster, ()).args["has_own_dns"] is False
+
+
 def test_an_empty_environment_file_of_etcd_is_named():
     cluster = changed(HEALTHY, "m2", "etcd", unit="etcd", manifest=None, parses=False, empty_files=("/etc/etcd.env",))
     (found,) = (each for each in judged(cluster).findings if each.code == "etcd.unit_damaged")

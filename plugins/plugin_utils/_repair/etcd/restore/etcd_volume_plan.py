@@ -2,14 +2,11 @@
 
 from __future__ import annotations
 
-from collections.abc import Mapping
-from dataclasses import replace
-from typing import Any
-
 from ...._diagnose.etcd.etcd_volume import unmounted
 from ...._diagnose.rbac.rbac import started_empty
 from ...._inspect.etcd.etcd import EtcdFacts
 from ....model import Cluster, Finding, Node, facts_of
+from ...predict import uninspected
 from ...registry import Case, Planned, Refuse, Restarts, StepKind, Undoing, Visits
 from ..etcd_args import peer_args
 from ..etcd_plan import plan_hold
@@ -49,18 +46,12 @@ def _plan(node: Node, cluster: Cluster, findings: tuple[Finding, ...]) -> Planne
     return Planned(f"stop etcd on {node.name}, and set its --data-dir to {inside}", args, _CONSENT)
 
 
-def _effect(node: Node, args: Mapping[str, Any]) -> Node:
-    """Mark the facts that depend on etcd's data as unknown: later phases inspect the data in the volume."""
-    unknown = dict.fromkeys(("etcd", "apiserver", "rbac", "controllers"), "etcd would have other data")
-    return replace(node, etcd=None, apiserver=None, rbac=None, controllers=None, sections={**node.sections, **unknown})
-
-
 StepKind(
     "etcd_volume",
     "etcd_hold",
     5,
     _plan,
-    _effect,
+    lambda node, args: uninspected(node, "etcd would have other data", ("etcd", "apiserver", "rbac", "controllers")),
     answers=(Case("etcd.data_not_kept", when=lambda finding, node, cluster: unmounted(node) is not None),),
     restarts=Restarts("kubelet"),
     visits=Visits(own=("kubelet", "etcd", "apiserver", "rbac", "controllers"), everyone=("controllers",)),

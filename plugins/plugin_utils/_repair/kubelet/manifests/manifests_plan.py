@@ -22,14 +22,8 @@ from ...._inspect.text.manifests import address_pattern
 from ....model import Cluster, Finding, Node
 from ...edits.hand_written import main_file, need_consent
 from ...etcd.etcd_args import peer_args
-from ...registry import (
-    Case,
-    Planned,
-    Refuse,
-    StepKind,
-    Undoing,
-    critical,
-)
+from ...predict import uninspected
+from ...registry import Case, Planned, Refuse, StepKind, Undoing, critical
 
 __all__ = ["for_this_node"]
 
@@ -87,7 +81,7 @@ def for_this_node(text: str, of: Mapping[str, Any]) -> str:
     for line in text.splitlines():
         flag = re.match(r"( *- )--([a-z-]+)=", line)
         if flag is None or flag[2] not in ("etcd-servers", "name", "initial-cluster", "initial-cluster-state"):
-            lines.append(theirs.sub(str(of["address"]), line))
+            lines.append(theirs.sub(of["address"], line))
         elif flag[2] == "name":
             lines.append(f"{flag[1]}--name={of['name']}")
         elif flag[2] == "initial-cluster":
@@ -266,10 +260,10 @@ def _member_args(node: Node, address: str, cluster: Cluster) -> dict[str, Any]:
 def _effect(node: Node, args: Mapping[str, Any]) -> Node:
     """Predict the node with its manifests restored. Later phases inspect whether the components run."""
     for each in args["manifests"]:
-        path = str(each["path"])
+        path = each["path"]
         file = FileFact(path, "ok")
         if each["component"] == "etcd" and node.etcd is not None:
-            node = replace(node, etcd=None, sections={**node.sections, "etcd": "its manifest would be recreated"})
+            node = uninspected(node, "its manifest would be recreated", ["etcd"])
         elif "kube-apiserver" in path and node.apiserver is not None:
             node = replace(node, apiserver=replace(node.apiserver, present=True, manifest=file, parses=True))
         elif node.controllers is not None:

@@ -5,6 +5,7 @@ from __future__ import annotations
 from collections.abc import Iterator
 
 from ....model import Step
+from ...pods.pod_needs_plan import NamedFileArgs
 from ...step_report import Part
 from ...transfer.named import need_named_by
 from ...transfer.node_files import agreed, copied
@@ -13,13 +14,13 @@ from ...work import Work
 __all__ = ["apply"]
 
 
-def apply(work: Work, step: Step) -> Iterator[Part]:
+def apply(work: Work, step: Step[NamedFileArgs]) -> Iterator[Part]:
     """Find a source for every file, then copy them. Restart the kubelet if planned: it would retry after minutes."""
     sources = [agreed(work, path, step.args["peers"]) for path in step.args["paths"]]
     for source in sources:
         need_named_by(work, source, step.args["paths"], source.path in step.args["secret"])
     for source in sources:
-        how = {name: source.path in step.args[name] for name in ("secret", "cut")}
-        yield copied(work, source, source.path, step.title, **how)
+        is_secret, is_cut = source.path in step.args["secret"], source.path in step.args["cut"]
+        yield copied(work, source, source.path, step.title, secret=is_secret, cut=is_cut)
     if step.args["restart"]:
         yield work.outcome(work.pipe("kubelet_lib.sh kubelet_again.sh", {"healthz": step.args["healthz"]}), step.title)
