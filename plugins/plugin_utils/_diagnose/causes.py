@@ -12,7 +12,7 @@ The first match wins, so the most direct cause comes first.
 
 from __future__ import annotations
 
-from collections.abc import Callable, Collection, Mapping
+from collections.abc import Callable, Collection, Iterator, Mapping
 from dataclasses import replace
 
 from ..model import LAYERS, Cluster, Finding, Node, Severity, once
@@ -22,9 +22,25 @@ from .etcd.etcd_volume import unmounted
 from .functions.functions import with_breakers
 from .rbac.rbac import forbids_probes
 
-__all__ = ["COMPONENTS_OF", "NO_STATIC_PODS", "PLACES", "link", "possible", "with_worst_severity", "without"]
+__all__ = [
+    "CERT_UNUSABLE",
+    "COMPONENTS_OF",
+    "CONTAINER_UNUSABLE",
+    "MEMBER_LOST",
+    "NO_STATIC_PODS",
+    "SHARED_KEYS_UNUSABLE",
+    "causes_of",
+    "link",
+    "possible",
+    "with_worst_severity",
+    "without",
+]
 
-PLACES = ("any", "master", "mount", "probes", "own")
+# Causes that several checks share.
+CONTAINER_UNUSABLE = ("runtime.image_missing", "runtime.image_damaged", "runtime.container_orphaned")
+SHARED_KEYS_UNUSABLE = ("pki.ca_differs", "pki.ca_missing", "pki.shared_key_damaged")
+CERT_UNUSABLE = ("pki.ca_expired", "pki.cert_expired", "pki.cert_unreadable", "pki.cert_not_yet_valid")
+MEMBER_LOST = ("etcd.member_data_lost", "etcd.data_inconsistent", "etcd.data_dir_empty", "etcd.member_removed")
 # What keeps the whole control plane of a node from starting.
 NO_STATIC_PODS = (
     "kubelet.down",
@@ -129,20 +145,20 @@ def with_worst_severity(findings: tuple[Finding, ...]) -> tuple[Finding, ...]:
     )
 
 
-def _causes_of(finding: Finding, known: Mapping[str, Finding]) -> list[str]:
-    """Return the ids in the finding's chain of causes, the nearest first."""
-    found: list[str] = []
-    while finding.cause in known and finding.cause not in found:
-        found.append(finding.cause)
+def causes_of(finding: Finding, known: Mapping[str, Finding]) -> Iterator[Finding]:
+    """Yield the finding's chain of causes, the nearest first. `known` has the findings by id."""
+    seen = {finding.id}
+    while finding.cause in known and finding.cause not in seen:
+        seen.add(finding.cause)
         finding = known[finding.cause]
-    return found
+        yield finding
 
 
 def _worst(findings: tuple[Finding, ...]) -> dict[str, Severity]:
     """Map the id of each finding that has consequences to the highest severity among them."""
     known = {f.id: f for f in findings}
     by_rising_severity = sorted(findings, key=lambda f: -_SEVERITY[f.severity])
-    return {cause: each.severity for each in by_rising_severity for cause in _causes_of(each, known)}
+    return {cause.id: each.severity for each in by_rising_severity for cause in causes_of(each, known)}
 
 
 def _own_failures(code: str, host: str, cluster: Cluster) -> list[Failure]:
@@ -160,8 +176,8 @@ def _with_failure_lines(findings: tuple[Finding, ...], cluster: Cluster) -> list
     lines: dict[str, list[str]] = {}
     for each in findings:
         own = [line for failure in _own_failures(each.code, each.host, cluster) for line in failure.lines]
-        for target in (each.id, *_causes_of(each, known)) if own else ():
-            lines.setdefault(target, []).extend(own if known[target].host == each.host else ())
+        for target in (each, *causes_of(each, known)) if own else ():
+            lines.setdefault(target.id, []).extend(own if target.host == each.host else ())
     return [
         replace(f, evidence=tuple(dict.fromkeys((*f.evidence, *lines[f.id])))) if f.id in lines else f for f in findings
     ]

@@ -7,6 +7,7 @@ from statistics import median
 
 from .._inspect.host.host import TEMPORARY, Disk, HostFacts
 from ..model import Cluster, Node, once
+from .host.file_systems import disk_with
 
 __all__ = [
     "EXPECTED_DOWN",
@@ -68,9 +69,8 @@ def is_low(disk: Disk) -> bool:
 
 def is_short_of_room(node: Node, directory: str) -> bool:
     """Tell whether the directory's file system is low on space, so that nothing large may be written there."""
-    disks = node.host.disks if node.host is not None else ()
-    below = [d for d in disks if f"{directory}/".startswith(f"{d.mount.rstrip('/')}/")]
-    return bool(below) and is_low(max(below, key=lambda d: len(d.mount)))
+    disk = disk_with(node, directory)
+    return disk is not None and is_low(disk)
 
 
 def lacks_inodes(disk: Disk) -> bool:

@@ -1,10 +1,22 @@
-"""Sizes and counts for people. Pure."""
+"""Sizes, counts and groups for people. Pure."""
 
 from __future__ import annotations
 
-from collections.abc import Sized
+from collections.abc import Iterable, Sized
+from typing import TypeVar
 
-__all__ = ["counted", "human"]
+__all__ = ["counted", "grouped", "human"]
+
+K = TypeVar("K")
+V = TypeVar("V")
+
+
+def grouped(pairs: Iterable[tuple[K, V]]) -> dict[K, list[V]]:
+    """Collect the values of (key, value) pairs by key, in order of first appearance."""
+    groups: dict[K, list[V]] = {}
+    for key, value in pairs:
+        groups.setdefault(key, []).append(value)
+    return groups
 
 
 def human(size: float) -> str:

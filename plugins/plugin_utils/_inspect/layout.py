@@ -41,9 +41,14 @@ class Layout:
         return f"{self.conf_dir}/kubelet.conf"
 
     @property
+    def kubeadm_admin_conf(self) -> str:
+        """Return the path at which kubeadm writes admin.conf, whether or not the file exists."""
+        return f"{self.conf_dir}/admin.conf"
+
+    @property
     def admin_conf(self) -> str:
         """Return the path of the administrator's kubeconfig."""
-        return self.other_admin_conf or f"{self.conf_dir}/admin.conf"
+        return self.other_admin_conf or self.kubeadm_admin_conf
 
     @property
     def admin_confs(self) -> list[str]:

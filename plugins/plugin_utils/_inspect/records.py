@@ -16,10 +16,11 @@ import gzip
 import hashlib
 import zlib
 from dataclasses import dataclass, field, replace
+from typing import Any
 
 from .excerpt import excerpt
 
-__all__ = ["FileFact", "Output", "ProbeAnswer", "ProbeError", "Section", "printable", "read_probe"]
+__all__ = ["FileFact", "Output", "ProbeAnswer", "ProbeError", "Section", "printable", "read_probe", "to_int"]
 
 
 class ProbeError(ValueError):
@@ -96,10 +97,11 @@ class Section:
 
     def number(self, key: str, default: int = 0) -> int:
         """Return a key's value as an integer, or the default if it is missing or not a number."""
-        try:
-            return int(self.values.get(key, ""))
-        except ValueError:
-            return default
+        return to_int(self.value(key), default)
+
+    def text(self, name: str) -> str:
+        """Return the output of a command, or "" if the command did not run."""
+        return self.outputs[name].text if name in self.outputs else ""
 
     def file(self, path: str) -> FileFact:
         """Return the facts about a file, with state "not reported" if the probe did not mention it."""
@@ -155,10 +157,11 @@ def _unpacked(text: str) -> str:
         return ""
 
 
-def _int(text: str, default: int = 0) -> int:
+def to_int(value: Any, default: int = 0) -> int:
+    """Return the value as an integer, or the default if the value is not a number."""
     try:
-        return int(text.strip())
-    except ValueError:
+        return int(value)
+    except (TypeError, ValueError):
         return default
 
 
@@ -227,12 +230,12 @@ class _Reader:
         text = "\n".join(self._text)
         self._of, self._text = "", []
         if kind == "out":
-            self._section.outputs[name] = Output(_int(value, -1) if ended_by == "rc" else -1, text)
+            self._section.outputs[name] = Output(to_int(value, -1) if ended_by == "rc" else -1, text)
         elif kind == "packed":
             self._section.outputs[name] = Output(0, _unpacked(text))
         else:
             size, __, path = name.partition(" ")
-            self._section.bodies[path] = (text, _int(size, -1))
+            self._section.bodies[path] = (text, to_int(size, -1))
 
     def _record(self, fields: list[str]) -> None:
         """Add a record to the current section, ignoring malformed ones."""
@@ -246,7 +249,7 @@ class _Reader:
         elif kind == "meta" and len(fields) == 6 and fields[1] in section.files:
             path, size, mode, owner, mtime = fields[1:]
             file = section.files[path]
-            section.files[path] = replace(file, size=_int(size), mode=mode, owner=owner, mtime=_int(mtime))
+            section.files[path] = replace(file, size=to_int(size), mode=mode, owner=owner, mtime=to_int(mtime))
         elif kind == "key" and len(fields) == 4:
             section.keys[fields[1]] = (fields[2], hashlib.sha256(_bytes(fields[3])).hexdigest() if fields[3] else "")
         elif kind == "content" and len(fields) == 2:

@@ -4,6 +4,7 @@ from __future__ import annotations
 
 from collections.abc import Collection, Iterator
 
+from .._diagnose.sizes import grouped
 from ..model import Finding
 
 __all__ = ["walk", "with_consequences"]
@@ -14,9 +15,7 @@ def walk(findings: Collection[Finding]) -> Iterator[tuple[int, Finding]]:
 
     A finding whose cause is not in `findings` counts as a root cause, and so does one finding of each cycle.
     """
-    following: dict[str, list[Finding]] = {}
-    for finding in findings:
-        following.setdefault(finding.cause, []).append(finding)
+    following = grouped((finding.cause, finding) for finding in findings)
     known = {finding.id for finding in findings}
     seen: set[int] = set()
     for root in [*following.pop("", []), *(f for f in findings if f.cause not in known), *findings]:

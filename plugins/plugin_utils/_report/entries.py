@@ -7,7 +7,7 @@ from collections.abc import Collection, Iterable
 from typing import NamedTuple
 
 from .._diagnose.log_lines import tidy
-from .._diagnose.sizes import counted
+from .._diagnose.sizes import counted, grouped
 from .._repair.consents import meaning, names_in
 from .._repair.step_report import StepReport
 from .._run import rerun
@@ -54,9 +54,7 @@ class Section(NamedTuple):
 
 def by_kind(steps: Iterable[Step]) -> list[list[Step]]:
     """Group steps by kind: one group for each numbered entry of a plan."""
-    kinds: dict[str, list[Step]] = {}
-    for step in steps:
-        kinds.setdefault(step.kind, []).append(step)
+    kinds = grouped((step.kind, step) for step in steps)
     return list(kinds.values())
 
 
@@ -133,10 +131,7 @@ class Writer:
         With is_by_hand the operator has to decide from the evidence, so less of it is cut.
         """
         said = [(each.host, dict.fromkeys(map(tidy, each.evidence))) for each in findings]
-        hosts: dict[str, list[str]] = {}
-        for host, lines in said:
-            for line in lines:
-                hosts.setdefault(line, []).append(host)
+        hosts = grouped((line, host) for host, lines in said for line in lines)
         known: set[str] = set()
         shown: dict[str, list[str]] = {}
         for host, lines in said:
@@ -153,9 +148,7 @@ class Writer:
         `lines` maps each line to its nodes. `every` holds the entry's nodes: a line that all have needs no names.
         """
         shapes = {line: _SUBJECT.sub("", self.wording.outline(on[0], line)) for line, on in lines.items()}
-        alike: dict[str, list[str]] = {}
-        for line, shape in shapes.items():
-            alike.setdefault(shape, []).append(line)
+        alike = grouped((shape, line) for line, shape in shapes.items())
         found = []
         for line, on in lines.items():
             same = alike[shapes[line]]
@@ -213,9 +206,7 @@ class Writer:
 
     def _diffs(self, refusals: Collection[Refusal]) -> tuple[str, ...]:
         """Return the refusals' distinct diffs, each headed by its nodes if there are several."""
-        hosts: dict[tuple[str, ...], list[str]] = {}
-        for each in (each for each in refusals if each.diff):
-            hosts.setdefault(each.diff, []).append(each.host)
+        hosts = grouped((each.diff, each.host) for each in refusals if each.diff)
         if len(hosts) == 1:
             return next(iter(hosts))
         lines = [line for diff, on in list(hosts.items())[:_FEW] for line in (f"on {self.names.short(on)}:", *diff)]
@@ -248,9 +239,7 @@ class Writer:
 
     def done(self, done: Collection[StepReport], again: Collection[str]) -> list[Entry]:
         """Return an entry per kind of repair and result, with the reason and any consent if it did not succeed."""
-        kinds: dict[tuple[str, str], list[StepReport]] = {}
-        for each in done:
-            kinds.setdefault((each.kind, each.state), []).append(each)
+        kinds = grouped(((each.kind, each.state), each) for each in done)
         entries = []
         for (__, state), same in kinds.items():
             said = ((each.host, f"{each.title}: {each.why}" if each.undone else each.title) for each in same)
@@ -270,10 +259,7 @@ class Writer:
 
     def backups(self, done: Collection[StepReport], again: Collection[str]) -> list[Entry]:
         """Return entries for the run's backup directories and, if anything can be undone, the rollback command."""
-        backups: dict[str, list[str]] = {}
-        for each in done:
-            if each.backup:
-                backups.setdefault(each.backup, []).append(each.host)
+        backups = grouped((each.backup, each.host) for each in done if each.backup)
         entries = [Entry(f"backups on {self.names.short(hosts)}: {path}") for path, hosts in backups.items()]
         undoable = [each for each in done if each.undoable and each.backup]
         if undoable:
@@ -294,9 +280,7 @@ def _because(unknown: Collection[Outcome]) -> str:
 
 def _by_repair(refusals: Collection[Refusal]) -> list[list[Refusal]]:
     """Group refusals by kind or shared reason, dropping those that only repeat another one of the same node."""
-    reasons: dict[tuple[str, str], list[str]] = {}
-    for each in refusals:
-        reasons.setdefault((each.host, each.consent), []).append(each.reason)
+    reasons = grouped(((each.host, each.consent), each.reason) for each in refusals)
     first: dict[tuple[str, str], str] = {}  # the kind under which a reason is listed
     repairs: dict[tuple[str, str], list[Refusal]] = {}
     for each in refusals:

@@ -3,11 +3,12 @@
 from __future__ import annotations
 
 import re
-from collections.abc import Collection, Iterator, Mapping
+from collections.abc import Collection, Mapping
 from dataclasses import replace
 from functools import cache
 from pathlib import Path
 
+from .._diagnose.causes import causes_of
 from .._repair.predict import predict
 from .._repair.registry import KINDS, PHASES
 from ..model import Cluster, Finding, Forecast, Judgement, Refusal, Step
@@ -84,11 +85,11 @@ def after_check(predicted: Judgement, observed: Judgement) -> Judgement:
 
     def is_awaited(finding: Finding) -> bool:
         """Tell whether the finding should clear after the steps, although the prediction cannot show that."""
-        chain = [finding, *_causes(finding, after)]
+        chain = [finding, *causes_of(finding, after)]
         root = chain[-1]
         if root.id in planned or any(each.id in asking for each in chain):
             return False
-        if root.id in before and any(each.id not in after for each in _causes(before[root.id], before)):
+        if root.id in before and any(each.id not in after for each in causes_of(before[root.id], before)):
             return True
         is_made_by_a_step = root.id not in before and not root.repair
         return root.id not in blocked and (is_made_by_a_step or root.settling or root.id in undecided)
@@ -109,15 +110,6 @@ def after_check(predicted: Judgement, observed: Judgement) -> Judgement:
             unknown=tuple(o for o in predicted.unknown if not stays[o]),
         ),
     )
-
-
-def _causes(finding: Finding, known: Mapping[str, Finding]) -> Iterator[Finding]:
-    """Yield the finding's chain of causes, the nearest first."""
-    seen = {finding.id}
-    while finding.cause in known and finding.cause not in seen:
-        seen.add(finding.cause)
-        finding = known[finding.cause]
-        yield finding
 
 
 def _key(repair: Step | Refusal) -> tuple[str, str]:

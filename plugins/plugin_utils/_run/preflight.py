@@ -9,6 +9,7 @@ from contextlib import suppress
 from .._diagnose.node_gates import EXPECTED_DOWN, briefly, gone_consent
 from .._diagnose.nodes.backups import RESTORE
 from .._diagnose.object_edits import CHANGE
+from .._diagnose.sizes import grouped
 from .._repair.consents import CONSENTS, removal_consent, removals
 from .._transport.time_factor import TIME_FACTOR
 from .groups import ROLES, hosts_of
@@ -150,9 +151,7 @@ def _variables(own: Mapping[str, Mapping[str, object]]) -> list[str]:
     """Return an error for each run-wide variable that is unsupported or differs between hosts."""
     found: list[str] = []
     for name in OF_THE_RUN:
-        hosts: dict[str, list[str]] = {}
-        for host, values in own.items():
-            hosts.setdefault(str(values[name]) if values.get(name) else "not set", []).append(host)
+        hosts = grouped((str(values[name]) if values.get(name) else "not set", host) for host, values in own.items())
         if name in _INSTEAD and set(hosts) - {"not set"}:
             way = _INSTEAD[name].format(rollback=mention("rollback"), runs=mention("runs"))
             found.append(f"{name} is not a variable of Kuberevive: {way}")

@@ -15,7 +15,7 @@ from builders.check_sources import CODE, modules
 
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils import model
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._diagnose import engine
-from ansible_collections.kuberevive.cluster.plugins.plugin_utils._diagnose.causes import PLACES, link, possible
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._diagnose.causes import link, possible
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._diagnose.node_gates import MAX_SKEW
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._diagnose.pki.certificates import RENEW_WITHIN
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._diagnose.pki.lost_keys import TO_NEW, TO_OLD
@@ -63,7 +63,7 @@ def test_the_catalogue_has_the_severities_that_the_check_can_say(check: engine.C
 def test_causes_name_findings_that_exist() -> None:
     causes = {tuple(cause.partition("@")[::2]) for each in engine.causes().values() for cause in each}
     assert {code for code, _ in causes} - codes() == set()
-    assert {place for _, place in causes} - {"", *PLACES} == set()
+    assert {place for _, place in causes} - {"", "any", "master", "mount", "probes", "own"} == set()
 
 
 def test_no_finding_is_its_own_cause_by_way_of_others() -> None:

@@ -9,7 +9,7 @@ from ..._inspect.controllers.controllers import Controller, ControllersFacts
 from ..._inspect.excerpt import excerpt
 from ...model import Cluster, Node, facts_of
 from ..backoff import backing_off
-from ..causes import NO_STATIC_PODS
+from ..causes import CONTAINER_UNUSABLE, NO_STATIC_PODS, SHARED_KEYS_UNUSABLE
 from ..edits.failure import broken
 from ..edits.failures import with_reason
 from ..engine import CouldNotTell, Found, NotApplicable, Ok, Verdict, check
@@ -129,15 +129,11 @@ def _state(node: Node, name: str) -> str:
     needs=("controllers",),
     explained_by=(
         "kubelet.node_reset",
-        "pki.ca_differs",
-        "pki.ca_missing",
-        "pki.shared_key_damaged",
+        *SHARED_KEYS_UNUSABLE,
         "controllers.manifest_broken",
         *NO_STATIC_PODS,
         "kubelet.upgrade_unfinished",
-        "runtime.image_missing",
-        "runtime.image_damaged",
-        "runtime.container_orphaned",
+        *CONTAINER_UNUSABLE,
         "kubelet.named_file_missing",
         "pki.other_cert_damaged",
         "pki.cert_unreadable",
@@ -208,9 +204,7 @@ def _why(each: Controller, facts: ControllersFacts) -> str:
     explained_by=(
         "runtime.image_damaged",
         "runtime.container_orphaned",
-        "pki.ca_differs",
-        "pki.ca_missing",
-        "pki.shared_key_damaged",
+        *SHARED_KEYS_UNUSABLE,
         "rbac.bootstrap_object_missing@any",
         "pki.cert_unreadable",
         "pki.kubeconfig_expired",

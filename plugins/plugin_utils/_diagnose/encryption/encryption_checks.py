@@ -6,6 +6,7 @@ from ..._inspect.encryption.encryption import EncryptionProof
 from ...model import Cluster, Node
 from ..engine import CouldNotTell, Found, NotApplicable, Ok, Verdict, check
 from ..file_problems import FILE_PROBLEMS
+from ..sizes import grouped
 from .encryption import JITTER, encryption_of, holders, meaning, proven_config, rules_at, unfinished, unknown
 
 __all__: list[str] = []
@@ -127,9 +128,7 @@ def differs(node: Node, cluster: Cluster) -> Verdict:
     readable = {n: rules for n, f in configured.items() if (rules := rules_at(cluster.node(n), cluster)) or f is None}
     if node.name not in readable:
         return NotApplicable("its configuration could not be read")
-    groups: dict[tuple[str, ...], list[str]] = {}
-    for name, rules in readable.items():
-        groups.setdefault(meaning(rules), []).append(name)
+    groups = grouped((meaning(rules), name) for name, rules in readable.items())
     own, found = meaning(readable[node.name]), proven_config(cluster)
     evidence = tuple(f"{', '.join(names)}: {'; '.join(lines) or 'no encryption'}" for lines, names in groups.items())
     if found.candidate is not None:

@@ -8,19 +8,19 @@ from datetime import datetime, timezone
 from ..._inspect.etcd.etcd import EtcdFacts
 from ...model import Cluster, Node, facts_of
 from ..backoff import etcd_overdue
-from ..causes import NO_STATIC_PODS
+from ..causes import CERT_UNUSABLE, CONTAINER_UNUSABLE, NO_STATIC_PODS
+from ..edits.failure_rules import search
 from ..edits.failures import with_reason
 from ..engine import CouldNotTell, Found, NotApplicable, Ok, Verdict, check
 from ..file_problems import FILE_PROBLEMS
 from ..pods.pod_needs import kubelet_says
 from . import etcd_membership as view
-from .etcd_log import is_denied, obstacle
+from .etcd_log import obstacle
 from .etcd_servers import asks_others_too
 from .rolled_back import older_than_others
 
 __all__: list[str] = []
 
-_REPLACE = "etcd_member_replace"
 _ENOUGH = 5000  # fsyncs; the boot of a node makes many slow ones
 # The share of slow fsyncs above which a disk is reported.
 _HARMFUL = 0.01
@@ -228,7 +228,7 @@ def data_owner(node: Node, cluster: Cluster) -> Verdict:
     if view.condition(node, cluster).state != "good" or facts.status is not None:
         return NotApplicable("this node has no etcd member that does not start although it has its data")
     said = obstacle(facts)
-    if not is_denied(said) or not facts.blocked.data:
+    if not search(said, "etcd_denied") or not facts.blocked.data:
         return Ok()
     summary = (
         f"etcd on {node.name} cannot access its own data: it runs as {facts.blocked.user}, "
@@ -254,14 +254,9 @@ def data_owner(node: Node, cluster: Cluster) -> Verdict:
         "kubelet.named_file_missing",
         "pki.certs_copied",
         "etcd.start_overdue",
-        "pki.ca_expired",
-        "pki.cert_expired",
-        "pki.cert_unreadable",
-        "pki.cert_not_yet_valid",
+        *CERT_UNUSABLE,
         *NO_STATIC_PODS,
-        "runtime.image_missing",
-        "runtime.image_damaged",
-        "runtime.container_orphaned",
+        *CONTAINER_UNUSABLE,
         "host.disk_full",
         "kubelet.manifest_shadowed",
         "etcd.learner_stuck",

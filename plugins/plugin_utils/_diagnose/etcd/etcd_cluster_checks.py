@@ -17,7 +17,6 @@ from ..sizes import human
 from . import etcd_membership as view
 from .etcd_access import closed, no_reference
 from .etcd_corruption import agreement, alarmed, must_be_compared, why_not_compared
-from .etcd_log import is_inconsistent
 from .etcd_sources import sources
 from .etcd_split import clusters, differences
 from .etcd_stale_members import gone_hosts, stale_entries
@@ -170,7 +169,7 @@ def data_inconsistent(node: Node, cluster: Cluster) -> Verdict:
     Repair: `etcd_hold`, with consent that names the member: then it counts as lost, and is replaced.
     """
     seen = view.condition(node, cluster)
-    if seen.state != "unknown" or not is_inconsistent(seen.evidence):
+    if seen.state != "unknown" or not seen.is_inconsistent:
         return Ok()
     summary = f"etcd on {node.name} does not start, because its data differs from that of a peer"
     return Found("critical", summary, seen.evidence)

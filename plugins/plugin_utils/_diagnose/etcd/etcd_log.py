@@ -2,7 +2,6 @@
 
 from __future__ import annotations
 
-from collections.abc import Iterable
 from typing import Literal, NamedTuple
 
 from ..._inspect.etcd.etcd import EtcdFacts
@@ -11,14 +10,9 @@ from ..edits.failure_rules import match_last_line, matching, search
 
 __all__ = [
     "LogVerdict",
-    "has_more",
     "inconsistent_consent",
     "is_blank",
     "is_database_damaged",
-    "is_denied",
-    "is_electing",
-    "is_inconsistent",
-    "is_rolled_back",
     "log_verdict",
     "obstacle",
     "short_wal",
@@ -32,42 +26,15 @@ _CAUGHT_UP_SOON = 10  # entries; a member that waits for its first write tries a
 _UNUSABLE = ("etcd_cannot_recover", "etcd_conflict", "etcd_wal_behind", "etcd_database_damaged")
 
 
-def is_electing(facts: EtcdFacts) -> bool:
-    """Return whether a member has looked for a leader, by its newest log."""
-    return bool(matching(facts.log_tail, "etcd_elects"))
-
-
-def is_denied(line: str) -> bool:
-    """Return whether this fatal line may be about file permissions."""
-    return bool(search(line, "etcd_denied"))
-
-
-def is_inconsistent(evidence: Iterable[str]) -> bool:
-    """Return whether etcd exits because its data differs from that of a peer."""
-    return bool(matching(evidence, "etcd_data_differs"))
-
-
 def inconsistent_consent(host: str) -> str:
     """Return the consent by which the operator gives up the data of that host's member."""
     return _INCONSISTENT.replace("HOST", host)
 
 
-def is_rolled_back(evidence: Iterable[str]) -> bool:
-    """Return whether a member lacks what it had acknowledged, by these lines of its log."""
-    return bool(matching(evidence, "etcd_leader_ahead", "etcd_wal_behind"))
-
-
-def is_database_damaged(evidence: Iterable[str]) -> bool:
-    """Return whether the log lines show that etcd could not read the database itself."""
-    return any(
-        search(line, "etcd_database_damaged") or (search(line, "etcd_crash") and not search(line, "etcd_raft_panic"))
-        for line in evidence
-    )
-
-
-def has_more(evidence: Iterable[str]) -> bool:
-    """Return whether the log lines show that the member has changes that the quorum lacks."""
-    return bool(matching(evidence, "etcd_conflict"))
+def is_database_damaged(line: str) -> bool:
+    """Return whether the log line shows that etcd could not read the database itself."""
+    has_crashed = search(line, "etcd_crash") and not search(line, "etcd_raft_panic")
+    return bool(has_crashed or search(line, "etcd_database_damaged"))
 
 
 def is_blank(facts: EtcdFacts) -> bool:

@@ -14,17 +14,14 @@ from ..._inspect.etcd.etcd import EtcdFacts
 from ..._inspect.etcd.etcd_gateway import Member
 from ..._inspect.text.flags import initial_members
 from ...model import Cluster, Node, once
-from ..edits.failure_rules import matching
+from ..edits.failure_rules import matching, search
 from ..node_gates import is_gone
 from .etcd_access import no_reference
 from .etcd_corruption import DIFFERS, is_corrupt
 from .etcd_log import (
-    has_more,
     inconsistent_consent,
     is_blank,
     is_database_damaged,
-    is_inconsistent,
-    is_rolled_back,
     log_verdict,
     short_wal,
     shown,
@@ -85,6 +82,8 @@ class Condition:
     is_rolled_back: bool = False
     # etcd could not read the database itself
     is_database_damaged: bool = False
+    # etcd exits because its data differs from that of a peer
+    is_inconsistent: bool = False
 
 
 @dataclass(frozen=True)
@@ -225,7 +224,7 @@ def _begun_anew(node: Node, facts: EtcdFacts, cluster: Cluster) -> Condition | N
 def _by_log(node: Node, facts: EtcdFacts, cluster: Cluster) -> Condition:
     """Judge a member that has files but serves no read, by its log and by a peer's member list."""
     said = log_verdict(facts)
-    if said is not None and is_inconsistent([said.line]) and inconsistent_consent(node.name) in cluster.allow:
+    if said is not None and search(said.line, "etcd_data_differs") and inconsistent_consent(node.name) in cluster.allow:
         return Condition(node, "unusable", (said.line,))
     is_alone = len(cluster.etcd_hosts) == 1 and len(facts.known_members) <= 1
     if said is None and is_alone and (short := short_wal(facts)):
@@ -238,8 +237,13 @@ def _by_log(node: Node, facts: EtcdFacts, cluster: Cluster) -> Condition:
 
 def _by_line(node: Node, state: State, line: str, disposable: bool) -> Condition:
     """Build a condition with one line of etcd's log as its evidence."""
-    known = (has_more([line]), is_rolled_back([line]), is_database_damaged([line]))
-    return Condition(node, state, (line,), disposable, False, *known)
+    return replace(
+        Condition(node, state, (line,), disposable),
+        has_more=bool(search(line, "etcd_conflict")),
+        is_rolled_back=bool(search(line, "etcd_leader_ahead", "etcd_wal_behind")),
+        is_database_damaged=is_database_damaged(line),
+        is_inconsistent=bool(search(line, "etcd_data_differs")),
+    )
 
 
 def _as_noted(node: Node, facts: EtcdFacts) -> Condition:

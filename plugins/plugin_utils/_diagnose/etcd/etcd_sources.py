@@ -16,10 +16,11 @@ from typing import Literal
 from ..._inspect.etcd.etcd import EtcdFacts
 from ..._inspect.etcd.salvage import Salvage
 from ...model import Cluster, Finding, Node, facts_of
+from ..edits.failure_rules import matching
 from ..nodes.backups import restore_consent
 from ..pki.certificates import age
 from ..rbac.rbac import started_empty
-from .etcd_log import is_blank, is_electing
+from .etcd_log import is_blank
 from .etcd_membership import REVISION_SLACK, condition
 
 __all__ = ["CONSENT", "Source", "revision_known", "sources", "to_examine"]
@@ -104,7 +105,7 @@ def revision_known(facts: EtcdFacts) -> bool:
     """
     if facts.status is not None:
         return True
-    return bool(facts.listening and facts.db_revision) and is_electing(facts)
+    return bool(facts.listening and facts.db_revision and matching(facts.log_tail, "etcd_elects"))
 
 
 def sources(cluster: Cluster, snapshot_only: bool = False) -> tuple[Source, ...]:

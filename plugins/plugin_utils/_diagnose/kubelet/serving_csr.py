@@ -17,6 +17,7 @@ from ..._inspect.kubelet.kubelet import KubeletFacts
 from ...model import Cluster, Node, once
 from ..controllers.leases import heartbeats
 from ..nodes.node_names import canonical_address, may_be_taken, reported_names, same_host
+from ..sizes import grouped
 from ..witnesses import witnesses
 
 with suppress(ImportError):  # ansible-core depends on it; only ansible-test imports this file without
@@ -199,10 +200,7 @@ def waiting(cluster: Cluster) -> tuple[ServingRequest, ...] | None:
 @once
 def _by_user(cluster: Cluster) -> dict[str, list[ServingRequest]]:
     """Group the pending requests by the user who made them."""
-    found: dict[str, list[ServingRequest]] = {}
-    for request in waiting(cluster) or ():
-        found.setdefault(request.username, []).append(request)
-    return found
+    return grouped((request.username, request) for request in waiting(cluster) or ())
 
 
 def pending_csrs_of(name: str, cluster: Cluster) -> tuple[ServingRequest, ...]:

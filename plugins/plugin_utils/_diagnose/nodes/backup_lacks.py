@@ -5,6 +5,7 @@ from __future__ import annotations
 from collections.abc import Sequence
 
 from ..._inspect.backup import Machine
+from ..sizes import grouped
 from .services import EVENTS
 
 __all__ = ["lacks_of", "may_start_empty"]
@@ -26,10 +27,7 @@ def lacks_of(machines: Sequence[Machine]) -> list[str]:
             "Kuberevive 1.1.0 made the backup, so it may lack settings of the container runtime, of load balancers"
             " and of an etcd for events"
         )
-    hosts: dict[str, list[str]] = {}
-    for machine in machines:
-        for lack in machine.lacks or ():
-            hosts.setdefault(lack, []).append(machine.name)
+    hosts = grouped((lack, machine.name) for machine in machines for lack in machine.lacks or ())
     for lack, names in hosts.items():
         more = f" and {len(names) - 3} more" if len(names) > 3 else ""
         found.append(f"of {', '.join(names[:3])}{more}, the backup lacks {lack}")

@@ -233,7 +233,7 @@ def is_key_of_signer(ca: Cert, node: Node) -> bool:
 def lost_admin_conf(node: Node) -> Cert | None:
     """Return a Cert in state "missing" if kubeadm set up the node and admin.conf is gone, else None."""
     facts = facts_of(node, PkiFacts)
-    path, scheduler = f"{facts.conf_dir}/admin.conf", facts.cert("scheduler.conf")
+    path, scheduler = node.layout.kubeadm_admin_conf, facts.cert("scheduler.conf")
     is_kubeadm = facts.kubeadm and scheduler is not None and scheduler.path == f"{facts.conf_dir}/scheduler.conf"
     return (
         Cert("admin.conf", path, "kubeconfig", "missing", path) if is_kubeadm and not facts.cert("admin.conf") else None

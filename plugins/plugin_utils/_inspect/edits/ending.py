@@ -77,23 +77,19 @@ def ending_of(section: Section, name: str, is_unit: bool) -> Ending:
     """Parse the records of kr_ending. `name` is the name of the output with the component's log lines."""
     prefix = name[: name.rfind(".") + 1]
     if is_unit:
-        runs = tuple(_of_unit(lines(_text(section, name))))[::-1][:2]
+        runs = tuple(_of_unit(lines(section.text(name))))[::-1][:2]
     else:
         runs = tuple(_of_container(section, each) for each in (name, f"{name}.before") if each in section.outputs)
-    paths = {path: PathState(int(at), mode) for at, mode, path in _PATH.findall(_text(section, f"{prefix}paths"))}
+    paths = {path: PathState(int(at), mode) for at, mode, path in _PATH.findall(section.text(f"{prefix}paths"))}
     return Ending(runs, paths, section.number(f"{prefix}ending_at"), holder(section.value(f"{prefix}port_holder")))
-
-
-def _text(section: Section, name: str) -> str:
-    return section.outputs[name].text if name in section.outputs else ""
 
 
 def _of_container(section: Section, name: str) -> Run:
     """Parse one run of a container from its log and, if available, its status."""
-    said = lines(_text(section, name))
+    said = lines(section.text(name))
     run = Run(tuple(line.text for line in said), began=_second(said[0]) if said else 0)
     try:
-        status = json.loads(_text(section, f"{name}.status"))
+        status = json.loads(section.text(f"{name}.status"))
         began, ended = _time(status["StartedAt"]), _time(status["FinishedAt"])
         code, reason = (
             int(status["ExitCode"]),

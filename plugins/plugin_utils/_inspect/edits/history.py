@@ -109,7 +109,7 @@ class History:
 def parse(section: Section) -> History:
     """Parse section changes."""
     times = {path: int(at) for at, path in (row.split(" ", 1) for row in section.all("time"))}
-    sums = section.outputs["sums"].text.splitlines() if "sums" in section.outputs else ()
+    sums = section.text("sums").splitlines()
     checksums = {path: checksum for checksum, __, path in (line.partition("  ") for line in sums)}
 
     def file(path: str, form: str) -> ConfigFile:

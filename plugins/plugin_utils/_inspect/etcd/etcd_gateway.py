@@ -9,6 +9,7 @@ from dataclasses import dataclass, replace
 from typing import Any
 
 from ..excerpt import excerpt
+from ..records import to_int
 
 __all__ = [
     "Member",
@@ -171,15 +172,15 @@ def status(answer: Reply) -> Status | None:
     return Status(
         member_id=str(header.get("member_id", "")),
         cluster_id=str(header["cluster_id"]),
-        revision=_number(header.get("revision")),
-        raft_index=_number(data.get("raftIndex")),
+        revision=to_int(header.get("revision")),
+        raft_index=to_int(data.get("raftIndex")),
         leader=str(data.get("leader", "")),
         version=str(data.get("version", "")),
-        db_size=_number(data.get("dbSize")),
+        db_size=to_int(data.get("dbSize")),
         learner=bool(data.get("isLearner", False)),
         errors=tuple(str(e) for e in data.get("errors") or ()),
-        in_use=_number(data.get("dbSizeInUse")),
-        quota=_number(data.get("dbSizeQuota")),
+        in_use=to_int(data.get("dbSizeInUse")),
+        quota=to_int(data.get("dbSizeQuota")),
     )
 
 
@@ -212,11 +213,4 @@ def unproven(answers: list[Reply]) -> str:
 
 def count(answer: Reply) -> int | None:
     """Return the number of keys in a range reply, or None if the request failed."""
-    return _number(answer.data.get("count")) if answer.ok else None
-
-
-def _number(value: Any) -> int:
-    try:
-        return int(value)
-    except (TypeError, ValueError):
-        return 0
+    return to_int(answer.data.get("count")) if answer.ok else None

@@ -31,8 +31,7 @@ def blocked(section: Section, user: str = "") -> Blocked:
     """Parse the blocking processes and inaccessible files that etcd.sh reports. user comes from user_of()."""
     reported = section.outputs.get("runs_as")
     user = user or (reported.text.strip().removeprefix("User=") if reported is not None and reported.rc == 0 else "")
-    rights = section.outputs.get("rights")
-    rows = [row for line in (rights.text.splitlines() if rights is not None else ()) if (row := _RIGHTS.match(line))]
+    rows = [row for line in section.text("rights").splitlines() if (row := _RIGHTS.match(line))]
     closed = [row for row in rows if user not in row.group(1, 2) or not _may_use(row[3])] if user else []
     return Blocked(
         holder(section.value("port_holder")),

@@ -5,7 +5,7 @@ from __future__ import annotations
 import re
 from dataclasses import dataclass, replace
 
-from ..records import Output, Section
+from ..records import Output, Section, to_int
 from .run_lock import Holder, holder_of
 from .units import Unit, properties, read_units
 
@@ -264,7 +264,7 @@ def _df(output: Output | None) -> list[tuple[str, int, int, str]]:
     for line in output.text.splitlines() if output else ():
         match = re.match(r"(.+?)\s+(\d+|-)\s+(-?\d+|-)\s+(-?\d+|-)\s+(?:\d+%|-)\s+(/.*)$", line)
         if match:
-            rows.append((match[1], _int(match[2]), max(0, _int(match[4])), match[5]))
+            rows.append((match[1], to_int(match[2]), max(0, to_int(match[4])), match[5]))
     return rows
 
 
@@ -374,10 +374,3 @@ def _seconds(text: str) -> float:
     # busybox date has no nanoseconds and leaves "%N" or nothing behind the point.
     match = re.match(r"\d+(\.\d+)?", text)
     return float(match[0]) if match else 0.0
-
-
-def _int(text: str) -> int:
-    try:
-        return int(text)
-    except ValueError:
-        return 0

@@ -14,7 +14,7 @@ import yaml
 from ..edits.ending import Ending, ending_of
 from ..excerpt import excerpt
 from ..host.units import Unit, read_units
-from ..records import FileFact, Output, Section
+from ..records import FileFact, Output, Section, to_int
 from ..text.logs import lines
 from ..text.yaml_text import load_yaml
 from .runtimes import abilities
@@ -28,7 +28,6 @@ __all__ = [
     "Crash",
     "RuntimeFacts",
     "parse",
-    "problem_of",
 ]
 
 CRICTL = "/etc/crictl.yaml"
@@ -179,11 +178,6 @@ def parse(section: Section) -> RuntimeFacts:
     )
 
 
-def problem_of(config: FileFact) -> str:
-    """Return why Kubernetes cannot use this configuration, or "". A missing file is fine: the runtime has defaults."""
-    return _fault_of(config)[1]
-
-
 def _fault_of(config: FileFact, is_active: bool = False) -> tuple[_Fault, str]:
     """Return the kind and description of the configuration file's fault, or two empty strings."""
     if config.state == "missing" or (config.state == "ok" and not config.content):
@@ -242,7 +236,7 @@ def _answers(asked: Output | None) -> bool | None:
 
 def _containers(section: Section, kind: str, asked: Output | None) -> tuple[Container, ...]:
     started = {
-        fields[1]: _int(fields[2])
+        fields[1]: to_int(fields[2])
         for fields in (line.split(" ") for line in section.all("process"))
         if len(fields) == 3
     }
@@ -290,7 +284,3 @@ def _of_static_pods(rows: Iterable[re.Match[str] | None]) -> list[tuple[str, str
 
 def _lines(output: Output | None) -> tuple[str, ...]:
     return tuple(line.text.strip() for line in lines(output.text)) if output else ()
-
-
-def _int(text: str) -> int:
-    return int(text) if text.isdigit() else 0

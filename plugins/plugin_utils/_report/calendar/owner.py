@@ -111,7 +111,7 @@ def of_copy(cert: Cert, node: Node, cluster: Cluster) -> Owner:
     facts = facts_of(node, PkiFacts)
     admin = facts.cert("admin.conf")
     if admin is None:
-        return Owner(OPERATOR, f"this node has no {facts.conf_dir}/admin.conf to renew it from")
+        return Owner(OPERATOR, f"this node has no {node.layout.kubeadm_admin_conf} to renew it from")
     problem = authority_problem(facts, admin, cluster.now)
     if problem and needs_renewal(admin, facts, cluster.now, renew_within(cluster)):
         return Owner(OPERATOR, problem)

@@ -12,7 +12,7 @@ from builders.pods import with_pods, without_sandbox
 from builders.work import Work
 
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._inspect.edits.history import ConfigFile, History, Peer
-from ansible_collections.kuberevive.cluster.plugins.plugin_utils._inspect.runtime.runtime import problem_of
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._inspect.runtime.runtime import _fault_of
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._repair import trial
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._repair.edits import (
     config_revert_apply as config_revert,
@@ -34,7 +34,7 @@ def judgement(real, *allow, has_history=True):
     seen = real.replace("hunter2", "blanked").replace("hunter3", "blanked")
     cluster = captured("current", "healthy")
     config = replace(cluster.node("w1").runtime.config, content=seen, size=len(seen))
-    cluster = changed(cluster, "w1", "runtime", config=config, config_problem=problem_of(config), active="failed")
+    cluster = changed(cluster, "w1", "runtime", config=config, config_problem=_fault_of(config)[1], active="failed")
     file = ConfigFile(config.path, "toml", "ok", hashlib.sha256(real.encode()).hexdigest(), 0, seen)
     history = History({"runtime": (file,)}) if has_history else None
     nodes = tuple(replace(each, history=history) if each.name == "w1" else each for each in cluster.nodes)

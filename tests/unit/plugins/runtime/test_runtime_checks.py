@@ -106,7 +106,7 @@ def test_a_daemon_that_hangs_is_not_one_that_answers_wrong(rc: int, answers: boo
     ],
 )
 def test_configurations(path: str, state: str, content: str, problem: str) -> None:
-    got = facts.problem_of(FileFact(path, state, content=content))
+    got = facts._fault_of(FileFact(path, state, content=content))[1]
     assert got.startswith(problem)
     assert bool(got) == bool(problem)
 
@@ -327,7 +327,7 @@ def test_a_docker_that_runs_is_restarted_only_where_its_containers_outlive_it(ke
 )
 def test_without_another_node_the_plugin_is_turned_on_in_the_same_file(line: str, mended: str) -> None:
     config = FileFact("/etc/containerd/config.toml", "ok", 9, "644", content=f"version = 2\n{line}\n")
-    broken = node(replace(FINE, config=config, config_problem=facts.problem_of(config), config_fault="cri_off"))
+    broken = node(replace(FINE, config=config, config_problem=facts._fault_of(config)[1], config_fault="cri_off"))
     (step,), _ = plan(Cluster((broken,), NOW), tuple(found(broken)))
     assert (step.kind, step.args["content"]) == ("runtime_config", f"version = 2\n{mended}\n")
 
