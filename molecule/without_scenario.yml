@@ -25,6 +25,7 @@
     - etcd.replacement_unfinished
     - host.run_in_progress
     - node.cache_outdated
+    - node.pressure_lingers
     - pki.ca_copy_outdated
     - pki.keys_not_loaded
     - pki.renewal_asked
@@ -42,7 +43,6 @@
     - runtime.cri_not_loaded
 - reason: Nothing is changed because of it. Unit tests judge it from facts.
   codes:
-    - apiserver.aggregated_api_down
     - apiserver.encryption_config_exposed
     - apiserver.encryption_records_unreadable
     - apiserver.flag_rejected
@@ -88,3 +88,8 @@
 - reason: The lab's etcd host loses its unit too, so it is reported as having nothing of Kubernetes. Unit tests judge one that keeps it.
   codes:
     - etcd.host_reset
+- reason: Only reported. Unit tests judge what the scheduler and the controllers say.
+  codes:
+    - controllers.cleanup_stuck
+    - controllers.pods_denied
+    - node.pods_pending

@@ -11,6 +11,8 @@ version_added: 1.0.0
 description:
   - It would wait for changes after these revisions, and not see new pods until then. Containers keep running.
   - Not needed if C(etcdutl) could raise the revision of the restored data (C(--bump-revision)).
+  - Also restarts a kubelet that keeps the condition C(DiskPressure) although its disks have room, if no node takes
+    pods.
 options:
   allow:
     description:

@@ -102,6 +102,7 @@ kr_look() {
     kr_ask GET "$kr_addon"
     case $KR_CODE:$KR_BODY in
       200:*'"readyReplicas":'[1-9]* | 200:*'"numberReady":'[1-9]*) ;;
+      200:*'"spec":{"replicas":0,'* | 200:*'"desiredNumberScheduled":0,'*'"observedGeneration":'*) ;;
       200:*) KR_WAITS="a pod of ${kr_addon##*/} to be ready" ;;
     esac
   done

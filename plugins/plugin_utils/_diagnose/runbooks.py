@@ -48,6 +48,7 @@ RUNBOOKS = {
     "node-is-not-ready": "node.not_ready",
     "pods-have-no-network": "host.bridge_unfiltered host.ip_forward_off host.ipv6_forward_off node.pod_network_broken",
     "pods-stay-pending": "controllers.lease_stale controllers.unauthorized",
+    "no-nodes-are-available": "node.none_schedulable node.pods_pending node.pressure_lingers node.takes_no_pods",
     "probe-failed-with-statuscode-401": "apiserver.probe_unauthorized",
     "read-only-file-system": "host.filesystem_corrupted host.readonly_root",
     "remote-error-tls-internal-error": "kubelet.serving_csr_pending",

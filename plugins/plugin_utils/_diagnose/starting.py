@@ -2,15 +2,23 @@
 
 from __future__ import annotations
 
-from .._inspect.host.units import Unit
-from ..model import Cluster, Node, once
-from .addons.addons import STARTING
-from .edits.failure import COMPONENTS, RUNTIME, Failure, broken, failure_of
+from itertools import takewhile
 
-__all__ = ["exits", "is_restarted_in_vain", "is_starting"]
+from .._inspect.host.units import Unit
+from ..model import Cluster, Finding, Node, once
+from .addons.addons import STARTING, unserved
+from .apiserver.webhooks import unanswered
+from .causes import COMPONENTS_OF
+from .edits.components import failed_component
+from .edits.failure import COMPONENTS, RUNTIME, Failure, broken, failure_of
+from .pods.pods import obstacles
+from .runtime.runtime_programs import broken_program
+
+__all__ = ["exits", "is_restarted_in_vain", "is_starting", "makes_progress"]
 
 _API = "kube-apiserver"
 _BETWEEN = 60  # seconds for which a component that has stopped may be between two containers
+_LATELY = 120  # seconds in which a start shows its effect, also on a slow machine
 
 
 def exits(cluster: Cluster, node: Node, component: str) -> Failure | None:
@@ -29,28 +37,73 @@ def is_restarted_in_vain(node: Node, component: str) -> bool:
     return (unit.active == "activating" and unit.result != "success") or (unit.active == "active" and is_gone)
 
 
+def makes_progress(finding: Finding, cluster: Cluster) -> bool:
+    """Tell whether the facts give a reason to expect that the finding goes away without a repair."""
+    try:
+        node = cluster.node(finding.host)
+    except KeyError:  # outside --limit
+        return _control_plane_has_started(cluster)
+    return is_starting(cluster, node) and not _repeats(finding, node, cluster)
+
+
+def _repeats(finding: Finding, node: Node, cluster: Cluster) -> bool:
+    """Tell whether the error behind the finding has come again, although nothing that is starting can cause it."""
+    if finding.code == "kubelet.pods_stuck" and node.kubelet is not None:
+        return any(broken_program(each.said) for each in obstacles(node, cluster))
+    if finding.code in ("node.not_ready", "kubelet.endpoint_unreachable") and _stays_cut_off(cluster, node):
+        return True
+    return any(_fails_again(cluster, node, name) for name in COMPONENTS_OF.get(finding.code, ()))
+
+
+def _stays_cut_off(cluster: Cluster, node: Node) -> bool:
+    """Tell whether the kubelet has had time for several attempts, and reaches none of the long-running API servers."""
+    seen = failed_component(cluster, node, "kubelet")
+    is_served = all((_age(master, _API) or 0) > _LATELY for master in cluster.masters)
+    return seen is not None and bool(seen.cut_off) and is_served and (_age(node, "kubelet") or 0) > _BETWEEN / 2
+
+
+def _fails_again(cluster: Cluster, node: Node, component: str) -> bool:
+    failure = failure_of(cluster, node, component)
+    return failure is not None and (failure.is_own or failure.recurs or failure.program is not None)
+
+
 def is_starting(cluster: Cluster, node: Node) -> bool:
-    """Tell whether a component started within the last minutes, on this node or on the control plane."""
-    return _has_started(cluster, node) or _control_plane_has_started(cluster)
+    """Tell whether something makes progress on this node or on the control plane.
+
+    That is so if a component has just started. While a component or a pod of the node waits for its next attempt, a
+    start counts for as long as the kubelet's longest back-off. The restarts of a crash loop do not count.
+    """
+    has_waiting_pods = node.kubelet is not None and bool(node.kubelet.needs.pods.waiting)
+    within = STARTING if has_waiting_pods or _may_be_backing_off(cluster) else _LATELY
+    return _has_started(cluster, node, within) or _control_plane_has_started(cluster, within)
 
 
 @once
-def _control_plane_has_started(cluster: Cluster) -> bool:
-    return any(_has_started(cluster, each) for each in cluster.control_plane)
+def _may_be_backing_off(cluster: Cluster) -> bool:
+    """Tell whether a component of the control plane, an add-on or a webhook is down, and may work at its next start."""
+    down = ((node, name) for node in cluster.control_plane for name in broken(cluster, node))
+    return bool(unserved(cluster) or unanswered(cluster)) or any(not _fails_again(cluster, *each) for each in down)
 
 
-def _has_started(cluster: Cluster, node: Node) -> bool:
+@once
+def _control_plane_has_started(cluster: Cluster, within: int = _LATELY) -> bool:
+    return any(_has_started(cluster, each, within) for each in cluster.control_plane)
+
+
+def _has_started(cluster: Cluster, node: Node, within: int) -> bool:
     """Tell whether a component on the node is starting, has just started, or may be between two containers."""
     if not node.reachable:
         return False
     if node.kubelet is not None and node.kubelet.running and node.kubelet.active_for is None:
         return True  # the kubelet's age is unknown, so it may have just started
-    units = (_unit(node, name) for name in (RUNTIME, "kubelet"))
+    # A component that waits for one in a crash loop is restarted in vain, too.
+    hopeful = list(takewhile(lambda name: not _fails_again(cluster, node, name), COMPONENTS))
+    units = (_unit(node, name) for name in (RUNTIME, "kubelet") if name in hopeful)
     if any(unit is not None and (unit.active, unit.result) == ("activating", "success") for unit in units):
         return True
-    if any(age is not None and age < STARTING for age in (_age(node, name) for name in COMPONENTS)):
+    if any(age is not None and age < within for age in (_age(node, name) for name in hopeful)):
         return True
-    stopped = (_silent_for(node, name) for name in broken(cluster, node))
+    stopped = (_silent_for(node, name) for name in broken(cluster, node) if name in hopeful)
     return any(since is not None and since < _BETWEEN for since in stopped)
 
 

@@ -6,7 +6,7 @@ import shlex
 from typing import NamedTuple
 
 from .._diagnose.edits.components import unit_of
-from .._diagnose.edits.failure import RUNTIME, failure_of
+from .._diagnose.edits.failure import RUNTIME, broken, failure_of
 from .._diagnose.network.paths import broken_at
 from .._diagnose.pods.pods import obstacles
 from ..model import Cluster, Finding, Node
@@ -93,8 +93,10 @@ _ADVICE = {
         "compare the roles and bindings that are named above", "kubectl get clusterroles,clusterrolebindings"
     ),
     "controllers.": Advice(_LOG),
+    "controllers.pods_denied": Advice("change the rule that is named above, or create what is missing", _EVENTS),
     "controllers.leader_unstable": _SLOW,
     "node.": Advice("remove the cause of the last error of its kubelet", "journalctl -u kubelet -n 40 --no-pager"),
+    "node.none_schedulable": Advice("start the controller that removes the taint named above", _PODS),
     "node.missing": Advice("start that machine, or delete its Node object if it is gone", "kubectl get nodes -o wide"),
     "node.pod": Advice("remove the cause of the warnings about its pods", _EVENTS),
     "node.canary_failed": Advice("remove the cause of the warnings about its pods", _EVENTS),
@@ -112,6 +114,8 @@ def advice_for(finding: Finding, cluster: Cluster) -> Advice:
     node = next((each for each in cluster.hosts if each.name == finding.host), None)
     if finding.code == "kubelet.pods_stuck" and node is not None:
         remedy = next((each.advice for each in obstacles(node, cluster)), "") if node.kubelet is not None else ""
+        failures = filter(None, (failure_of(cluster, node, name) for name in broken(cluster, node)))
+        remedy = next((each.program.advice for each in failures if each.program), remedy)
         return Advice(remedy or _LOG, _log(node, "kubelet"), bool(remedy))
     if usual.command:
         return usual
@@ -119,6 +123,8 @@ def advice_for(finding: Finding, cluster: Cluster) -> Advice:
     failure = next(filter(None, (failure_of(cluster, node, name) for name in components if node is not None)), None)
     if failure is None or usual.text != _LOG:
         return Advice(usual.text, _log(node, components[0]))
+    if failure.lacks_sandbox:
+        return Advice("find out why the container runtime creates no sandbox", _log(node, RUNTIME))
     text = failure.rule.advice if failure.is_own and failure.rule is not None and failure.rule.advice else _LOG
     if failure.places:
         place = failure.places[0]

@@ -10,6 +10,7 @@ from .._diagnose.node_gates import is_blank
 from .._diagnose.nodes.backups import backup_hint, last_backup
 from .._diagnose.pki.certificates import age
 from .._diagnose.site.site_findings import SiteFinding
+from .._diagnose.starting import makes_progress
 from .._repair.consents import names_in
 from .._repair.step_report import StepReport
 from .._run import rerun
@@ -160,7 +161,7 @@ def _for_problem(
         return _asking(what, consent, cluster, again)
     no = stopped.get((root.code, root.host))
     advice = advice_for(root, cluster)
-    if root.settling and (no is None or no.later) and not advice.is_exact:
+    if root.settling and (no is None or no.later) and not advice.is_exact and makes_progress(root, cluster):
         return NextStep(f"The cluster is still starting ({what}). Wait two minutes, then run:", tuple(again))
     text = tidy(no.reason) if no is not None and not advice.is_exact else advice.text
     return NextStep(

@@ -7,10 +7,10 @@ from dataclasses import replace
 from datetime import datetime
 from typing import Any
 
-from .._diagnose.addons.addons import awaited
+from .._diagnose.addons.addons import awaited, unserved
 from .._diagnose.controllers.leases import names_of, unelected
 from .._diagnose.edits.failure import RUNTIME
-from .._diagnose.starting import exits, is_starting
+from .._diagnose.starting import exits, is_starting, makes_progress
 from .._inspect.apiserver.apiserver import ApiserverFacts
 from .._inspect.text.manifests import ManifestUnreadable, component_of, pod_of
 from .._repair.apiserver.apiserver_plan import asking_args, peer_url
@@ -24,6 +24,7 @@ __all__ = [
     "awaits_restore",
     "expected",
     "has_repaired",
+    "is_unproven_yet",
     "repaired",
     "stuck",
     "wait_args",
@@ -37,22 +38,22 @@ NO_OBSTACLE = ("host.unreachable", "addon.not_ready")
 def expected(findings: Iterable[Finding], cluster: Cluster) -> tuple[Finding, ...]:
     """Clear `settling` on each finding that has no reason to resolve by itself.
 
-    That is so if its repair failed, or if nothing was repaired and nothing has started lately. A check cannot tell this
-    from its own symptom.
+    That is so if its repair failed, or if nothing was repaired and nothing makes progress. After a repair, an error may
+    be older than the repair, however often it came. A check cannot tell this from its own symptom.
     """
     has_changed = has_repaired(cluster)
 
     def may_pass(finding: Finding) -> bool:
         """Return whether the finding may still go away by itself."""
-        node = nodes.get(finding.host)
-        if node is None:  # outside --limit
-            return has_changed or any(is_starting(cluster, each) for each in cluster.masters[:1])
-        if cluster.attempts.get((finding.repair, finding.host)) == "failed":
-            return False
-        return has_changed or is_starting(cluster, node)
+        has_failed = cluster.attempts.get((finding.repair, finding.host)) == "failed"
+        return not has_failed and (has_changed or makes_progress(finding, cluster))
 
-    nodes = {node.name: node for node in cluster.hosts}
     return tuple(replace(each, settling=False) if each.settling and not may_pass(each) else each for each in findings)
+
+
+def is_unproven_yet(judgement: Judgement, cluster: Cluster) -> bool:
+    """Tell whether a vital check lacks its result while the add-ons are on their way, so that waiting can prove it."""
+    return bool(judgement.unproven and unserved(cluster)) and any(is_starting(cluster, n) for n in cluster.nodes)
 
 
 def has_repaired(cluster: Cluster) -> bool:

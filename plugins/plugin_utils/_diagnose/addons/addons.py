@@ -68,9 +68,11 @@ def _essential(cluster: Cluster) -> list[Workload]:
 
 def awaited(cluster: Cluster) -> list[str]:
     """Return the API paths of the add-ons to wait for after repairs, so they are not reported while they start."""
-    if not has_run_long(cluster) or not all(node.reachable for node in cluster.nodes):
+    if not all(node.reachable for node in cluster.nodes):
         return []
     paths = {f"{each.kind.lower()}s/{each.name}" for each in _essential(cluster)}
+    if all(n.controllers is None or n.controllers.workloads is None for n in cluster.masters):
+        paths = {"deployments/coredns", "daemonsets/kube-proxy"}  # no API server answers yet; absent ones are skipped
     return [f"/apis/apps/v1/namespaces/kube-system/{path}" for path in sorted(paths)]
 
 

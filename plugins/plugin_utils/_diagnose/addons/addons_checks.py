@@ -41,6 +41,7 @@ def _reporter(cluster: Cluster) -> Node | None:
         "host.ip_forward_off@any",
         "runtime.down@any",
         "node.not_ready@any",
+        *("node.none_schedulable@any", "controllers.pods_denied@any"),
         "apiserver.admission_failing@any",
         *_NO_PODS,
     ),

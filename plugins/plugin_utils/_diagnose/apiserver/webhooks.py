@@ -1,12 +1,13 @@
-"""Admission webhooks, and whether their backends answer. Pure."""
+"""Admission webhooks and aggregated APIs, and whether their backends answer. Pure."""
 
 from __future__ import annotations
 
 from ..._inspect.apiserver.webhooks import Webhook
-from ...model import Cluster
+from ...model import Cluster, Finding
+from ..object_edits import ObjectEdit
 from ..rbac.rbac import reporting_master
 
-__all__ = ["answered_again", "hooks", "unanswered", "why_unknown"]
+__all__ = ["answered_again", "hooks", "orphan_edits", "unanswered", "why_unknown"]
 
 _WHAT = {
     "webhooks": "admission webhooks",
@@ -49,3 +50,10 @@ def answered_again(cluster: Cluster) -> tuple[Webhook, ...]:
         for each in hooks(cluster)
         if each.ignored and not each.closed and each.ready and not _has_expired_ca(each, cluster)
     )
+
+
+def orphan_edits(finding: Finding, cluster: Cluster) -> list[ObjectEdit]:
+    """Return the deletion of each APIService whose Service is gone. A server that only lacks pods may come back."""
+    facts = cluster.node(finding.host).rbac
+    gone = (each for each in (facts.aggregated if facts is not None else ()) if each.is_orphan)
+    return [ObjectEdit(f"/apis/apiregistration.k8s.io/v1/apiservices/{each.name}", deletes=True) for each in gone]

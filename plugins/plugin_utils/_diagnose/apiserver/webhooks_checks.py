@@ -36,7 +36,8 @@ _IGNORE = {
     on="masters",
     needs=("rbac",),
     reported_by=reporting_master,
-    explained_by=("node.not_ready@any", "addon.not_ready@any"),
+    explained_by=("node.not_ready@any", "node.none_schedulable@any", "addon.not_ready@any"),
+    breaks=("start_pod",),
 )
 def _unavailable(node: Node, cluster: Cluster) -> Verdict:
     """An admission webhook does not answer, and the API server rejects every object that it should check
@@ -51,7 +52,7 @@ def _unavailable(node: Node, cluster: Cluster) -> Verdict:
     if not dead:
         return _ok_if_read(cluster)
     blocked = tuple(dict.fromkeys(r for each in dead for r in each.resources))
-    began = [at for each in dead if (at := each.ca_expires if each.ready else each.since)]
+    began = [at for each in dead if (at := each.since if each.ready is False else each.ca_expires)]
     waiting = tuple(each.workload for each in _blocked(node) if each.name in {hook.name for hook in dead})
     services = tuple(dict.fromkeys(each.service for each in dead))
     return Found(
@@ -63,7 +64,7 @@ def _unavailable(node: Node, cluster: Cluster) -> Verdict:
             f"{each.configuration}: {each.name}, failurePolicy: Fail, "
             + (
                 f"its caBundle expired {each.ca_expires:%Y-%m-%d}"
-                if each.ready
+                if each.ready is not False
                 else f"no pod of {each.service} is ready"
             )
             for each in dead[:SHOWN]
@@ -83,7 +84,14 @@ def _blocked(node: Node) -> tuple[Blocked, ...]:
     return facts_of(node, RbacFacts).blocked
 
 
-@check("apiserver.admission_failing", layer="rbac", on="masters", needs=("rbac",), reported_by=reporting_master)
+@check(
+    "apiserver.admission_failing",
+    layer="rbac",
+    on="masters",
+    needs=("rbac",),
+    reported_by=reporting_master,
+    breaks=("start_pod",),
+)
 def _failing(node: Node, cluster: Cluster) -> Verdict:
     """Pods of kube-system are not created, because an admission policy fails (its parameters are missing, or an
     expression is wrong), or a webhook that is outside of the cluster or has ready pods. Critical if a workload has no
@@ -107,7 +115,7 @@ def _failing(node: Node, cluster: Cluster) -> Verdict:
     )
 
 
-@check("apiserver.conversion_failing", on="masters", needs=("apiserver",))
+@check("apiserver.conversion_failing", on="masters", needs=("apiserver",), breaks=("cleanup",))
 def _conversion(node: Node, cluster: Cluster) -> Verdict:
     """The conversion webhook of a CustomResourceDefinition does not answer: its objects cannot be listed, so the
     garbage collector waits, and namespaces are not deleted.

@@ -10,7 +10,7 @@ from ...model import Cluster, Finding, Node
 from ..causes import COMPONENTS_OF
 from ..sizes import counted
 from .changes import CHANGED_BEFORE, Difference, changes_of
-from .failure import broken, failure_of
+from .failure import RUNTIME, broken, failure_of
 from .peers import troubled_hosts
 
 __all__ = ["with_changes"]
@@ -77,10 +77,13 @@ def _unexplained_edits(cluster: Cluster, node: Node) -> list[_Edit]:
     A file that is lost as a whole has findings of its own.
     """
     down = broken(cluster, node)
-    failures = filter(None, (failure_of(cluster, node, name) for name in down))
+    failures = list(filter(None, (failure_of(cluster, node, name) for name in down)))
+    # Without a sandbox, no file of the control plane is read. Only the runtime's own files name its programs.
+    able = (RUNTIME, "kubelet") if any(each.lacks_sandbox for each in failures) else tuple(_LAYERS)
+    able = (RUNTIME,) if any(each.program for each in failures) else able
     named = {(place.file, place.line) for failure in failures for place in failure.places[:1]}
     found = []
-    for name in _LAYERS:
+    for name in able:
         changes = changes_of(cluster, node, name)
         for file in (f for f in changes.files if f.path in changes.recent and f.state == "ok" and f.form != "other"):
             lines = [one for __, one in changes.suspects if one.file == file.path]

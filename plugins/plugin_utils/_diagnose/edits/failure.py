@@ -10,15 +10,18 @@ from ..._inspect.edits.history import ConfigFile
 from ..._inspect.excerpt import excerpt
 from ..._inspect.text.scalars import boolean
 from ...model import Cluster, Node, once
+from ..runtime.runtime_programs import BrokenProgram, broken_program
 from .changes import changes_of, files_of
 from .components import COMPONENTS, RUNTIME, FailedComponent, broken, failed_component
 from .config_lines import Place, places_in, syntax_error
 from .failure_conditions import EXAMINATIONS, Case, Result
 from .failure_places import named_places
-from .failure_rules import Rule, cleaned, match
+from .failure_rules import Rule, cleaned, match, search
 from .last_words import LastWords, last_words
 
 __all__ = ["COMPONENTS", "RUNTIME", "Failure", "Place", "Rule", "broken", "failure_of"]
+
+_VARYING = re.compile(r"\w*\d\w*")
 
 
 @dataclass(frozen=True)
@@ -41,6 +44,15 @@ class Failure:
     cause: str = ""
     # the component will fail like this again, however long one waits and however healthy the other components are
     is_own: bool = False
+    # the runtime cannot create the pod's sandbox, so the component's own files were never read
+    lacks_sandbox: bool = False
+    # the last two attempts ended with the same error, and that error is not about a server which may still come
+    recurs: bool = False
+
+    @property
+    def program(self) -> BrokenProgram | None:
+        """Return the runtime's program for lack of which the component gets no sandbox, or None."""
+        return broken_program(self.message) if self.lacks_sandbox else None
 
     @property
     def headline(self) -> str:
@@ -127,6 +139,9 @@ def _explained(
 ) -> Failure:
     """Return the failure, completed with the matching rule, the lines at fault and the cause."""
     found = match(said.line) or match(said.ended)
+    failure = replace(failure, recurs=_recurs(node, seen, said, failure.message))
+    if said.is_of_kubelet and "PodSandboxError" in said.line and not search(failure.message, "sandbox_setting"):
+        return replace(failure, cause=failure.message, lacks_sandbox=True)
     if found and said.is_of_kubelet and found.rule.check == "server":  # a registry or a network plugin
         found = None
     rule, groups = (found.rule, found.groups) if found else (None, {})
@@ -141,6 +156,19 @@ def _explained(
     places = result.places if result.is_own else ()
     cause = _cause(rule, {**groups, **result.words}, failure.message or _if_abnormal(said), places, files)
     return replace(failure, rule=rule, places=places, cause=cause, is_own=result.is_own)
+
+
+def _recurs(node: Node, seen: FailedComponent, said: LastWords, message: str) -> bool:
+    """Tell whether the attempt before the last one failed with this message, too. Numbers and IDs may differ."""
+    if not message or search(message, "passing"):
+        return False
+    if said.is_of_kubelet:
+        pod = f"{seen.name}-"
+        attempts = [(line,) for line in (node.kubelet.needs.errors if node.kubelet else ()) if pod in line]
+    else:
+        attempts = [run.words for run in seen.ending.runs if run.ended][:2] if said.run is not None else []
+    wanted = _VARYING.sub("", message)
+    return sum(any(_VARYING.sub("", cleaned(line)) == wanted for line in words) for words in attempts) > 1
 
 
 def _if_abnormal(said: LastWords) -> str:

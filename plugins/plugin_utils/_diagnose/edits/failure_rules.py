@@ -10,7 +10,7 @@ from pathlib import Path
 
 from ..._inspect.excerpt import excerpt
 from ..._inspect.text.yaml_text import load_yaml
-from ..log_lines import tidy
+from ..log_lines import innermost, tidy
 
 __all__ = ["Match", "Rule", "cleaned", "match", "match_last_line", "matching", "rules", "search", "table"]
 
@@ -97,7 +97,7 @@ def cleaned(line: str) -> str:
         is_plain = wrapped["what"] in ("command failed", "Error syncing pod, skipping")
         text = error if is_plain else f"{wrapped['what']}: {error}"
     text = _unescaped(_ZAP_ERROR.sub(r"\1", text))
-    return excerpt(" ".join(_NOISE.sub("", text).split()), _HEADLINE)
+    return excerpt(innermost(" ".join(_NOISE.sub("", text).split())), _HEADLINE)
 
 
 def _unescaped(text: str) -> str:

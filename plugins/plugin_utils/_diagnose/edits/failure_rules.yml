@@ -576,3 +576,19 @@
 - name: cgroup_is_no_slice # from runc, CRI-O and Docker: the name is not in systemd's format
   pattern: 'expected cgroupsPath to be of format|did not receive slice as parent|should be a valid slice named'
   sample: 'expected cgroupsPath to be of format "slice:prefix:name" for systemd cgroups'
+
+# Whose fault a failed start is, and whether it can pass.
+- name: runtime_program
+  pattern: >-
+    (?:^|: |exec: "|not installed "|fork/exec )(?:/[^\s"]*/)?(?P<name>[\w-]*(?:runc|crun|runsc|-shim|-runtime|conmon)[\w.-]*)"?:
+    (?P<why>(?P<missing>executable file not found|file does not exist|(?:stat \S+ )?no such file)|exec format
+    error|permission denied|error while loading shared libraries|symbol lookup error)
+  sample: 'exec: "runc": executable file not found in $PATH'
+- name: sandbox_setting
+  pattern: 'OOM-killed|memory limit|sysctl|no runtime for |RuntimeClass|seccomp profile|[Hh]ostname'
+  sample: 'failed to get sandbox runtime: no runtime for "runsc" is configured'
+- name: passing
+  pattern:
+    - '[Dd]eadline|time(?:d )?out|canceled|reserve \w+ name|leader ?election|PostStartHook|/healthz|forbidden'
+    - 'dial (?:tcp|unix)|connection re|EOF|[Uu]navailable|connect to the Docker|not initialized|cluster info'
+  sample: "error creating storage factory: context deadline exceeded"

@@ -42,6 +42,8 @@ def last_words(node: Node, component: str, seen: FailedComponent, files: Sequenc
     run = _last_run(seen)
     is_current = not seen.is_stopped and (run is None or not _is_outdated(run, seen, files))
     has_run = run is not None and is_current and bool(run.words or run.ended)
+    # After a reboot, the runtime dates the end of the earlier container to its own start.
+    has_run = has_run and not any("PodSandboxError" in line for line in _pod_errors(node, component)[-1:])
     if seen.is_pod and not seen.runs and not has_run and (refusal := _kubelet_error(node, component)):
         return LastWords(refusal, verb="is not started", is_of_kubelet=True, is_current=not seen.is_stopped)
     if seen.is_pod and node.kubelet is not None and not node.kubelet.running:
@@ -111,9 +113,15 @@ def _joined(words: Sequence[str]) -> list[str]:
 
 def _kubelet_error(node: Node, component: str) -> str:
     """Return the kubelet's newest error about starting the component's pod, or ""."""
+    return next((line for line in reversed(_pod_errors(node, component)) if search(line, "kubelet_gives_up")), "")
+
+
+def _pod_errors(node: Node, component: str) -> list[str]:
+    """Return the kubelet's errors and back-offs of the component's pod, the newest last."""
     errors = node.kubelet.needs.errors if node.kubelet is not None else ()
     about = re.compile(rf'\b{component}-[^/"]+"|/{component}\.\w+"')
-    return next((line for line in reversed(errors) if about.search(line) and search(line, "kubelet_gives_up")), "")
+    own = (line for line in errors if about.search(line))
+    return [line for line in own if search(line, "kubelet_gives_up") or "CrashLoopBackOff" in line]
 
 
 def _is_outdated(run: Run, seen: FailedComponent, files: Sequence[ConfigFile]) -> bool:

@@ -14,6 +14,7 @@ from ...model import Cluster, Node, facts_of, once
 from ..edits.failure_rules import match_last_line
 from ..engine import CouldNotTell, Found, NotApplicable, Ok, Verdict, check
 from ..node_gates import _vital, clock_problem, is_critical, is_low, lacks_inodes, usual_skew
+from ..scheduling.pressure import pressing_logs
 from ..sizes import human
 from .file_systems import FSCK, stopped_by_corruption
 from .units import TIME_UNITS, unit_problems
@@ -39,27 +40,29 @@ def _merge_verdicts(verdicts: Iterable[Verdict]) -> Verdict:
     vital="it is unknown whether a disk is full; a full disk stops the kubelet, etcd and all repairs",
 )
 def _disk_full(node: Node, cluster: Cluster) -> Verdict:
-    """A file system that Kubernetes writes to is full or almost full.
+    """A file system that Kubernetes writes to is full or almost full, or logs put its kubelet under DiskPressure.
 
     Repair: `disk_space`: removes rotated logs, journal files, package caches and container logs; never etcd data, and
     no images while the API server is down.
     """
     host = facts_of(node, HostFacts)
-    return _merge_verdicts(_full(host)) if host.disks else CouldNotTell("df did not answer")
+    return _merge_verdicts(_full(node, host)) if host.disks else CouldNotTell("df did not answer")
 
 
-def _full(host: HostFacts) -> Iterator[Verdict]:
+def _full(node: Node, host: HostFacts) -> Iterator[Verdict]:
     """Yield a finding for each writable disk that is low on space."""
     for disk in host.disks:
-        if disk.read_only or not (is_critical(disk) or is_low(disk)):
+        logs = pressing_logs(node, disk)
+        if disk.read_only or not (is_critical(disk) or is_low(disk) or logs):
             continue
         critical = is_critical(disk)
         yield Found(
             "critical" if critical else "warning",
-            f"{disk.mount} is {_used(disk)} full: {human(disk.free)} of {human(disk.size)} left",
+            f"{disk.mount} is {_used(disk)} full: {human(disk.free)} of {human(disk.size)} left"
+            + (f"; the log {logs[0].path} has {human(logs[0].size)}" if logs else ""),
             (
                 f"{disk.mount} ({disk.device}, {disk.fstype}) contains {', '.join(disk.holds)}",
-                *_space_evidence(host, disk),
+                *(_space_evidence(host, disk) or (f"{human(log.size)} in {log.path}" for log in logs[:8])),
             ),
         )
 

@@ -6,12 +6,12 @@ import re
 from collections.abc import Iterable
 from dataclasses import replace
 
-from ..._inspect.excerpt import excerpt
 from ..._inspect.kubelet.kubelet import KubeletFacts
 from ..._inspect.pods.pod_needs import NamedFile
 from ..._inspect.records import FileFact
 from ..._inspect.runtime.runtimes import abilities
 from ...model import Cluster, Node, facts_of, once
+from ..edits.failure_rules import cleaned
 from ..file_problems import FILE_PROBLEMS
 from .pods import essential_errors
 
@@ -64,7 +64,7 @@ def image_donors(node: Node, cluster: Cluster) -> list[str]:
 def kubelet_says(node: Node, component: str) -> tuple[str, ...]:
     """Return as evidence the kubelet's last error about the component's static pod, if any."""
     said = node.kubelet.needs.error_of(component) if node.kubelet is not None else ""
-    return (f"the kubelet: {excerpt(said)}",) if said else ()
+    return (f"the kubelet: {cleaned(said)}",) if said else ()
 
 
 def missing_images(node: Node, cluster: Cluster) -> tuple[str, ...]:

@@ -9,8 +9,10 @@ from ..._inspect.kubelet.kubelet import KubeletFacts
 from ..._inspect.pods.pods import Pods, StartError, WaitingPod
 from ...model import Cluster, Node, facts_of
 from ..addons.addons import STARTING, unserved
+from ..log_lines import innermost
+from ..runtime.runtime_programs import broken_program
 
-__all__ = ["Obstacle", "essential_down", "essential_errors", "obstacles", "pods_of", "unexplained"]
+__all__ = ["Obstacle", "essential_down", "essential_errors", "obstacles", "pods_of", "unexplained", "unproven"]
 
 # Errors that are the pod's own fault, however many applications have them.
 _OWN = re.compile(
@@ -74,7 +76,7 @@ class Obstacle:
     @property
     def said(self) -> str:
         """Return the kubelet's error message."""
-        return self.errors[0].said
+        return innermost(self.errors[0].said)
 
 
 def pods_of(node: Node) -> Pods:
@@ -106,6 +108,7 @@ def _obstacle(errors: tuple[StartError, ...], pods: Pods) -> Obstacle | None:
     """Return the fault of the node behind these similar errors, or None if the pods may be to blame."""
     step, said = errors[0].step, errors[0].said
     advice = next((text for words, text in _OF_NODE.items() if re.search(words, said)), "")
+    advice = program.advice if (program := broken_program(said)) else advice
     waiting = [pod for pod in pods.waiting if any(pod.name == each.pod for each in errors)]
     is_shared = step != "image" and len({_workload(pod) for pod in waiting}) > 1
     if _OWN.search(said) and not (is_shared and any(map(_effect, waiting))):
@@ -163,6 +166,21 @@ def essential_down(node: Node) -> list[tuple[WaitingPod, str]]:
         if (effect := _effect(pod)) and pod.status != "Terminating" and _waited(pod, node) > patience:
             found.append((pod, effect))
     return found
+
+
+def unproven(node: Node, cluster: Cluster) -> str:
+    """Return a failure that may be the node's but is too young to be judged, unless a canary disproves it; else ""."""
+    pods, canary = pods_of(node), cluster.pod_canaries.get(node.name)
+    if (canary is not None and not canary.untried and not canary.not_started) or essential_down(node):
+        return ""
+    young = (each for each in pods.errors if each.step == "sandbox" and each.first < _RETRIED and not each.goes_on)
+    errors = {e.pod: e for e in young if _obstacle((e,), pods) and not _has_started(pods, within=e.first)}
+    for pod in pods.waiting:
+        if _effect(pod) and not _ON_ITS_WAY.fullmatch(pod.status) and pod.status != "Terminating":
+            return f"{pod.name} does not run yet ({pod.status})"
+        if pod.name in errors and pod.status not in ("Running", "Terminating"):
+            return f"{pod.name} has got no sandbox yet: {innermost(errors[pod.name].said)}"
+    return ""
 
 
 def essential_errors(node: Node, cluster: Cluster) -> tuple[str, ...]:

@@ -4,13 +4,15 @@ from __future__ import annotations
 
 from collections.abc import Iterator
 
-from ..._inspect.kubelet.kubelet import KubeletFacts
-from ..._inspect.pods.pods import NodeCondition
-from ...model import Cluster, Node, facts_of
+from ...model import Cluster, Node
 from ..controllers.leases import heartbeats
+from ..edits.failure import broken, failure_of
 from ..engine import CouldNotTell, Found, NotApplicable, Ok, Verdict, check
+from ..log_lines import innermost
 from ..node_gates import briefly
-from .pods import Obstacle, essential_down, obstacles, pods_of, unexplained
+from ..scheduling.pressure import only_lingers
+from ..sizes import counted
+from .pods import Obstacle, essential_down, obstacles, pods_of, unexplained, unproven
 
 __all__: list[str] = []
 
@@ -55,6 +57,10 @@ def _stuck(node: Node, cluster: Cluster) -> Verdict:
     Repair: `network_pod`, with consent, if the pod of Calico, Cilium or Flannel is the cause; otherwise reported with
     the kubelet's reason.
     """
+    for failure in filter(None, (failure_of(cluster, node, name) for name in broken(cluster, node))):
+        if program := failure.program:
+            evidence = (program.advice, f"{failure.component} gets no sandbox: {failure.message}")
+            return Found("critical", f"pods cannot start on {node.name}: {program.problem}", evidence)
     if found := obstacles(node, cluster):
         what = "pods cannot start" if found[0].stops_all else "some pods do not start"
         advice = [found[0].advice] if found[0].advice else []
@@ -71,6 +77,8 @@ def _stuck(node: Node, cluster: Cluster) -> Verdict:
             (briefly([f"{pod.name} ({pod.status})" for pod in silent]), "look at its log: journalctl -u kubelet"),
             settling=True,
         )
+    if why := unproven(node, cluster):
+        return CouldNotTell(f"not proven yet: {why}", vital="it is unknown whether pods work on this node")
     return _verdict_without_fault(node, cluster)
 
 
@@ -104,7 +112,7 @@ def _essential(node: Node, cluster: Cluster) -> Iterator[Verdict]:
         yield _verdict_without_fault(node, cluster)
     for pod, effect in down:
         space, __, name = pod.name.partition("/")
-        said = [each.said for each in pods_of(node).errors if each.pod == pod.name]
+        said = [innermost(each.said) for each in pods_of(node).errors if each.pod == pod.name]
         runs = pod.status == "Running"
         state = "is not ready" if runs else f"does not run ({pod.status}), so {effect}"
         yield Found(
@@ -120,6 +128,7 @@ def _essential(node: Node, cluster: Cluster) -> Iterator[Verdict]:
     layer="kubelet",
     needs=("kubelet",),
     explained_by=("host.disk_full", "host.inodes_exhausted", "node.essential_pod_down"),
+    breaks=("start_pod@here",),
 )
 def _takes_no_pods(node: Node, cluster: Cluster) -> Iterator[Verdict]:
     """A node has the condition DiskPressure, MemoryPressure, PIDPressure or NetworkUnavailable, or its kubelet leaves
@@ -128,14 +137,16 @@ def _takes_no_pods(node: Node, cluster: Cluster) -> Iterator[Verdict]:
     Repair: repair its cause; otherwise reported with what to check.
     """
     pods = pods_of(node)
-    conditions = [each for each in pods.conditions if each.kind in _CONDITIONS and not _is_ending(each, node)]
+    lasting = _CONDITIONS.keys() - ({"DiskPressure"} if only_lingers(node) else set())
+    conditions = [each for each in pods.conditions if each.kind in lasting]
+    evicted = [f"{counted(range(count), 'pod')} evicted: {why}" for why, count in pods.placement.evicted.items()]
     for each in conditions:
         is_partial = each.kind == "MemoryPressure" and pods.others > 0
         what = "may evict pods" if is_partial else "takes no new pods"
         yield Found(
             "warning" if is_partial else "critical",
             f"{node.name} {what}, because it has the condition {each.kind}: {each.message}",
-            (f"since {each.since}", _CONDITIONS[each.kind]),
+            (f"since {each.since}", _CONDITIONS[each.kind], *evicted),
             settling=True,
         )
     most = pods.allocatable.get("pods", "")
@@ -150,11 +161,3 @@ def _takes_no_pods(node: Node, cluster: Cluster) -> Iterator[Verdict]:
         )
     elif not conditions:
         yield _verdict_without_fault(node, cluster)
-
-
-def _is_ending(condition: NodeCondition, node: Node) -> bool:
-    """Return whether DiskPressure only lingers: the kubelet keeps it for five minutes after the disks have room."""
-    disks = node.host.disks if node.host is not None else ()
-    has_room = all(disk.free > 0.15 * disk.size and disk.inodes_free >= 0.05 * disk.inodes for disk in disks)
-    has_thresholds = {"evictionHard", "evictionSoft"} & set(facts_of(node, KubeletFacts).setting_names)
-    return condition.kind == "DiskPressure" and bool(disks) and has_room and not has_thresholds

@@ -255,11 +255,18 @@ def extension_auth_config(node: Node, cluster: Cluster) -> Verdict:
     return Ok()
 
 
-@check("apiserver.aggregated_api_down", on="masters", needs=("rbac",), reported_by=_asked, layer="rbac")
+@check(
+    "apiserver.aggregated_api_down",
+    on="masters",
+    needs=("rbac",),
+    reported_by=_asked,
+    layer="rbac",
+    breaks=("cleanup",),
+)
 def aggregated_api_down(node: Node, cluster: Cluster) -> Verdict:
-    """An aggregated API (APIService), for example metrics-server, does not answer.
+    """An aggregated API (APIService), for example metrics-server, does not answer, so no namespace can be deleted.
 
-    Repair: reported only.
+    Repair: `object_change`, with consent: deletes the APIService if its Service is gone; otherwise reported only.
     """
     if reporting_master(cluster) is None:
         return CouldNotTell("no API server could be queried")
@@ -283,5 +290,5 @@ def aggregated_api_down(node: Node, cluster: Cluster) -> Verdict:
             ),
             f"if its server was uninstalled: kubectl delete apiservice {down[0].name}",
         ),
-        settling=True,
+        settling=not any(api.is_orphan for api in down),
     )

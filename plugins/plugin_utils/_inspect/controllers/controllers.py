@@ -18,6 +18,7 @@ from ..text.logs import Line, last_log_lines, lines, moment
 __all__ = ["Controller", "ControllersFacts", "Lease", "NodeObject", "Workload", "after_renewal", "parse", "rewritten"]
 
 _REFUSAL = re.compile(r"[Ff]orbidden|Unauthorized|x509|tls: |certificate|connection refused|i/o timeout|no such host")
+_COLLECTOR = re.compile(r"timed out waiting for dependency graph builder sync")
 _WHY = {
     "not_listening": "not listening",
     "no_tool": "there is no curl on the node to query it with",
@@ -70,6 +71,8 @@ class Controller:
     # when it logged refusal_line
     refusal_at: datetime | None = None
     ending: Ending = field(default_factory=Ending)
+    # what the garbage collector has logged twice in the last two minutes about caches that it cannot fill
+    collector_line: str = ""
 
 
 @dataclass(frozen=True)
@@ -111,6 +114,7 @@ class NodeObject:
     volumes: tuple[str, ...] | None = None
     # those of its pods that are being deleted
     terminating: tuple[str, ...] = ()
+    is_cordoned: bool = False
 
 
 @dataclass(frozen=True)
@@ -277,6 +281,8 @@ def _controller(section: Section, name: str) -> Controller:
     before = lines(_text(section, f"{name}.before"))
     refused: Line | None = next((w for w in reversed(log.lines) if "Unauthorized" in w.text), None)
     refusal = next((w for w in reversed(log.lines) if _REFUSAL.search(w.text)), Line(None, ""))
+    lately = (w for w in log.lines if w.at and section.number("now") - w.at.timestamp() < 120)
+    complaints = [w.text for w in lately if _COLLECTOR.search(w.text)]
     return Controller(
         name=name,
         manifest=section.file(path) if path else None,
@@ -291,6 +297,7 @@ def _controller(section: Section, name: str) -> Controller:
         unauthorized_line=refused.text if refused else "",
         refusal_line=refusal.text,
         refusal_at=refusal.at,
+        collector_line=complaints[-1] if complaints[1:] else "",
         log_path=log.path,
         log_written=log.written,
         restarts=log.restarts,
@@ -324,7 +331,8 @@ def _nodes(listed: Listed) -> list[NodeObject]:
             name, status, roles, *places = parts
             addresses = tuple(p for p in places if re.fullmatch(r"[0-9a-fA-F.:]+", p))
             version = next((p for p in places if re.match(r"v\d+\.\d+", p)), "")
-            found.append(NodeObject(name, _ready(status), addresses=addresses, roles=roles, version=version))
+            node = NodeObject(name, _ready(status), addresses=addresses, roles=roles, version=version)
+            found.append(replace(node, is_cordoned="SchedulingDisabled" in status))
     return found
 
 

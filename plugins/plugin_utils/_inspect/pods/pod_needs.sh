@@ -253,9 +253,10 @@ kr_pod_errors() {
   grep -E -e "^E[0-9]{4} [^]]*\] (.* pod=\"kube-system/$kr_static\"|$kr_older|$kr_volume|$kr_refused)" \
     -e "^[IW][0-9]{4} [^]]*\] \"(Pod admission denied|Failed to admit pod).* pod=\"kube-system/$kr_static\"" |
     grep -vE "[Hh]ook|command '|invalid pod: &" | cut -c1-1200 | awk "$KR_RULES"'
-      # Keep only the last of each repeated line, so that the first error is not pushed out.
-      { text = $0; sub(/^[^]]*\] /, "", text); gsub(/[0-9]/, "", text); line[NR] = $0; last[key[NR] = text] = NR }
-      END { for (i = 1; i <= NR; i++) if (last[key[i]] == i) print safe_line(line[i]) }' | tail -n 24
+      # Keep only the last two of each repeated line, so that the first error is not pushed out.
+      { text = $0; sub(/^[^]]*\] /, "", text); gsub(/[0-9]/, "", text); line[NR] = $0; key[NR] = text }
+      { before[text] = last[text]; last[text] = NR }
+      END { for (i = 1; i <= NR; i++) if (i >= before[key[i]] + 0) print safe_line(line[i]) }' | tail -n 32
 }
 
 # kr_needs_reasons: if the kubelet is healthy, report why a static control plane pod is down, or else the node's pods.

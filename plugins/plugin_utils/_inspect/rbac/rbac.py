@@ -72,6 +72,11 @@ class AggregatedApi:
     # True, or "False (Reason)"
     available: str
 
+    @property
+    def is_orphan(self) -> bool:
+        """Tell whether the API's Service does not exist."""
+        return self.available == "False (ServiceNotFound)"
+
 
 @dataclass(frozen=True)
 class RbacFacts:

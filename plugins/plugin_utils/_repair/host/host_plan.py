@@ -13,8 +13,9 @@ from ..._diagnose.network.connections import stopped_balancers
 from ..._diagnose.node_gates import is_critical, is_low, lacks_inodes
 from ..._diagnose.pods.pod_needs import RESOLVER_UNIT, resolver_stopped
 from ..._diagnose.runtime.runtime import is_masked, is_off, is_restorable
+from ..._diagnose.scheduling.pressure import pressing_logs
 from ..._diagnose.sizes import human
-from ..._inspect.host.host import Disk, HostFacts, Unit
+from ..._inspect.host.host import Disk, Freeable, HostFacts, Unit
 from ...model import LAYERS, Cluster, Finding, Node, facts_of
 from ..etcd.etcd_start import unheld, unheld_of_kubelet
 from ..registry import Case, Conditions, Planned, Refuse, StepKind, Undoing
@@ -39,10 +40,13 @@ def _plan_disk(node: Node, cluster: Cluster, findings: tuple[Finding, ...]) -> P
     wants, left, says = [], [], []
     estimates = {}  # mount -> bytes and inodes that may be freed
     for disk in host.disks:
-        lacks = (is_critical(disk) or is_low(disk), lacks_inodes(disk))
+        logs = pressing_logs(node, disk)
+        pressing = sum(each.size for each in logs)
+        lacks = (is_critical(disk) or is_low(disk) or bool(logs), lacks_inodes(disk))
         if disk.read_only or not any(lacks):
             continue
         found = [f for f in host.freeable if f.mount == disk.mount]
+        found = found or [Freeable(mount=disk.mount, rung="system", files=1, size=each.size) for each in logs]
         counted = [f for f in found if f.rung != "unfinished"]
         size, files = sum(f.size for f in counted), sum(f.files for f in counted)
         if not found:
@@ -54,6 +58,7 @@ def _plan_disk(node: Node, cluster: Cluster, findings: tuple[Finding, ...]) -> P
             left.append(f"nothing on {disk.mount} is safe to remove; largest: {where}")
             continue
         target = max(_target(disk), int(disk.size * _TARGET_SHARE) + _bytes_for_etcd(node, cluster, disk))
+        target = max(target, disk.free + pressing * 9 // 10)  # the end of each log is kept
         missing = max(target - disk.free, 0) if lacks[0] else size
         estimates[disk.mount] = [min(size, missing), files]
         about = f"about {human(min(size, missing)) if lacks[0] else f'{files} inodes'}"
@@ -72,7 +77,10 @@ def _can_free(finding: Finding, node: Node, cluster: Cluster) -> bool:
     """Return whether a writable disk is full, or is low and has files that are safe to remove."""
     host = facts_of(node, HostFacts)
     mounts = {f.mount for f in host.freeable}
-    return any(not d.read_only and (is_critical(d) or (is_low(d) and d.mount in mounts)) for d in host.disks)
+    return any(
+        not d.read_only and (is_critical(d) or (is_low(d) and d.mount in mounts) or pressing_logs(node, d))
+        for d in host.disks
+    )
 
 
 def _target(disk: Disk) -> int:

@@ -133,6 +133,9 @@ its lease.
 def _plan_relist(node: Node, cluster: Cluster, findings: tuple[Finding, ...]) -> Planned:
     plan_own_start(node, cluster, ())
     args = {"healthz": facts_of(node, KubeletFacts).healthz_at, "why": ", so that it reads all objects again"}
+    if all(each.code == "node.pressure_lingers" for each in findings):
+        why = ", so that it ends the condition DiskPressure now"
+        return Planned(f"restart the kubelet{why}", {**args, "why": why})
     return Planned("restart the kubelet, so that it reads all objects of the restored etcd again", args)
 
 
@@ -141,7 +144,7 @@ StepKind(
     "controllers",
     25,
     _plan_relist,
-    answers=("node.cache_outdated",),
+    answers=("node.cache_outdated", "node.pressure_lingers"),
     scripts="kubelet_lib.sh kubelet_again.sh",
     limit=300,
     restarts=Restarts("kubelet"),
@@ -151,5 +154,7 @@ StepKind(
 It would wait for changes after these revisions, and not see new pods until then. Containers keep running.
 
 Not needed if C(etcdutl) could raise the revision of the restored data (C(--bump-revision)).
+
+Also restarts a kubelet that keeps the condition C(DiskPressure) although its disks have room, if no node takes pods.
 """,
 ).register()

@@ -5,9 +5,11 @@ from __future__ import annotations
 from collections.abc import Callable, Sequence
 from typing import TypedDict
 
+from ..._diagnose.apiserver.webhooks import orphan_edits
 from ..._diagnose.apiserver.working_apiservers import serving
 from ..._diagnose.functions.functions import broken_by
 from ..._diagnose.object_edits import ObjectEdit
+from ..._diagnose.scheduling.closed_nodes import opening_edits
 from ...model import Cluster, Finding, Node
 from ..addons.addons_plan import check_all_included
 from ..rbac.rbac_plan import admin_args
@@ -16,7 +18,10 @@ from ..registry import Case, Planned, Refuse, StepKind, Undoing
 __all__ = ["ChangeArgs", "Request"]
 
 # The code of a finding -> the edits that would remove the finding.
-_EDITS: dict[str, Callable[[Finding, Cluster], Sequence[ObjectEdit]]] = {}
+_EDITS: dict[str, Callable[[Finding, Cluster], Sequence[ObjectEdit]]] = {
+    "apiserver.aggregated_api_down": orphan_edits,
+    "node.none_schedulable": opening_edits,
+}
 
 
 class Request(TypedDict):

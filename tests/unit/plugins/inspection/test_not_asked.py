@@ -66,6 +66,7 @@ YES_OR_NO = {
     "KubeletFacts.config_named": "a flag",
     "PkiFacts.openssl": _REPORTED,
     "Member.learner": "etcd leaves out what is false of an answer that came",
+    "NodeObject.is_cordoned": "a word in the row of the Node; only a yes is acted on",
     "PodCanary.has_policies": "true also if nobody could ask",
     "PodCanary.resolved": "only the verdict reads its absence, as 'not tested'",
     "Probe.authorized": _FILE,

@@ -13,6 +13,7 @@ from builders.captured import captured, changed
 from builders.confined import confined
 from builders.sh_files import sh_text
 
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._inspect.edits.ending import Ending, Run
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._repair import registry
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._repair.step_report import StepReport
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._run.settling import (
@@ -164,12 +165,42 @@ def test_in_a_quiet_cluster_only_a_repair_is_a_reason_to_wait(attempts: dict, is
     assert expected([NOT_READY], replace(quiet(), attempts=attempts))[0].settling is is_awaited
 
 
-@pytest.mark.parametrize(("host", "active_for"), [("w1", 40), ("m2", 280), ("w1", None)])
+@pytest.mark.parametrize(("host", "active_for"), [("w1", 40), ("m2", 100), ("w1", None)])
 def test_a_node_or_a_control_plane_that_has_just_booted_is_waited_for(host: str, active_for: int | None) -> None:
     assert expected([NOT_READY], changed(quiet(), host, "kubelet", active_for=active_for))[0].settling
 
 
-def test_so_is_an_api_server_that_was_just_restarted_by_hand() -> None:
+def test_an_older_start_counts_only_while_something_may_be_in_back_off() -> None:
+    booted = changed(quiet(), "m2", "kubelet", active_for=280)
+    assert not expected([NOT_READY], booted)[0].settling
+    assert expected([NOT_READY], changed(booted, "m2", "apiserver", started=0, listening=False))[0].settling
+
+
+@pytest.mark.parametrize(
+    ("errors", "attempts", "is_awaited"),
+    [
+        (["panic: nil map at 0xc01"], {}, True),
+        (["panic: nil map at 0xc01", "panic: nil map at 0xc7f"], {}, False),
+        (["panic: nil map at 0xc01", "panic: nil map at 0xc7f"], {("disk_space", "m1"): "done"}, True),
+        (["panic: nil map at 0xc01", "panic: something else"], {}, True),
+        (["Error: context deadline exceeded"] * 2, {}, True),
+    ],
+)
+def test_the_same_fatal_error_twice_is_no_start(errors: list[str], attempts: dict, is_awaited: bool) -> None:
+    now = quiet().node("m1").apiserver.now
+    ending = Ending(tuple(Run((each,), now - 2, now - 1, 2) for each in errors))
+    booted = changed(quiet(), "m1", "kubelet", active_for=30)
+    cluster = changed(booted, "m1", "apiserver", started=0, listening=False, log_written=now - 1, ending=ending)
+    down = Finding("apiserver.down", "m1", "critical", "down", settling=True)
+    assert expected([down], replace(cluster, attempts=attempts))[0].settling is is_awaited
+
+
+def test_a_restarted_kubelet_that_stays_cut_off_is_not_starting() -> None:
+    needs = replace(quiet().node("w1").kubelet.needs, api_error="proxyconnect tcp: i/o timeout")
+    assert not expected([NOT_READY], changed(quiet(), "w1", "kubelet", active_for=50, needs=needs))[0].settling
+
+
+def test_a_run_waits_for_an_api_server_that_was_just_restarted_by_hand() -> None:
     now = quiet().node("m1").apiserver.now
     assert expected([NOT_READY], changed(quiet(), "m1", "apiserver", started=now - 5))[0].settling
     between = changed(quiet(), "m1", "apiserver", started=0, listening=False, log_written=now - 5)

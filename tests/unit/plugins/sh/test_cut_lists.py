@@ -114,7 +114,7 @@ def test_no_cut_adds_a_repair_or_hides_a_fault(situation: str, layer: str, serve
     # The few lists of the controllers get both kinds of cut, the many of rbac one each.
     cuts = [(page, kind) for page in chosen for kind in ((draw.random() < 0.5,) if layer == "rbac" else (True, False))]
     for page, is_noticed in cuts:
-        body = capture(situation)["pages"][page][1].encode().rstrip()
+        body = capture(situation)["pages"].get(page, (404, "{}"))[1].encode().rstrip()
         braces = [place + 1 for place, byte in enumerate(body[:-1]) if byte == ord("}")]
         place = draw.choice(braces) if braces and draw.random() < 0.5 else draw.randrange(len(body))
         how = (page, place, is_noticed)

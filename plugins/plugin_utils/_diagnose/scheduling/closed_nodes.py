@@ -1,0 +1,147 @@
+"""Which nodes take ordinary pods, and the cordons and taints that close the others. Pure."""
+
+from __future__ import annotations
+
+import re
+from dataclasses import dataclass, replace
+
+from ..._inspect.controllers.controllers import NodeObject
+from ..._inspect.pods.scheduling import PendingPod, Placement, Taint
+from ...model import Cluster, Finding, once
+from ..controllers.leases import heartbeats
+from ..object_edits import Field, ObjectEdit
+from ..rbac.rbac import reporting_master
+
+__all__ = ["Admission", "has_open_node", "is_owned", "opening_edits", "pending_pods", "wrongly_closed"]
+
+_CORDON = "node.kubernetes.io/unschedulable"
+_OF_A_ROLE = re.compile(r"node-role\.kubernetes\.io/(control-plane|master|etcd)|CriticalAddonsOnly")
+# These follow a condition of the node, which has a finding of its own.
+_OF_A_CONDITION = re.compile(r"node\.kubernetes\.io/(\w+-pressure|network-unavailable)")
+# These follow the STATUS of a node, and outlast it by seconds.
+_OF_THE_STATUS = (_CORDON, "node.kubernetes.io/not-ready", "node.kubernetes.io/unreachable")
+_OF_A_CONTROLLER = re.compile(r"not-?ready|uninitialized|cloudprovider|autoscaler|karpenter|kured", re.IGNORECASE)
+
+
+@dataclass(frozen=True)
+class Admission:
+    """Which pods one Ready node admits."""
+
+    name: str
+    is_cordoned: bool
+    placement: Placement
+    # The node's ready pods, without DaemonSets and static pods.
+    tenants: int
+    is_control_plane: bool
+    # Applications of the cluster tolerate one of the node's taints by name.
+    is_dedicated: bool = False
+    # The taints that no role, condition or application accounts for.
+    stray: tuple[Taint, ...] = ()
+
+    @property
+    def barriers(self) -> tuple[Taint, ...]:
+        """Return the taints that keep ordinary pods off the node."""
+        hard = (each for each in self.placement.taints or () if each.effect != "PreferNoSchedule")
+        return tuple(each for each in hard if each.key not in _OF_THE_STATUS)
+
+    @property
+    def is_reserved(self) -> bool:
+        """Tell whether the node is kept for the control plane."""
+        return self.is_control_plane and any(_OF_A_ROLE.fullmatch(each.key) for each in self.barriers)
+
+    @property
+    def cordoned_at(self) -> str:
+        """Return when the node was cordoned, or "" if that is unknown."""
+        return next((each.added for each in self.placement.taints or () if each.key == _CORDON), "")
+
+
+def is_owned(taint: Taint) -> bool:
+    """Tell whether a controller has set the taint, and removes the taint when its work is done."""
+    return _OF_A_CONTROLLER.search(taint.key) is not None
+
+
+def pending_pods(cluster: Cluster) -> tuple[PendingPod, ...]:
+    """Return the pods that wait for the default scheduler."""
+    master = reporting_master(cluster)
+    pods = master.rbac.pending if master is not None and master.rbac is not None else ()
+    return tuple(each for each in pods if each.scheduler == "default-scheduler" and each.reason != "SchedulingGated")
+
+
+@once
+def _admissions(cluster: Cluster) -> tuple[Admission, ...]:
+    """Return what each Ready node admits. Of a node that was not inspected, only the cordon is known."""
+    beats = heartbeats(cluster)
+    if beats is None or not beats.listed:
+        return ()
+    hosts = {there.name: node for node in cluster.nodes if (there := beats.object(node))}
+
+    def of(there: NodeObject) -> Admission:
+        host = hosts.get(there.name)
+        if host is None or host.kubelet is None:
+            return Admission(there.name, there.is_cordoned, Placement(), 0, is_control_plane=False)
+        pods = host.kubelet.needs.pods
+        return Admission(there.name, there.is_cordoned, pods.placement, pods.others, host.is_master)
+
+    found = [of(there) for there in beats.nodes.values() if beats.is_healthy(there.name)]
+    tolerated = {key for each in found for key in each.placement.tolerated or ()}
+    return tuple(_with_purpose(each, tolerated) for each in found)
+
+
+def _with_purpose(node: Admission, tolerated: set[str]) -> Admission:
+    """Sort the node's taints into those of a dedicated pool and the stray ones."""
+    if node.is_reserved:
+        return node
+    special = [each for each in node.barriers if not _OF_A_CONDITION.fullmatch(each.key)]
+    # Pods that could not be read may tolerate anything. The probe does not read them for the taint of a role.
+    is_unread = node.placement.tolerated is None and node.tenants > 0
+    stray = [t for t in special if _OF_A_ROLE.fullmatch(t.key) or not (t.key in tolerated or is_unread)]
+    return replace(node, stray=tuple(stray), is_dedicated=len(stray) < len(special))
+
+
+@once
+def has_open_node(cluster: Cluster) -> bool:
+    """Tell whether a node takes pods without tolerations, or may do so for all that is known."""
+    nodes = _admissions(cluster)
+    return not nodes or any(not each.is_cordoned and not each.barriers for each in nodes)
+
+
+@once
+def wrongly_closed(cluster: Cluster) -> tuple[Admission, ...]:
+    """Return the nodes whose cordons or stray taints leave ordinary pods no node.
+
+    A cluster may consist of dedicated pools. While one of those works, only pods that are shut out prove a fault.
+    """
+    nodes = _admissions(cluster)
+    closed = tuple(each for each in nodes if each.is_cordoned or each.stray)
+    if has_open_node(cluster) or (len(closed) < len(nodes) and all(each.is_reserved for each in closed)):
+        return ()
+    if not any(each.is_dedicated and not each.is_cordoned and not each.stray for each in nodes):
+        return closed
+    is_wanted = any(each.reason == "Unschedulable" for each in pending_pods(cluster))
+    general = (each for each in closed if not each.is_dedicated and not each.is_reserved)
+    return tuple(each for each in general if each.tenants or (is_wanted and not _is_idle_pool(each)))
+
+
+def _is_idle_pool(node: Admission) -> bool:
+    """Tell whether a node without pods may be a pool that waits for its work: nothing has driven pods from it."""
+    return bool(node.stray) and all(each.effect == "NoSchedule" for each in node.stray)
+
+
+def opening_edits(finding: Finding, cluster: Cluster) -> list[ObjectEdit]:
+    """Return the edits that uncordon the closed nodes and remove their stray taints, workers first."""
+    edits = []
+    for node in sorted(wrongly_closed(cluster), key=lambda each: each.is_reserved):
+        if any(map(is_owned, node.stray)):
+            continue
+        fields = [Field("/spec/unschedulable", old=True, new=None)] if node.is_cordoned else []
+        if node.stray:
+            taints = node.placement.taints or ()
+            kept = [_plain(each) for each in taints if each not in node.stray and each.key != _CORDON]
+            fields.append(Field("/spec/taints", [_plain(each) for each in taints], kept or None))
+        edits.append(ObjectEdit(f"/api/v1/nodes/{node.name}", tuple(fields)))
+    return edits
+
+
+def _plain(taint: Taint) -> dict[str, str]:
+    fields = {"key": taint.key, "value": taint.value, "effect": taint.effect, "timeAdded": taint.added}
+    return {name: value for name, value in fields.items() if value}

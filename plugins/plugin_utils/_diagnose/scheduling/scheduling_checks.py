@@ -1,0 +1,222 @@
+"""Checks of whether pods are created and get a node, and whether the controllers clean up."""
+
+from __future__ import annotations
+
+import re
+from collections.abc import Iterator
+from datetime import datetime
+
+from ..._inspect.pods.scheduling import PendingPod
+from ..._inspect.rbac.rbac import RbacFacts
+from ..._inspect.text.logs import moment
+from ...model import Cluster, Node, facts_of
+from ..addons.addons import STARTING, unserved
+from ..controllers.leases import STALE, heartbeats, lease_reporter
+from ..engine import CouldNotTell, Found, NotApplicable, Ok, Verdict, check
+from ..lists import why_unlisted
+from ..log_lines import innermost, tidy
+from ..node_gates import briefly
+from ..pki.certificates import age
+from ..rbac.rbac import SHOWN, reporting_master
+from ..sizes import counted
+from .closed_nodes import Admission, has_open_node, is_owned, pending_pods, wrongly_closed
+from .pressure import only_lingers
+
+__all__: list[str] = []
+
+_NO_API = NotApplicable("no API server can be asked")
+_NO_ROOM = re.compile(r"Insufficient (cpu|memory|ephemeral-storage)|Too many pods")
+# Conditions of a namespace that are not about an application's own finalizers, nor about an aggregated API.
+_CANNOT_DELETE = ("", "NamespaceDeletionContentFailure", "NamespaceDeletionGroupVersionParsingFailure")
+
+
+@check(
+    "node.none_schedulable",
+    layer="controllers",
+    on="masters",
+    needs=("controllers",),
+    reported_by=lease_reporter,
+    breaks=("start_pod",),
+)
+def _none_schedulable(node: Node, cluster: Cluster) -> Verdict:
+    """No node takes ordinary pods, because nodes are cordoned or have a taint that no application tolerates. Dedicated
+    pools, and a node in maintenance beside others, are not reported.
+
+    Repair: `object_change`, with consent for each node: uncordons it, or removes the taint. A controller's taint stays.
+    """
+    if why := why_unlisted(cluster, "nodes"):
+        return CouldNotTell(why)
+    closed = wrongly_closed(cluster)
+    if not closed:
+        return Ok() if heartbeats(cluster) else _NO_API
+    by_reason: dict[str, list[str]] = {}
+    for each in closed:
+        for reason, __ in _closures(each):
+            by_reason.setdefault(reason, []).append(each.name)
+    reasons = [f"{briefly(names)} {'are' if names[1:] else 'is'} {reason}" for reason, names in by_reason.items()]
+    lines = (
+        f"{each.name}: {reason}" + (f", at least since {age(moment(since), cluster.now)}" if since else "")
+        for each in closed[:SHOWN]
+        for reason, since in _closures(each)
+    )
+    return Found(
+        "critical",
+        f"no node takes new pods: {'; '.join(reasons[:3])}",
+        (*lines, *_pending_lines(cluster)),
+        settling=any(is_owned(taint) for each in closed for taint in each.stray),
+    )
+
+
+def _closures(node: Admission) -> Iterator[tuple[str, str]]:
+    """Yield each thing that closes the node, with its time."""
+    if node.is_cordoned:
+        yield "cordoned", node.cordoned_at
+    for taint in node.stray:
+        yield f"tainted with {taint}", taint.added or node.placement.changed
+
+
+def _by_reason(cluster: Cluster) -> list[tuple[str, list[PendingPod]]]:
+    """Group the pods without a node by the scheduler's reason, the largest group first."""
+    groups: dict[str, list[PendingPod]] = {}
+    for pod in pending_pods(cluster):
+        groups.setdefault(pod.message.partition(" preemption: ")[0].rstrip(".,"), []).append(pod)
+    return sorted(groups.items(), key=lambda group: -len(group[1]))
+
+
+def _pending_lines(cluster: Cluster) -> tuple[str, ...]:
+    return tuple(
+        f"{counted(pods, 'pod')} Pending ({briefly([pod.name for pod in pods])}): {reason or 'no reason is given'}"
+        for reason, pods in _by_reason(cluster)[:3]
+    )
+
+
+@check("node.pressure_lingers", layer="controllers", needs=("kubelet",), breaks=("start_pod",))
+def _lingers(node: Node, cluster: Cluster) -> Verdict:
+    """The disks of a node have room again, but its kubelet keeps DiskPressure for five more minutes, and no other node
+    takes pods.
+
+    Repair: `kubelet_relist`: restarts the kubelet, which ends that wait; containers keep running.
+    """
+    if not only_lingers(node) or has_open_node(cluster):
+        return Ok()
+    return Found(
+        "critical",
+        f"no node takes new pods: {node.name} still has the condition DiskPressure, although its disks have room",
+        ("the kubelet keeps the condition for its evictionPressureTransitionPeriod", *_pending_lines(cluster)),
+        settling=True,
+    )
+
+
+@check(
+    "node.pods_pending",
+    layer="controllers",
+    on="masters",
+    needs=("rbac",),
+    reported_by=reporting_master,
+    explained_by=("rbac.bootstrap_object_missing@any", "rbac.bootstrap_rules_missing@any", "node.not_ready@any"),
+    breaks=("start_pod",),
+)
+def _pending(node: Node, cluster: Cluster) -> Verdict:
+    """Pods have had no node for a minute: the scheduler leads but ignores them, or fails. A warning if unrelated
+    applications find no room. A pod's own selector, volume or request is not reported.
+
+    Repair: reported only, with the pods by the scheduler's reason.
+    """
+    facts = facts_of(node, RbacFacts)
+    if facts.source != "api":
+        return _NO_API
+    if why := facts.unread.get("pending"):
+        return CouldNotTell(f"the pods without a node could not be listed: {why}")
+    for reason, group in _by_reason(cluster) if _has_led(cluster, "kube-scheduler", STALE) else ():
+        pods = [pod for pod in group if _is_older(pod.created, STALE, node, cluster)]
+        if pods and not reason:
+            summary = "kube-scheduler leads, but does not schedule pods"
+            return Found("critical", summary, _pending_lines(cluster), settling=True)
+        if _are_unrelated(pods) and pods[0].reason == "SchedulerError":
+            return Found("critical", f"kube-scheduler fails: {innermost(reason)}", _pending_lines(cluster))
+        if _are_unrelated(pods) and _NO_ROOM.search(reason):
+            return Found("warning", f"several applications find no room: {reason}", _pending_lines(cluster))
+    return Ok()
+
+
+def _are_unrelated(pods: list[PendingPod]) -> bool:
+    """Tell whether the pods are in several namespaces, and not copies of one workload."""
+    workloads = {re.sub(r"-[^-]*\d[^-]*$", "", (pod.owner or pod.name).partition("/")[2]) for pod in pods}
+    return len(workloads) > 1 and len({pod.name.partition("/")[0] for pod in pods}) > 1
+
+
+def _is_older(at: datetime | None, seconds: float, node: Node, cluster: Cluster) -> bool:
+    """Tell whether a time of the API was that long ago when the node read it."""
+    read = node.seen("rbac") or cluster.now
+    return at is not None and (read - at).total_seconds() + (node.clock_skew or 0) > seconds
+
+
+def _has_led(cluster: Cluster, component: str, seconds: float) -> bool:
+    """Tell whether the component has led for that long. Otherwise its lease explains its undone work."""
+    beats = heartbeats(cluster)
+    pulse = beats.component(component) if beats is not None else None
+    if pulse is None or not pulse.fresh or pulse.lease.acquired is None or pulse.lease.renewed is None:
+        return False
+    return (pulse.lease.renewed - pulse.lease.acquired).total_seconds() > seconds
+
+
+@check("controllers.pods_denied", on="masters", needs=("rbac",), reported_by=reporting_master, breaks=("start_pod",))
+def _denied(node: Node, cluster: Cluster) -> Verdict:
+    """The controllers cannot create pods of kube-system: a quota, a limit, a policy or a webhook denies them, or their
+    account or class is missing. Critical if CoreDNS or kube-proxy is left without a ready pod.
+
+    Repair: reported only, with the rule.
+    """
+    facts = facts_of(node, RbacFacts)
+    if facts.source != "api":
+        return _NO_API
+    if why := facts.unread.get("blocked"):
+        return CouldNotTell(f"the pods that kube-system failed to create could not be read: {why}")
+    if not facts.denied:
+        return Ok()
+    is_essential = any(re.fullmatch(rf"\w+/{name}(-\w+)?", each) for name in unserved(cluster) for each in facts.denied)
+    return Found(
+        "critical" if is_essential else "warning",
+        f"kube-system lacks pods of {briefly(list(facts.denied))}: {next(iter(facts.denied.values()))}",
+        tuple(f"{workload}: {rule}" for workload, rule in facts.denied.items())[:SHOWN],
+    )
+
+
+@check(
+    "controllers.cleanup_stuck",
+    on="masters",
+    needs=("rbac",),
+    reported_by=reporting_master,
+    explained_by=(
+        *("apiserver.conversion_failing@any", "apiserver.webhook_unavailable@any"),
+        *("apiserver.aggregated_api_down@any", "rbac.bootstrap_object_missing@any", "apiserver.not_ready@any"),
+    ),
+    breaks=("cleanup",),
+)
+def _cleanup(node: Node, cluster: Cluster) -> Verdict:
+    """The garbage collector keeps complaining that it cannot list all kinds of objects, or a namespace has been
+    Terminating for five minutes because its content cannot be deleted. An application's finalizer is not reported.
+
+    Repair: repair its cause. Finalizers are never removed.
+    """
+    facts = facts_of(node, RbacFacts)
+    if facts.source != "api":
+        return _NO_API
+    managers = (each for m in cluster.masters if m.controllers is not None for each in m.controllers.controllers)
+    if complaint := next((each.collector_line for each in managers if each.collector_line), ""):
+        summary = "the garbage collector cannot list all kinds of objects, so deleted objects may leave their pods"
+        return Found("warning", summary, (tidy(complaint),), settling=True)
+    if why := facts.unread.get("doomed"):
+        return CouldNotTell(f"the namespaces that are being deleted could not be read: {why}")
+    old = (each for each in facts.doomed if _is_older(each.deleted, STARTING, node, cluster))
+    stuck = [each for each in old if each.kind in _CANNOT_DELETE and "items still remain" not in each.message]
+    if not stuck or not _has_led(cluster, "kube-controller-manager", STARTING):
+        return Ok()
+    return Found(
+        "warning",
+        f"namespaces stay Terminating: {briefly(list(dict.fromkeys(each.name for each in stuck)))}",
+        tuple(
+            f"{each.name}, deleted {age(each.deleted, cluster.now)}: {each.message or 'no controller works on it'}"
+            for each in stuck[:SHOWN]
+        ),
+    )
