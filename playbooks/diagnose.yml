@@ -23,6 +23,8 @@
         name: kuberevive.cluster.survey
         tasks_from: canary
         rolespec_validate: false
+      vars:
+        survey_canary_state: started # the diagnosis asks from these pods, and deletes them
 
 - name: Diagnose every node
   hosts: "{{ query('kuberevive.cluster.hosts') }}"

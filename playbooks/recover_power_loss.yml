@@ -5,6 +5,7 @@
   ansible.builtin.import_playbook: kuberevive.cluster.plan
   vars: &after_power_loss
     kuberevive_etcd_compare: true # however long ago it was
+    survey_is_recovery: true # always ends with the canaries, and repairs what they reveal
 
 - name: "Rebuild nodes that were reset or installed again"
   hosts: "{{ groups['kr_rebuild'] | default([]) }}"

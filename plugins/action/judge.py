@@ -4,9 +4,12 @@
 from __future__ import annotations
 
 import os
-from collections.abc import Iterator
+import time
+from collections.abc import Callable, Iterator
 from contextlib import contextmanager
 from dataclasses import replace
+from datetime import datetime, timezone
+from functools import partial
 from pathlib import Path
 from typing import Any
 
@@ -16,17 +19,19 @@ from ansible.plugins.action import ActionBase
 from ansible.utils.color import stringc
 from ansible.utils.display import Display
 
+from ..plugin_utils._actions.functions.asking import ask_if_due
 from ..plugin_utils._actions.precheck import obstacles, with_obstacles
 from ..plugin_utils._actions.second_look import second_look
 from ..plugin_utils._actions.site_look import run_site_checks
 from ..plugin_utils._actions.step_base import StepBase
 from ..plugin_utils._diagnose.controllers.leases import leaders
+from ..plugin_utils._diagnose.functions.functions import shown_by
 from ..plugin_utils._diagnose.site.site_findings import with_site_results
 from ..plugin_utils._repair import registry
 from ..plugin_utils._repair.etcd.restore.salvage import examine_sources
 from ..plugin_utils._repair.pki.trust.key_search import search_keys
 from ..plugin_utils._repair.plan import rounds
-from ..plugin_utils._repair.step_report import StepReport
+from ..plugin_utils._repair.step_report import StepReport, Wait
 from ..plugin_utils._repair.visits import order
 from ..plugin_utils._report import report
 from ..plugin_utils._report.colours import colour_of
@@ -36,19 +41,23 @@ from ..plugin_utils._report.printed_plan import PrintedPlan
 from ..plugin_utils._report.progress import event
 from ..plugin_utils._report.report_text import as_text
 from ..plugin_utils._report.terminal import Paint, Tone, width
-from ..plugin_utils._run import rerun, settling
+from ..plugin_utils._run import proving, rerun, settling
 from ..plugin_utils._run.forecast import after_check, before_run
 from ..plugin_utils._run.groups import groups_of
 from ..plugin_utils._run.judgement import judge_and_plan, settings_of
 from ..plugin_utils._run.options import check_options
 from ..plugin_utils._run.preload import preload
 from ..plugin_utils._run.store import RunStore
+from ..plugin_utils._transport.waiting import scaled
 from ..plugin_utils.codec import to_plain
 from ..plugin_utils.model import Cluster, Judgement, Step
 
 _TOLD = "told"  # the note of what the plan has printed
 _OBSTACLES = "obstacles"  # the note of what the prechecks have found
+_PAUSE = 2  # seconds between two tests of the functions
 _OTHERS = 20  # workers whose logs are kept: hundreds fail for the same reason
+
+_Evaluate = Callable[[], tuple[Judgement, Cluster]]
 
 preload()
 
@@ -68,11 +77,11 @@ class ActionModule(ActionBase):
         inside = set(variables.get("ansible_play_hosts_all") or [])
         groups = groups_of(variables)
         settings = settings_of(self._templar, variables)
-        judgement, cluster = judge_and_plan(store, groups, settings, bool(self._task.check_mode), inside)
-        if self._looks_closer(variables, cluster, judgement):
-            judgement, cluster = judge_and_plan(store, groups, settings, bool(self._task.check_mode), inside)
         phases = [str(p) for p in args.get("phases") or []]
-        steps = [s for s in judgement.steps if s.host in inside and (not phases or s.phase in phases)]
+        evaluate = partial(judge_and_plan, store, groups, settings, bool(self._task.check_mode), inside)
+        judgement, cluster = self._settled(variables, partial(self._judged, variables, evaluate, phases))
+        late = proving.late_steps(judgement, cluster) if proving.LAST_PHASE in phases else []
+        steps = [s for s in judgement.steps if s.host in inside and (not phases or s.phase in phases or s in late)]
         show = _shown(args)
         done = list(store.steps())
         again = rerun.repair_command(context.CLIARGS)
@@ -129,10 +138,41 @@ class ActionModule(ActionBase):
             **small,
             "done": len(done),
             "phases": phases,
+            "canary_on": proving.canary_hosts(judgement, cluster, inside),
+            "has_api": any(n.apiserver is not None and n.apiserver.serves for n in cluster.masters),
+            "has_canaries": any(each.name for each in cluster.pod_canaries.values()),
             "state": state,
             "ending": ending,
             "report": saved,
         }
+
+    def _judged(self, variables: dict[str, Any], evaluate: _Evaluate, phases: list[str]) -> tuple[Judgement, Cluster]:
+        """Ask the pods, judge, and look closer at what fails. Between two phases, only failures are asked again."""
+        with self._work(variables) as work:
+            known = work.cluster_known()
+            if not self._task.args.get("ask_pods", True):
+                ask_if_due(work, work.store, known, "never")
+            else:
+                ask_if_due(work, work.store, known, "if_failed" if set(phases) - {proving.LAST_PHASE} else "always")
+        judgement, cluster = evaluate()
+        return evaluate() if self._looks_closer(variables, cluster, judgement) else (judgement, cluster)
+
+    def _settled(self, variables: dict[str, Any], judged: _Evaluate) -> tuple[Judgement, Cluster]:
+        """Judge, and with the option `wait` judge again while a failed function may come back."""
+        began, start, awaited = datetime.now(timezone.utc), time.monotonic(), ""
+        judgement, cluster = judged()
+        seconds = 0 if self._task.check_mode or self._task.delegate_to else int(self._task.args.get("wait") or 0)
+        while seconds and time.monotonic() - start < (limit := scaled(proving.patience(judgement, cluster, seconds))):
+            with self._work(variables) as work:
+                if (symptom := next(each.summary for each in judgement.findings if shown_by(each))) != awaited:
+                    work.say("wait", f"waiting up to {limit} s, because {(awaited := symptom)}")
+                time.sleep(_PAUSE)
+                work.look_again(proving.failing_hosts(cluster))
+            judgement, cluster = judged()
+        if awaited:
+            wait = Wait(work.host, began, datetime.now(timezone.utc), f"waited because {awaited}")
+            work.store.add_wait(wait)
+        return judgement, cluster
 
     def _without_vain_questions(
         self, judgement: Judgement, cluster: Cluster, store: RunStore, variables: dict[str, Any]

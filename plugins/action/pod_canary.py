@@ -3,18 +3,24 @@
 
 from __future__ import annotations
 
+from dataclasses import replace
 from typing import Any
 
 from ansible.module_utils.parsing.convert_bool import boolean
 
-from ..plugin_utils._actions.canary import run_canary
+from ..plugin_utils._actions.functions.asking import ask_pods
+from ..plugin_utils._actions.functions.canary import delete_canaries, renew_canary
 from ..plugin_utils._actions.step_base import StepBase
+from ..plugin_utils._diagnose.functions.answers import answers_of, attempted
 from ..plugin_utils._inspect.pods.canary import PodCanary
 from ..plugin_utils._run.options import check_options
-from ..plugin_utils.codec import to_plain
+from ..plugin_utils._transport.waiting import wait
 from ..plugin_utils.model import Node
 
 __all__ = ["ActionModule"]
+
+_REACH = 45  # seconds in which the network of the pod must work
+_RESULTS = ("untried", "not_started", "unreached", "forward_policy", "has_policies", "resolved")
 
 
 class ActionModule(StepBase):
@@ -28,31 +34,55 @@ class ActionModule(StepBase):
         variables = task_vars or {}
         self.begin(str(variables.get("inventory_hostname", "")), variables)
         node = self.store.node(self.host)
-        if self._task.check_mode or node is None or not node.reachable or not self._is_wanted():
-            return {"changed": False, "skipped": True, "msg": "no canary pod is due on this node"}
-        master = self._master()
         try:
-            canary = run_canary(self, node, master) if master else PodCanary("no API server is ready")
+            if self._task.args.get("state") == "absent":
+                delete_canaries(self, self.store, self.store.pods())
+                return {"changed": False}
+            if self._task.check_mode or node is None or not node.reachable or not self._is_wanted():
+                return {"changed": False, "skipped": True, "msg": "no canary pod is due on this node"}
+            canary = self._canary(node)
         finally:
             self.leave()
+        return {"changed": False, **{name: getattr(canary, name) for name in _RESULTS}}
+
+    def _canary(self, node: Node) -> PodCanary:
+        """Start the canary. Unless it is to stay, ask from it and delete it."""
+        args = self._task.args
+        seconds, garbage = int(args.get("seconds") or 150), bool(args.get("garbage"))
+        canary = renew_canary(self, self.store, node, seconds, garbage=garbage)
+        if canary.not_started:
+            self.look_again(())  # the kubelet has logged the reason since the last inspection
+        if args.get("state") == "started":
+            return canary
+        try:
+            if not canary.untried and not canary.not_started:
+                wait(_REACH, lambda: self._ask(canary))
+        finally:
+            delete_canaries(self, self.store, [self.host])
+        return self.store.pods()[self.host]
+
+    def _ask(self, canary: PodCanary) -> str:
+        """Ask from the running canary, and store its answers with it. Return what it cannot do, or ""."""
+        cluster = replace(self.cluster_known(), pod_canaries={self.host: canary})
+        cluster = replace(cluster, asked=ask_pods(self, self.store, cluster, (), more=1))
+        answers = [each for each in answers_of(cluster, self.host) if each.proof.part == "new"]
+        canary = replace(canary, resolved=any(each.proof.function == "dns" for each in answers))
+        if failed := [each for each in answers if each.proof.state != "works"]:
+            first = min(failed, key=lambda each: each.proof.state != "fails")
+            canary = replace(
+                canary,
+                unreached=attempted(first.questions[0]),
+                forward_policy=cluster.asked[self.host].forward_policy,
+                has_policies=first.proof.state != "fails",
+                resolved=False,
+            )
+        elif not answers and self.host in cluster.asked:
+            canary = replace(canary, untried=cluster.asked[self.host].untried)
         self.store.put_pod(self.host, canary)
-        return {"changed": False, **to_plain(canary)}
+        return canary.unreached
 
     def _is_wanted(self) -> bool:
         """Return whether to start the canary pod; with if_repaired, only after a completed step on this host."""
         if not boolean(self._task.args.get("if_repaired", False)):
             return True
         return any(step.host == self.host and step.state == "done" for step in self.store.steps())
-
-    def _master(self) -> Node | None:
-        """Choose the master that creates the pod: this node if possible; workers are spread over all masters.
-
-        Masters whose test write succeeded are preferred. With --limit, there may be no such master.
-        """
-        writes = self.store.proofs()
-        nodes = {name: self.store.node(name) for name in self._reachable_masters()}
-        serving = [name for name, node in nodes.items() if node and node.apiserver and node.apiserver.serves]
-        names = [name for name in nodes if writes.get(name) == "ok"] or serving
-        if not names:
-            return None
-        return nodes[self.host if self.host in names else names[self.batch.index(self.host) % len(names)]]

@@ -13,7 +13,9 @@ description:
   - In check mode, it evaluates the state predicted after the steps recorded so far.
 options:
   phases:
-    description: Return only the steps of these phases of a run; all by default.
+    description:
+      - Return only the steps of these phases of a run; all by default.
+      - V(functions) stands for the steps that repair a failed function of the cluster.
     type: list
     elements: str
   show:
@@ -24,6 +26,16 @@ options:
     type: str
     choices: [nothing, plan, diagnosis, end, findings]
     default: nothing
+  ask_pods:
+    description: Whether to test the pod network, DNS and logs, with questions that only read.
+    type: bool
+    default: true
+    version_added: 1.2.0
+  wait:
+    description: Seconds for which to test again while a failed function may come back. Ignored with C(delegate_to).
+    type: int
+    default: 0
+    version_added: 1.2.0
   report_dir:
     description: Directory on the controller to write C(report.json) into; none by default.
     type: path
@@ -73,6 +85,20 @@ order:
   type: dict
   returned: always
   sample: {pki: [m1, m2, m3]}
+canary_on:
+  description: The nodes that are worth a canary pod. These were repaired, have a finding, or are in a small sample.
+  type: list
+  elements: str
+  returned: always
+  sample: [m1, w1]
+has_api:
+  description: Whether an API server serves requests.
+  type: bool
+  returned: always
+has_canaries:
+  description: Whether canary pods of this run have yet to be deleted.
+  type: bool
+  returned: always
 findings:
   description: Code, host and severity of each finding, root cause first.
   type: list

@@ -9,10 +9,10 @@ module: pod_canary
 short_description: Verify that a new pod starts on a node, and reaches a Service and DNS
 version_added: 1.0.0
 description:
-  - Creates a pod in C(kube-system) with the pause image that the node already has, waits up to 150 seconds until it
+  - Creates a pod in C(kube-system) with the pause image that the node already has, waits until it
     runs, and deletes it.
-  - From the network namespace of the pod, connects to the Service C(kubernetes) and, if there is one for DNS, resolves
-    its name.
+  - From the network namespace of the pod, connects to a pod on another node and to the Service C(kubernetes), and
+    resolves the name of that Service.
   - The task does not fail. M(kuberevive.cluster.judge) reports C(node.canary_failed) or C(node.pod_network_broken) from
     then on.
 options:
@@ -20,13 +20,32 @@ options:
     description: Skip the node unless this run has repaired something on it.
     type: bool
     default: false
+  state:
+    description:
+      - V(tested) does all of the above.
+      - V(started) leaves the pod running, so that M(kuberevive.cluster.judge) asks from it.
+      - V(absent) deletes the canary pods of this run, on all nodes.
+    type: str
+    choices: [tested, started, absent]
+    default: tested
+    version_added: 1.2.0
+  seconds:
+    description: How long the pod may take to start.
+    type: int
+    default: 150
+    version_added: 1.2.0
+  garbage:
+    description: Also test that a ConfigMap whose owner does not exist is deleted.
+    type: bool
+    default: false
+    version_added: 1.2.0
 attributes:
   check_mode:
     description: Creates no pod in check mode.
     support: full
 notes:
   - Call M(kuberevive.cluster.node_info) first, for the node and the control plane.
-  - The network is only tested if the node has C(bash) and C(nsenter), and the cluster kube-proxy or CoreDNS.
+  - The network is only tested if the node has C(bash) and C(nsenter).
   - The pod bypasses the scheduler if that could evict a pod of lower priority for it.
   - Never reports a change.
 extends_documentation_fragment:

@@ -16,6 +16,8 @@ from ansible.errors import AnsibleConnectionFailure, AnsibleError
 from ansible.plugins.action import ActionBase
 from ansible.utils.display import Display
 
+from .._diagnose.functions.functions import Proof
+from .._diagnose.functions.table import proofs
 from .._inspect.edits.history import History
 from .._inspect.records import printable
 from .._repair.registry import KINDS
@@ -26,6 +28,7 @@ from .._report.progress import event, layer_of
 from .._run import run_lock
 from .._run.groups import control_plane, groups_of
 from .._run.judgement import cluster_of, findings_of, settings_of
+from .._run.proving import failing_hosts
 from .._run.store import RunStore
 from .._sh.arguments import lacking
 from .._sh.step_text import assignments, joined, unguarded
@@ -35,6 +38,8 @@ from .._transport.reach import reach
 from .._transport.waiting import adopt_factor, scaled
 from ..codec import to_plain
 from ..model import Cluster, Finding, Step
+from .functions.asking import ask_if_due
+from .functions.canary import renew_canary
 from .look import look
 from .second_look import history_of
 
@@ -42,6 +47,8 @@ __all__ = ["StepBase"]
 
 _HUNG = 180  # seconds for which a process may wait for a disk
 _GRACE = 30  # seconds that the trap of a step has to restore files after the time limit of the step
+_AGAIN = 10  # nodes with a failed function that are inspected again at once
+_CANARY = 30  # seconds in which a canary must start to show that a repair has helped
 _LOCK = "run_lock.sh"
 _LOCK_LIMIT = 20  # seconds to take or renew the lock of the cluster on one node
 _MARGIN = 60  # additional seconds for the connection before the controller stops waiting for an answer
@@ -187,11 +194,40 @@ class StepBase(ActionBase):
         """Read the configuration files of a host, and their earlier versions."""
         return history_of(self, self._vars, cluster, host)
 
+    def cluster_known(self) -> Cluster:
+        """Return the cluster as it was last inspected."""
+        return cluster_of(self.store, groups_of(self._vars), settings_of(self._templar, self._vars), False)
+
+    def look_again(self, hosts: Iterable[str]) -> None:
+        """Inspect this host, the control plane and the first few of these hosts again."""
+        central = control_plane(groups_of(self._vars))
+        look(self, list(dict.fromkeys([self.host, *central, *list(hosts)[:_AGAIN]])), self._vars)
+
+    def cluster_now(self) -> Cluster:
+        """Inspect again, and ask the pods again. Where a function failed, a canary is replaced first."""
+        with self.store.locked("functions"):  # steps on several nodes may be on trial at once
+            known = self.cluster_known()
+            hosts = sorted(failing_hosts(known), key=lambda host: host != self.host)[:_AGAIN]
+            for host in hosts:
+                if canary := known.pod_canaries.get(host):
+                    renew_canary(self, self.store, known.node(host), _CANARY, garbage=bool(canary.garbage))
+            self.look_again(hosts)
+            ask_if_due(self, self.store, self.cluster_known(), "always")
+            return self.cluster_known()
+
     def findings_now(self) -> tuple[Finding, ...]:
-        """Inspect this host and the control plane again, and return the findings."""
-        groups = groups_of(self._vars)
-        look(self, list(dict.fromkeys([self.host, *control_plane(groups)])), self._vars)
-        return findings_of(cluster_of(self.store, groups, settings_of(self._templar, self._vars), False))[0]
+        """Return the findings of cluster_now."""
+        return findings_of(self.cluster_now())[0]
+
+    def proofs_known(self) -> tuple[Proof, ...]:
+        """Return what was last known about the functions of the cluster."""
+        cluster = self.cluster_known()
+        return proofs(cluster, findings_of(cluster)[0])
+
+    def proofs_now(self) -> tuple[Proof, ...]:
+        """Test the functions of the cluster again, and return the results."""
+        cluster = self.cluster_now()
+        return proofs(cluster, findings_of(cluster)[0])
 
     def after_fork(self) -> None:
         """Forget the connections of the parent process."""

@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from collections.abc import Callable, Collection, Iterable, Iterator, Mapping
 
-from .._diagnose.functions.functions import FUNCTIONS
+from .._diagnose.functions.functions import FUNCTIONS, Proof
 from .._transport.waiting import wait
 from .step_report import Part
 from .work import Work
@@ -40,11 +40,9 @@ def on_trial(
 ) -> Iterator[Part]:
     """Make a change, and take it back unless one of these functions of the cluster fails less than before.
 
-    The change stays if none of the functions is known to fail before or after it.
+    A change that breaks a working function is taken back, too. If nothing failed before, that is the only test.
     """
     before = work.proofs_known()
-    failed = {(p.function, p.host) for p in before if p.state == "fails" and p.function in functions}
-    worked = {(p.function, p.host) for p in before if p.state == "works"} - failed
     done = Part()
     for part in change():
         done = done.then(part)
@@ -52,12 +50,23 @@ def on_trial(
     if done.failed or not done.changed:
         return
 
-    def attempt() -> str:
-        """Test the functions again. Return what the cluster cannot do, or "" if the change has helped."""
-        failing = {(p.function, p.host) for p in work.proofs_now(functions) if p.state == "fails"}
-        left = failing & worked or (failed if failed <= failing else set())
-        return " or ".join(FUNCTIONS[each] for each in FUNCTIONS if each in {function for function, __ in left})
-
-    if problem := wait(seconds, attempt):
+    if problem := wait(seconds, lambda: _against(before, work.proofs_now(), functions)):
         yield from take_back()
         yield Part(failed=f"the change was taken back, because the cluster could not {problem} with it")
+
+
+def _against(before: Collection[Proof], now: Collection[Proof], functions: Collection[str]) -> str:
+    """Return what the cluster cannot do after a change, or "" if the change has helped and broken nothing.
+
+    A test that failed must succeed, not just be left out. Without such a test, a finding must be gone.
+    """
+
+    def keys(known: Collection[Proof], state: str) -> set[tuple[str, str, str, str]]:
+        return {(each.function, each.host, each.part, each.finding) for each in known if each.state == state}
+
+    failed = {key for key in keys(before, "fails") if key[0] in functions}
+    tested = {key for key in failed if not key[3]}
+    cured = (tested & keys(now, "works") if tested else failed) - keys(now, "fails")
+    harmed = keys(now, "fails") & (keys(before, "works") - keys(before, "fails"))
+    left = {key[0] for key in harmed or (() if cured else failed)}
+    return " or ".join(title for name, title in FUNCTIONS.items() if name in left)

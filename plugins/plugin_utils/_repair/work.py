@@ -5,6 +5,7 @@ from __future__ import annotations
 from collections.abc import Callable, Iterable, Iterator, Mapping
 from typing import Protocol
 
+from .._diagnose.functions.functions import Proof
 from .._inspect.backup import Backup
 from .._inspect.edits.history import History
 from .._transport.answer import Answer
@@ -80,6 +81,15 @@ class Work(Protocol):
 
     def findings_now(self) -> tuple[Finding, ...]:
         """Inspect this host and the control plane again, and return the findings."""
+
+    def cluster_now(self) -> Cluster:
+        """Inspect again, ask the pods again, and return the cluster."""
+
+    def proofs_known(self) -> tuple[Proof, ...]:
+        """Return what was last known about the functions of the cluster."""
+
+    def proofs_now(self) -> tuple[Proof, ...]:
+        """Test the functions of the cluster again, and return the results."""
 
     def outcome(self, answer: Answer, title: str) -> Part:
         """Turn the answer of a script into a part of the step. Raise StepRefused if the script has refused."""

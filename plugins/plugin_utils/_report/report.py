@@ -9,6 +9,7 @@ from pathlib import Path
 from typing import Any
 
 from .._diagnose.coverage import coverage
+from .._diagnose.functions.table import table
 from .._diagnose.node_gates import briefly, expected_down
 from .._diagnose.nodes.backups import last_backup
 from .._diagnose.sizes import counted
@@ -160,6 +161,7 @@ def save(
             {"host": host, "path": path, **to_plain(each)} for (host, path), each in cluster.salvages.items()
         ],
         "findings": [{**to_plain(f), "playbook": playbook_for(f.repair)} for f in judgement.findings],
+        "functions": to_plain(table(cluster, judgement.findings)),
         "changes": to_plain(what_changed(judgement, cluster)),
         "paths": plain_paths(cluster),
         "could_not_tell": to_plain(judgement.unknown),
@@ -300,8 +302,7 @@ def _seen(cluster: Cluster) -> str:
 
 
 def _untested(cluster: Cluster) -> str:
-    """Return the verdict's remark on what the canary pods did not test, or "" if they tested everything."""
-    canaries = cluster.pod_canaries.values()
-    if not canaries or any(each.untried for each in canaries):
-        return "; new pods and DNS not tested"
-    return "" if all(each.resolved for each in canaries) else "; DNS not tested"
+    """Return the verdict's remark if new pods or DNS were not tested, or ""."""
+    states = {row.function: row.state for row in table(cluster, ())}
+    untested = [words for name, words in (("start_pod", "new pods"), ("dns", "DNS")) if states[name] == "not_tested"]
+    return f"; {' and '.join(untested)} not tested" if untested else ""

@@ -5,6 +5,7 @@ from __future__ import annotations
 from collections.abc import Collection, Iterator
 from dataclasses import replace
 
+from .._diagnose.functions.table import Row, table
 from .._diagnose.log_lines import tidy
 from .._repair.step_report import StepReport
 from .._run import rerun
@@ -59,6 +60,8 @@ def as_text(
             else _before(writer, judgement, what_changed(judgement, cluster), inside, again)
         )
         lines = [line for each in sections if each for line in _lines(each, columns)]
+    if show != "plan" and not cluster.predicted:
+        lines += _functions(table(cluster, judgement.findings), columns, full=full)
     has_plan = show == "diagnosis" and any(not inside or step.host in inside for step in judgement.steps)
     would = sum(step.state == "would" for step in done)
     if show == "diagnosis":
@@ -75,6 +78,18 @@ def as_text(
     if has_plan:
         return printed([*lines, Line("To repair it:"), *command(again, columns)], paint)
     return printed([*lines, Line("")], paint)
+
+
+def _functions(rows: Collection[Row], columns: int, *, full: bool) -> Iterator[Line]:
+    """Yield the table of functions. Those with the same result share a row, and only -v says how one was proven."""
+    alike: dict[tuple[str, str], list[str]] = {}
+    for row in sorted(rows, key=lambda row: row.state):
+        alike.setdefault((row.state, row.why if full or row.state != "works" else ""), []).append(row.title)
+    yield from (Line(""), Line("Functions of the cluster:"))
+    for (state, why), titles in alike.items():
+        margin = f"   {state.replace('_', ' '):12}"
+        for text in filled(", ".join(titles) + (why and f": {why}"), columns, margin, " " * len(margin)):
+            yield Line(text, "critical" if state == "fails" else "")
 
 
 def _before(

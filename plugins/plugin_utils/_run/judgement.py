@@ -93,6 +93,7 @@ def cluster_of(
             seen[name] = replace(node, controllers=after_renewal(node.controllers))
     allow = frozenset(str(name) for name in settings.get("kuberevive_allow") or [])
     wanted = boolean(settings.get("kuberevive_renew_all") or False, strict=False)
+    services, asked = store.asked()
     observed = Cluster(
         nodes=tuple(node for node in seen.values() if not node.is_etcd_only),
         etcd_only=tuple(node for node in seen.values() if node.is_etcd_only),
@@ -102,6 +103,8 @@ def cluster_of(
         settings=settings,
         canaries=store.proofs(),
         pod_canaries=store.pods(),
+        asked=asked,
+        services=services,
         encryption=store.encryption(),
         backup=store.backup(),
         salvages=store.note("salvages") or {},

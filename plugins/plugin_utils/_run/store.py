@@ -28,6 +28,7 @@ from ansible import constants
 
 from .._inspect.backup import Backup
 from .._inspect.encryption.encryption import EncryptionProof
+from .._inspect.functions.questions import Asked, Services
 from .._inspect.pods.canary import PodCanary
 from .._repair.step_report import StepReport, Wait
 from ..codec import from_plain, to_plain
@@ -179,6 +180,14 @@ class RunStore:
     def pods(self) -> dict[str, PodCanary]:
         """Map each host on which a canary pod was due to its newest result."""
         return {entry["host"]: from_plain(PodCanary, entry["pod"]) for entry in self._all("pods")}
+
+    def put_asked(self, services: Services, asked: dict[str, Asked]) -> None:
+        """Remember the newest round of questions from pods."""
+        self.put_note("asked", (services, asked))
+
+    def asked(self) -> tuple[Services, dict[str, Asked]]:
+        """Return the Services that the newest round of questions found, and its answers by host."""
+        return self.note("asked") or (Services(), {})
 
     def put_encryption(self, proof: EncryptionProof) -> None:
         """Remember which key decrypts which record: fingerprints and counts."""

@@ -10,3 +10,5 @@
 
 - name: Run a canary pod on each node
   kuberevive.cluster.pod_canary:
+    state: "{{ survey_canary_state | default('tested') }}"
+    garbage: "{{ inventory_hostname == ansible_play_batch | first }}"

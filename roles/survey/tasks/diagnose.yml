@@ -9,6 +9,9 @@
   vars:
     survey_show: diagnosis
 
+- name: Delete the canary pods
+  ansible.builtin.import_tasks: canary_end.yml
+
 - name: Write certificates.json
   ansible.builtin.import_tasks: calendar.yml
 

@@ -22,6 +22,9 @@
 - name: Evaluate the results and plan the repairs
   kuberevive.cluster.judge:
     show: "{{ survey_show }}"
+    phases: "{{ survey_look_phases | default([]) }}"
+    ask_pods: "{{ survey_look_asks | default(true) }}"
+    wait: "{{ survey_look_wait | default(0) }}"
     report_dir: "{{ kuberevive_report_dir }}"
   run_once: true
   register: survey_judgement

@@ -4,6 +4,7 @@
   vars:
     survey_show: nothing
     survey_look_age: "{{ survey_max_age }}" # reuses the first inspection if nothing was changed since
+    survey_look_asks: false # repaired components may still be starting
 
 - name: Wait until the cluster has settled, and run the canary
   kuberevive.cluster.settle:
@@ -12,22 +13,34 @@
     stuck: "{{ survey_judgement.stuck }}"
   when:
     - not ansible_check_mode
-    - survey_judgement.done > 0 or survey_judgement.settling > 0
+    - >-
+      survey_judgement.done > 0 or survey_judgement.settling > 0
+      or (survey_is_recovery | default(false) and kuberevive_canary_pods | kuberevive.cluster.typed('bool'))
     - not survey_judgement.cannot_settle
   register: survey_settled
 
-- name: Run a canary pod on each repaired node
-  kuberevive.cluster.pod_canary:
-    if_repaired: true
+- name: Prove the functions of the cluster
+  ansible.builtin.include_tasks: functions.yml
   when:
-    - survey_settled is not skipped
-    - kuberevive_canary_pods | kuberevive.cluster.typed('bool')
+    - not ansible_check_mode
+    - survey_settled is not skipped or (survey_is_recovery | default(false) and survey_judgement.has_api)
+
+# This play always runs, so --tags and --skip-tags could not keep these repairs out.
+- name: Repair what only that test has revealed
+  ansible.builtin.include_tasks: functions_repair.yml
+  when:
+    - survey_is_recovery | default(false)
+    - survey_judgement.phases == ['functions'] and survey_judgement.kinds | length > 0
+    - "'all' in ansible_run_tags and ansible_skip_tags | length == 0"
 
 - name: Inspect the nodes and report the result
   ansible.builtin.import_tasks: look.yml
   vars:
     survey_show: end
-    survey_look_age: "{{ survey_max_age if survey_settled is skipped else 0 }}" # nothing changed since the inspection above
+    survey_look_age: 60 # nothing has changed since the last inspection above
+
+- name: Delete the canary pods
+  ansible.builtin.import_tasks: canary_end.yml
 
 - name: Release the cluster lock and remove old backups
   kuberevive.cluster.run_end:

@@ -43,6 +43,10 @@ class Proof:
     host: str
     state: State
     why: str
+    # For questions from pods: "new" or "running" pods.
+    part: str = ""
+    # The code of the finding that implies the failure, if no test has shown it.
+    finding: str = ""
 
 
 def declare(breaks: Mapping[str, tuple[str, ...]]) -> None:

@@ -1,48 +1,42 @@
-"""Checks of what a canary pod showed of its node."""
+"""Checks of what a canary pod, and the questions from pods, showed of a node."""
 
 from __future__ import annotations
 
-from ...model import Cluster, Node, Severity, once
-from ..addons.addons import is_settled, kubelet_has_run_long
+from ...model import Cluster, Node, once
 from ..engine import CouldNotTell, Found, NotApplicable, Ok, Verdict, check
+from ..functions.answers import answers_of, attempted, failed_questions
 
 __all__: list[str] = []
 
+_NO_LEADER = ("controllers.down@any", "controllers.lease_stale@any")
 _NO_START = (
     *("kubelet.network_plugin_missing", "kubelet.network_config_missing", "kubelet.resolver_missing"),
-    *(
-        "kubelet.pod_addresses_exhausted",
-        "kubelet.cgroup_driver",
-        "kubelet.pods_stuck",
-        "host.disk_full",
-        "node.cache_outdated",
-    ),
-    *("node.not_ready", "controllers.lease_stale@any"),
+    *("kubelet.pod_addresses_exhausted", "kubelet.cgroup_driver", "kubelet.network_differs", "kubelet.pods_stuck"),
+    *("host.disk_full", "node.cache_outdated", "node.not_ready", "kubelet.down", "runtime.down"),
+    *("apiserver.webhook_unavailable@any", "apiserver.admission_failing@any", "etcd.no_space@any", *_NO_LEADER),
 )
 _NO_NETWORK = (
     *("host.ip_forward_off", "host.bridge_unfiltered", "kubelet.network_differs", "addon.missing@any"),
-    *("addon.proxy_server_unreachable@any", "addon.not_ready@any", "node.not_ready@any", "runtime.image_missing@any"),
+    *("addon.proxy_server_unreachable@any", "addon.not_ready@any", "host.ip_forward_off@any"),
+    *("kubelet.network_differs@any", "node.essential_pod_down@any", "node.not_ready@any", "runtime.image_missing@any"),
+    *("kubelet.pods_stuck@any", "host.unreachable@any", "apiserver.down@any"),
+)
+_NO_LOGS = (
+    *("network.kubelet_blocked", "kubelet.serving_csr_pending", "kubelet.serving_csr_unexpected"),
+    *("kubelet.serving_cert_unusable", "kubelet.serving_cert_near_expiry", "node.not_ready", "kubelet.down"),
+    *("runtime.down", "pki.ca_copy_differs", "kubelet.endpoint_unreachable", "kubelet.client_cert_expired"),
+    *("pki.cert_expired@master", "pki.cert_untrusted@master", "rbac.kubeadm_object_missing@any"),
+    "rbac.bootstrap_object_missing@any",
 )
 
 
-@check(
-    "node.canary_failed",
-    layer="controllers",
-    needs=(),
-    explained_by=_NO_START,
-    also={"node.pod_network_broken": _NO_NETWORK},
-)
+@check("node.canary_failed", layer="controllers", needs=(), explained_by=_NO_START)
 def _canary(node: Node, cluster: Cluster) -> Verdict:
-    """A canary pod did not start on a node that is Ready. It is tried on each repaired node at the end of a run, and on
-    all nodes by `diagnose.yml --tags canary`. If a policy rejects it or the node is full, the result is unknown.
+    """A canary pod did not start on a node that is Ready, or got an address outside the pod network. It is tried at the
+    end of a run, and by `diagnose.yml --tags canary`. If a policy rejects it or the node is full, the result is
+    unknown.
 
     Repair: repair its cause; the latest warning of the pod is reported.
-
-    `node.pod_network_broken`: The canary pod runs, but cannot connect to the Service kubernetes, or resolve its name.
-    Only a warning in the first five minutes of the control plane or the kubelet; unknown if a network policy may forbid
-    it on all nodes.
-
-    Repair: repair its cause; a FORWARD policy DROP is reported.
     """
     canary = cluster.pod_canaries.get(node.name)
     if canary is None:
@@ -50,27 +44,67 @@ def _canary(node: Node, cluster: Cluster) -> Verdict:
     if canary.untried:
         return CouldNotTell(f"the canary pod has no result: {canary.untried}")
     if canary.not_started:
-        return Found("critical", f"a new pod does not start on {node.name}", (canary.not_started,))
-    if not canary.unreached:
-        return Ok()
-    if canary.has_policies and not _works_elsewhere(cluster):
-        return CouldNotTell(f"the canary pod ran and could not {canary.unreached}, which a network policy may forbid")
-    # The pods of the network plugin and of kube-proxy may be in back-off after a repair.
-    severity: Severity = "critical" if is_settled(cluster) and kubelet_has_run_long(node) else "warning"
-    evidence = ["check kube-proxy, CoreDNS and the network plugin: kubectl get pods -A -o wide"]
-    if canary.forward_policy == "DROP":
-        evidence.insert(
-            0, "iptables drops forwarded packets unless a rule accepts them; to test that: iptables -P FORWARD ACCEPT"
-        )
-    return Found(
-        severity,
-        f"a new pod on {node.name} cannot {canary.unreached}",
-        tuple(evidence),
-        code="node.pod_network_broken",
-    )
+        summary = f"a new pod does not start on {node.name}"
+        return Found("critical", summary, (canary.not_started,), about=canary.lacks)
+    stray = cluster.asked[node.name].stray if node.name in cluster.asked else ()
+    if stray and any(stray[0] in (each.source, each.destination) for each in failed_questions(cluster)):
+        summary = f"a new pod on {node.name} gets an address outside the pod network"
+        return Found("critical", summary, (f"it got {stray[0]}, but the node has {stray[1]}",), about="pod_address")
+    return Ok()
+
+
+@check("node.pod_network_broken", layer="controllers", needs=(), explained_by=_NO_NETWORK)
+def _network(node: Node, cluster: Cluster) -> Verdict:
+    """The pods of a node cannot reach a pod on the next node, connect to the Service kubernetes, or resolve its name. A
+    pod that fails while another one gets an answer does not count, nor does one that a network policy restricts.
+
+    Repair: repair its cause; a FORWARD policy DROP is reported.
+    """
+    answers = answers_of(cluster, node.name)
+    if failing := [each for each in answers if each.proof.state == "fails"]:
+        examples = {attempted(each.questions[0]): each.questions[0] for each in failing}
+        evidence = [f"{each.pod} cannot {what}: {each.said}" for what, each in examples.items()]
+        if cluster.asked[node.name].forward_policy == "DROP":
+            evidence.append("iptables drops forwarded packets unless a rule accepts them (-P FORWARD DROP)")
+        first = failing[0].proof
+        return Found("critical", first.why, tuple(evidence), settling=True, about=first.function)
+    canary = cluster.pod_canaries.get(node.name)
+    if canary is not None and canary.unreached and not canary.has_policies:  # that canary is deleted already
+        return Found("critical", f"a new pod on {node.name} cannot {canary.unreached}")
+    for each in answers:
+        is_doubtful = each.proof.function == "dns" and not _resolves_anywhere(cluster)
+        if each.proof.state == "not_tested" and (is_doubtful or each.questions[0].policies_unread):
+            return CouldNotTell(each.proof.why, vital="the network of the pods may be broken")
+    return Ok() if any(each.proof.state == "works" for each in answers) else NotApplicable("no pod could be asked")
 
 
 @once
-def _works_elsewhere(cluster: Cluster) -> bool:
-    """Return whether any canary resolved a name. That rules out a network policy, which would hit all canaries."""
-    return any(canary.resolved for canary in cluster.pod_canaries.values())
+def _resolves_anywhere(cluster: Cluster) -> bool:
+    return any(q.function == "dns" and not q.has_failed for each in cluster.asked.values() for q in each.questions)
+
+
+@check("node.logs_unavailable", layer="controllers", needs=(), explained_by=_NO_LOGS)
+def _logs(node: Node, cluster: Cluster) -> Verdict:
+    """The API server cannot read the log of a running pod on a node that is Ready, so `kubectl logs` fails.
+
+    Repair: repair its cause; the error of the API server is reported.
+    """
+    log = cluster.asked[node.name].log if node.name in cluster.asked else ""
+    if not log:
+        return NotApplicable("no log of this node was requested")
+    if log == "ok":
+        return Ok()
+    return Found("critical", f"the API server cannot read logs on {node.name}", (log,), settling=True)
+
+
+@check("controllers.garbage_not_collected", needs=(), explained_by=_NO_LEADER)
+def _garbage(node: Node, cluster: Cluster) -> Verdict:
+    """A canary ConfigMap whose owner does not exist was not deleted, so the pods of a deleted workload would stay, too.
+
+    Repair: repair its cause.
+    """
+    garbage = cluster.pod_canaries[node.name].garbage if node.name in cluster.pod_canaries else ""
+    if garbage == "left":
+        evidence = ("a ConfigMap whose owner does not exist was not deleted",)
+        return Found("critical", "kube-controller-manager collects no garbage", evidence)
+    return Ok() if garbage == "collected" else NotApplicable("garbage collection was not tested with this node")

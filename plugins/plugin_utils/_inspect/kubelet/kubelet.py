@@ -77,6 +77,9 @@ class KubeletFacts:
     config_kind_ok: bool = False
     # The names of the settings from that file, drop-ins and flags.
     setting_names: tuple[str, ...] = ()
+    # The name servers and the domain that a new pod gets; empty if unknown.
+    cluster_dns: tuple[str, ...] = ()
+    cluster_domain: str = ""
     # kubeadm-flags.env, None where the unit names none
     flags_env: FileFact | None = None
     # kubelet.conf, keys blanked
@@ -195,6 +198,8 @@ def parse(section: Section) -> KubeletFacts:
         config=config,
         config_kind_ok=settings.get("kind") == "KubeletConfiguration",
         setting_names=_setting_names(section, settings),
+        cluster_dns=_cluster_dns(section, settings),
+        cluster_domain=re.sub(r"[^A-Za-z0-9.-]", "", str(settings.get("clusterDomain") or "")).strip("."),
         flags_env=section.file(section.value("flags_path")) if section.value("flags_path") else None,
         kubeconfig=kubeconfig,
         kubeconfig_server=login.server if login else "",
@@ -349,6 +354,14 @@ def _settings(section: Section, config: FileFact) -> dict[str, Any]:
         key, __, value = line.partition("=")
         settings[key] = {"true": True, "false": False}.get(value, value)
     return settings
+
+
+def _cluster_dns(section: Section, settings: dict[str, Any]) -> tuple[str, ...]:
+    """Return the addresses of clusterDNS. A drop-in may override the file's list, and its lists are not read."""
+    servers = settings.get("clusterDNS") or ""
+    if isinstance(servers, list) and section.value("config_dir"):
+        return ()
+    return tuple(re.findall(r"\d+(?:\.\d+){3}|[0-9a-f]*:[0-9a-f:]+", str(servers).lower()))
 
 
 def _setting_names(section: Section, settings: dict[str, Any]) -> tuple[str, ...]:

@@ -34,7 +34,8 @@ kr_kubelet_settings() {
     [ -z "$KR_PICK" ] || kr_val setting "${kr_option%:*}=$KR_PICK"
   done
   for kr_option in cpuManagerPolicy:cpu-manager-policy memoryManagerPolicy:memory-manager-policy \
-    staticPodPath:pod-manifest-path clusterDNS:cluster-dns authentication.x509.clientCAFile:client-ca-file; do
+    staticPodPath:pod-manifest-path clusterDNS:cluster-dns clusterDomain:cluster-domain \
+    authentication.x509.clientCAFile:client-ca-file; do
     kr_setting "${kr_option%:*}" "${kr_option#*:}"
     [ -z "$KR_PICK" ] || kr_val setting "${kr_option%:*}=$KR_PICK"
   done
@@ -108,7 +109,9 @@ kr_kubelet_endpoint() {
   fi
   kr_at=${kr_at##* }
   [ -n "$kr_pid" ] && [ -n "$kr_at" ] || return 0
-  if kr_talks "$kr_at" "$kr_port"; then KR_CONNECTED=yes; else kr_unreached "$kr_at" "$kr_port"; fi
+  # A trial connection counts, too: the kubelet may use another address of the same name.
+  kr_failed=$(kr_unreached "$kr_at" "$kr_port")
+  if [ -z "$kr_failed" ]; then KR_CONNECTED=yes; else printf '%s\n' "$kr_failed"; fi
 }
 
 # kr_kubelet_reports: report the API errors of a worker's healthy kubelet. A worker cannot see whether it is Ready, and

@@ -23,3 +23,11 @@ class PodCanary:
     has_policies: bool = False
     # Whether the pod reached a Service and resolved a name.
     resolved: bool = False
+    # The name of the pod, as long as it may exist.
+    name: str = ""
+    # With not_started, the function that failed: start_pod, pod_address or volumes.
+    lacks: str = ""
+    # Why the pod bypassed the scheduler.
+    unscheduled: str = ""
+    # What became of an object without its owner: "collected", "left", or why it was not created. Empty if none was due.
+    garbage: str = ""

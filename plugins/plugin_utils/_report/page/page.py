@@ -14,6 +14,7 @@ from typing import Any
 from jinja2 import Environment, FileSystemLoader, StrictUndefined
 from markupsafe import Markup
 
+from ..._diagnose.functions.table import Row, table
 from ..._diagnose.log_lines import tidy
 from ..._repair.step_report import StepReport, Wait
 from ..._run import rerun
@@ -64,6 +65,7 @@ class Page:
     ending: str
     # A sentence, and a command or nothing.
     to_do: list[tuple[str, str]]
+    functions: tuple[Row, ...]
     cluster: Overview
     problems: Section
     connections: Connections | None
@@ -128,6 +130,7 @@ def page_of(
         .partition(" The report above")[0]
         .replace(" above)", " below)"),
         to_do=[(text, _shell(words)) for text, words in next_steps(judgement, cluster, done or (), inside, again)],
+        functions=table(observed[1], observed[0].findings),
         cluster=overview(*observed, writer.names),
         problems=writer.problems(judgement),
         connections=connections(observed[1]),

@@ -1,10 +1,11 @@
 # shellcheck shell=sh
 # The canary pod KR_ARG_NAME in kube-system, through this node's own kube-apiserver. KR_ARG_DO:
 # create  from KR_ARG_POD (JSON, spec last), for the node KR_ARG_NODE, and wait up to KR_ARG_SECONDS until it runs
-# delete  it, and those of killed runs, which have ended by their deadline
+#         With KR_ARG_GARBAGE, also test whether a ConfigMap without its owner is deleted.
+# delete  the pods in KR_ARG_NAME, and those of killed runs, which have ended by their deadline
 # Only tables are read: a webhook may have put anything into the pod itself. Needs admin.sh and list.sh.
 # Requires: do
-# Optional: name node pod seconds
+# Optional: garbage name node pod seconds
 KR_NO_JOURNAL=1 # a diagnosis writes nothing on a node
 KR_SPACE=namespaces/kube-system
 KR_PODS=/api/v1/$KR_SPACE/pods
@@ -34,34 +35,67 @@ kr_canary_decided() {
   esac
 }
 
+# kr_canary_posted: send the pod. Fail after an error of the server, which may pass: a webhook may still be starting.
+kr_canary_posted() {
+  kr_with 15 POST "$KR_PODS?pretty=0" -H 'Content-Type: application/json' --data "$kr_spec"
+  case $KR_CODE in 5??) return 1 ;; esac
+}
+
+kr_is_collected() {
+  kr_with 8 GET "$kr_maps/$KR_ARG_NAME"
+  [ "$KR_CODE" = 404 ]
+}
+
+# kr_canary_garbage: create a ConfigMap whose owner does not exist, and report whether it is deleted.
+kr_canary_garbage() {
+  kr_maps=/api/v1/$KR_SPACE/configmaps kr_type='"apiVersion":"v1","kind":"ConfigMap"'
+  kr_owner="{$kr_type,\"name\":\"$KR_ARG_NAME-owner\",\"uid\":\"$KR_ARG_NAME\"}"
+  kr_with 15 POST "$kr_maps?pretty=0" -H 'Content-Type: application/json' \
+    --data "{$kr_type,\"metadata\":{\"name\":\"$KR_ARG_NAME\",\"ownerReferences\":[$kr_owner]}}"
+  if [ "$KR_CODE" != 201 ]; then
+    kr_value garbage "the ConfigMap was not created: $(kr_answered)"
+  elif kr_wait "$KR_ARG_SECONDS" "the garbage collector" kr_is_collected; then
+    kr_value garbage collected
+  else
+    [ "$KR_CODE" != 200 ] || kr_value garbage left
+    kr_with 8 DELETE "$kr_maps/$KR_ARG_NAME"
+  fi
+}
+
 kr_canary_create() {
   kr_known_cells "the node" "/api/v1/nodes/$KR_ARG_NODE?"
   case $KR_CELLS in *'","Ready'*) ;; *) kr_refuse not_ready "the node is not Ready" ;; esac
   # On a full node, the scheduler would evict a pod of lower priority for it.
   kr_cells "/apis/scheduling.k8s.io/v1/priorityclasses?"
   case $KR_CODE:$KR_CELLS in
-    *'",-'* | *,true,* | [!2]*) kr_spec="${KR_ARG_POD%??},\"nodeName\":\"$KR_ARG_NODE\"}}" ;;
+    *'",-'* | *,true,* | [!2]*)
+      kr_value unscheduled "the scheduler could evict a pod for it"
+      kr_spec="${KR_ARG_POD%??},\"nodeName\":\"$KR_ARG_NODE\"}}" ;;
     *) kr_spec=$KR_ARG_POD ;;
   esac
-  kr_with 15 POST "$KR_PODS?pretty=0" -H 'Content-Type: application/json' --data "$kr_spec"
-  [ "$KR_CODE" = 201 ] || kr_refuse rejected "the pod was not created: $(kr_answered)"
+  kr_wait "$KR_ARG_SECONDS" "the canary pod to be accepted" kr_canary_posted
+  case $KR_CODE in
+    201 | 409) ;;
+    5??) kr_value error "$(kr_answered)"; return ;;
+    4??) kr_refuse rejected "the pod was not created: $(kr_answered)" ;;
+    *) kr_fail "it is unknown whether the pod was created: $(kr_answered)" ;;
+  esac
+  [ -z "${KR_ARG_GARBAGE:-}" ] || kr_canary_garbage
   kr_wait "$KR_ARG_SECONDS" "the canary pod to run" kr_canary_decided
   kr_value pod "$KR_CELLS"
+  case $KR_CELLS in *'"Running"'*) return ;; esac
   kr_cells "/api/v1/$KR_SPACE/events?fieldSelector=type%3DWarning,involvedObject.name%3D$KR_ARG_NAME"
   kr_value warning "$(printf '%s\n' "$KR_CELLS" | tail -n 1)"
-  kr_cells "/apis/networking.k8s.io/v1/$KR_SPACE/networkpolicies?"
-  [ "$KR_CODE$KR_CELLS" = 200 ] || kr_value policies yes
-  kr_known_cells "the Service of DNS" "/api/v1/$KR_SPACE/services?labelSelector=k8s-app%3Dkube-dns"
-  [ -z "$KR_CELLS" ] || kr_value dns yes
-  kr_known_cells kube-proxy "/apis/apps/v1/$KR_SPACE/daemonsets/kube-proxy?"
-  [ -z "$KR_CELLS" ] || kr_value proxy yes
 }
 
 kr_canary_delete() {
-  kr_with 8 DELETE "$KR_PODS/$KR_ARG_NAME"
-  case $KR_CODE in 200 | 202 | 404) ;; *) kr_fail "the pod $KR_ARG_NAME could not be deleted: $(kr_answered)" ;; esac
+  for kr_pod in $KR_ARG_NAME; do
+    kr_with 8 DELETE "$KR_PODS/$kr_pod"
+    case $KR_CODE in 200 | 202 | 404) ;; *) kr_fail "the pod $kr_pod could not be deleted: $(kr_answered)" ;; esac
+  done
   kr_with 8 DELETE "$KR_PODS?labelSelector=app%3Dkuberevive-canary&fieldSelector=status.phase%3DFailed"
 }
 
 kr_admin
+kr_user "$KR_CONF"
 "kr_canary_$KR_ARG_DO"

@@ -1,0 +1,138 @@
+"""Ask the running pods their questions, read a log of each node, and leave the answers in the run store."""
+
+from __future__ import annotations
+
+import os
+from collections.abc import Collection, Mapping, Sequence
+from dataclasses import replace
+from datetime import datetime, timezone
+from typing import Literal
+
+from ansible.errors import AnsibleError
+
+from ..._diagnose.controllers.leases import heartbeats
+from ..._diagnose.functions import ring
+from ..._inspect.functions import listing
+from ..._inspect.functions.listing import Listing, Place
+from ..._inspect.functions.questions import Asked, Services
+from ..._repair.apiserver.apiserver_plan import asking_args
+from ..._repair.work import Work
+from ..._run.judgement import findings_of
+from ..._run.proving import failing_hosts
+from ..._run.store import RunStore
+from ..._transport.answer import Answer
+from ...model import Cluster, Node
+from ..look import in_parallel
+
+__all__ = ["ask_if_due", "ask_pods"]
+
+_READS = "api.sh list.sh pod_reads.sh"
+_SAMPLE = 20  # nodes that ask, besides those with a finding or a canary
+_AT_ONCE = 10
+_LIMIT = 60  # seconds
+_BEGUN = "asking"  # the note of when the newest round began, and with which canaries
+_LOGS = ""  # among the hosts, this name stands for the job that reads the logs
+
+
+def ask_if_due(work: Work, store: RunStore, cluster: Cluster, when: Literal["always", "if_failed", "never"]) -> None:
+    """Replace the answers if a step, an inspection or a canary is newer. "never" only forgets what a step outdated."""
+    at, canaries = store.note(_BEGUN) or (None, {})
+    is_changed = any(step.state in ("done", "failed") for step in store.steps(since=at))
+    is_old = at is None or canaries != cluster.pod_canaries or any(n.seen_at and n.seen_at > at for n in cluster.nodes)
+    if when == "never" and is_changed:
+        store.put_asked(Services(), {})
+    elif (when == "always" and (is_changed or is_old)) or (is_changed and failing_hosts(cluster)):
+        findings = findings_of(cluster)[0] if len(cluster.nodes) > _SAMPLE else ()
+        ask_pods(work, store, cluster, list(dict.fromkeys(each.host for each in findings))[:_SAMPLE])
+
+
+def ask_pods(
+    work: Work, store: RunStore, cluster: Cluster, wanted: Collection[str], more: int = _SAMPLE
+) -> dict[str, Asked]:
+    """Ask on the wanted hosts, on those with a canary, and on a sample of the others."""
+    beats = heartbeats(cluster)
+    objects = {n.name: beats.object(n) for n in cluster.nodes if beats and n.reachable and not n.distribution}
+    names = {host: each.name for host, each in objects.items() if each is not None}
+    hosts = ring.sample(list(names), {*wanted, *(h for h, c in cluster.pod_canaries.items() if c.name)}, more)
+    master = next((n for n in cluster.masters if n.controllers is not None and n.controllers.api_answers), None)
+    with store.locked("asking"):
+        store.put_note(_BEGUN, (datetime.now(timezone.utc), cluster.pod_canaries))
+        if master is None:
+            store.put_asked(Services(unread="no API server lists the pods"), {})
+        else:
+            store.put_asked(*_Round(work, store, cluster, master, {host: names[host] for host in hosts}).run())
+        return store.asked()[1]
+
+
+class _Round:
+    """One round of questions. `nodes` maps the hosts to the names of their Node objects."""
+
+    def __init__(self, work: Work, store: RunStore, cluster: Cluster, master: Node, nodes: Mapping[str, str]) -> None:
+        self.work, self.store, self.cluster, self.master, self.nodes = work, store, cluster, master, nodes
+        self.confs: Sequence[str] = master.layout.admin_confs
+
+    def run(self) -> tuple[Services, dict[str, Asked]]:
+        """List the pods, ask them, and read the network policies if a question has failed."""
+        listed = self._list(with_policies=False)
+        if not (places := ring.serving(listed)):
+            return listed.services, {}
+        due = ring.questions_for(self.cluster, listed)
+        parent = os.getpid()
+
+        def do(job: str) -> None:
+            if os.getpid() != parent:
+                self.work.after_fork()
+            self.store.put_note(f"asked-{job}", self._logs(places) if job == _LOGS else self._ask(job, due[job]))
+
+        jobs = [_LOGS, *(host for host in due if due[host])]
+        for first in range(0, len(jobs), _AT_ONCE):
+            in_parallel(jobs[first : first + _AT_ONCE], do)
+        asked: dict[str, Asked] = {h: self.store.note(f"asked-{h}") if h in jobs else Asked() for h in places}
+        if any(question.has_failed for each in asked.values() for question in each.questions):
+            later = self._list(with_policies=True)
+            asked = {h: replace(a, questions=tuple(ring.confirmed(a.questions, later))) for h, a in asked.items()}
+        logs, now = self.store.note(f"asked-{_LOGS}"), datetime.now(timezone.utc)
+        return listed.services, {
+            host: replace(each, at=now, log=logs.get(host, ""), stray=ring.stray(places, host))
+            for host, each in asked.items()
+        }
+
+    def _pipe(self, script: str, args: dict[str, object], host: str) -> Answer:
+        try:
+            return self.work.pipe(script, args, _LIMIT, host)
+        except AnsibleError as error:
+            return Answer(-1, "", str(error))
+
+    def _read(self, do: str, paths: list[str]) -> Answer:
+        args = {**asking_args(self.master), "do": do, "confs": self.confs, "paths": paths}
+        return self._pipe(_READS, args, self.master.name)
+
+    def _list(self, *, with_policies: bool) -> Listing:
+        answer = self._read("lists", listing.paths(self.nodes.values(), with_policies=with_policies))
+        if "conf" not in answer.values:
+            return Listing(Services(unread=f"{self.master.name} did not list the pods"))
+        self.confs = [answer.values["conf"]]
+        canaries = {host: each.name for host, each in self.cluster.pod_canaries.items()}
+        try:
+            return listing.parse("\n".join(answer.rest), {host: canaries.get(host, "") for host in self.nodes})
+        except (ValueError, LookupError) as error:
+            return Listing(Services(unread=f"the list of pods was not understood: {error}"))
+
+    def _ask(self, host: str, due: list[ring.Due]) -> Asked:
+        answer = self._pipe("pod_questions.sh", {"questions": [each.line(n) for n, each in enumerate(due)]}, host)
+        if not answer.done:
+            return Asked(untried=answer.why)
+        questions = ring.answered(host, due, answer.rest)
+        untried = "" if questions else "the network namespace of no pod could be entered"
+        return Asked(questions, untried, forward_policy=answer.values.get("forward_policy", ""))
+
+    def _logs(self, places: Mapping[str, Place]) -> dict[str, str]:
+        """Map hosts to "ok", or to the error of their log. HTTP 400, 404 and 429 say nothing about the node."""
+        pods = {host: [pod.name for pod in place.all_pods if pod.ready == "1/1"] for host, place in places.items()}
+        hosts = {f"/api/v1/namespaces/{of[0].replace('/', '/pods/')}/log": host for host, of in pods.items() if of}
+        rows = (line.split(" ", 3) for line in self._read("logs", list(hosts)).rest)
+        return {
+            hosts[row[1]]: "ok" if row[2] == "200" else "".join(row[3:]) or f"HTTP {row[2]}"
+            for row in rows
+            if len(row) > 2 and row[1] in hosts and row[2] not in ("400", "404", "429")
+        }

@@ -1,0 +1,175 @@
+"""Choose the nodes and pods that ask, and their questions. Each node asks only the next one. Pure."""
+
+from __future__ import annotations
+
+import ipaddress
+from collections import Counter
+from collections.abc import Collection, Iterable, Iterator, Mapping, Sequence
+from dataclasses import dataclass, replace
+from typing import get_args
+
+from ..._inspect.functions.listing import Listing, Place, RunningPod
+from ..._inspect.functions.questions import Question, Reply, Services
+from ...model import Cluster, Node
+from ..addons.addons import deleted, without_workload
+from .policies import forbidding
+
+__all__ = ["Due", "answered", "confirmed", "lacking", "questions_for", "sample", "serving", "stray"]
+
+# No application should listen here, and Linux gives this port to no client. The pod's kernel answers with a reset.
+_CLOSED = 61009
+_DNS_POD = RunningPod("kube-system/coredns", "", "", labels={"k8s-app": "kube-dns"})
+_REPLIES: dict[str, Reply] = {each: each for each in get_args(Reply)}
+
+
+@dataclass(frozen=True)
+class Due:
+    """A question that is yet to be asked. pod_questions.sh explains the fields."""
+
+    turn: int
+    pod: RunningPod
+    function: str
+    destination: str
+    word: str
+    destination_host: str = ""
+    destination_pod: str = ""
+
+    def line(self, number: int) -> str:
+        """Return the question as the script reads it."""
+        return f"{number} {self.turn} {self.pod.uid} {self.function} {self.destination} {self.word}"
+
+
+def sample(hosts: Sequence[str], wanted: Collection[str], more: int) -> list[str]:
+    """Return the wanted hosts and up to `more` others, evenly spread, in the given order."""
+    others = [host for host in hosts if host not in wanted]
+    some = {others[n * len(others) // more] for n in range(more) if others}
+    return [host for host in hosts if host in wanted or host in some]
+
+
+def lacking(cluster: Cluster, services: Services) -> dict[str, str]:
+    """Map dns and service to the reason why they are not tested, if nothing shows that the cluster ever had them."""
+    never = {name for node in cluster.masters for name in without_workload(node) if name not in deleted(node, cluster)}
+    if services.dns or "coredns" not in never:
+        return {}
+    no_proxy = {"service": "the cluster has no Service proxy"} if "kube-proxy" in never else {}
+    return {"dns": "the cluster has no DNS", **no_proxy}
+
+
+def serving(listing: Listing) -> dict[str, Place]:
+    """Return the nodes that are Ready. A cordoned node is in maintenance, and counts only if it has a canary."""
+    return {host: place for host, place in listing.places.items() if place.status == "Ready" or place.canary}
+
+
+def questions_for(cluster: Cluster, listing: Listing) -> dict[str, list[Due]]:
+    """Map each node that has a pod to ask from to its questions."""
+    places = {host: replace(place, pods=_two(place.pods)) for host, place in serving(listing).items()}
+    ring = [host for host, place in places.items() if place.all_pods]
+    skipped = {*lacking(cluster, listing.services), *["pod_to_pod"] * (len(ring) < 2)}
+    return {
+        host: [
+            each
+            for each in _questions(cluster.node(host), places[host], listing.services, other, places[other])
+            if each.function not in skipped
+        ]
+        for host, other in zip(ring, (*ring[1:], *ring[:1]), strict=True)
+    }
+
+
+def _two(pods: Iterable[RunningPod]) -> tuple[RunningPod, ...]:
+    """Choose two pods with an address, of two workloads if possible.
+
+    A sidecar may intercept connections, and the pods of DNS have another resolver, so such pods come last.
+    """
+    usable = sorted((p for p in pods if p.address), key=lambda p: (p.ready != "1/1", "dns" in p.workload, p.name))
+    others = sorted(usable[1:], key=lambda pod: pod.workload == usable[0].workload)
+    return (*usable[:1], *others[:1])
+
+
+def _questions(node: Node, here: Place, services: Services, other: str, there: Place) -> Iterator[Due]:
+    """Yield the questions of one node. The second pod at either end only confirms a failure."""
+    name = f"kubernetes.default.svc.{(node.kubelet and node.kubelet.cluster_domain) or 'cluster.local'}"
+    servers = "-" if here.canary else ",".join(_new_servers(node)) or "-"
+    for pod in here.all_pods:
+        is_new = pod is here.canary
+        turn = 2 if pod in here.pods[1:] else 1
+        targets = (there.canary,) if there.canary and (is_new or not there.pods) else there.pods
+        for rank, target in enumerate(targets, 1):
+            yield Due(max(turn, rank), pod, "pod_to_pod", target.address, str(_CLOSED), other, target.name)
+        if services.api:
+            yield Due(turn, pod, "service", services.api, "443")
+        yield Due(turn, pod, "dns", "own" if is_new else servers, name)
+
+
+def _new_servers(node: Node) -> tuple[str, ...]:
+    """Return the name servers of a new pod. They are unknown if the kubelet has not read its newest configuration."""
+    kubelet, seen = node.kubelet, node.seen("kubelet")
+    if kubelet is None or seen is None:
+        return ()
+    started = seen.timestamp() + (node.clock_skew or 0) - (kubelet.active_for or 0)
+    return () if kubelet.config is not None and kubelet.config.mtime > started + 2 else kubelet.cluster_dns[:3]
+
+
+def answered(host: str, due: Sequence[Due], lines: Iterable[str]) -> tuple[Question, ...]:
+    """Parse the output of pod_questions.sh. One good answer is enough; a failure needs the second turn."""
+    found: dict[tuple[str, ...], list[Question]] = {}
+    asked = {str(number): each for number, each in enumerate(due)}
+    for row in map(str.split, lines):
+        if len(row) > 6 and row[0] == "asked" and row[1] in asked and row[2].isdecimal() and row[6] in _REPLIES:
+            found.setdefault((row[1], *row[3:5]), []).append(_question(host, asked[row[1]], row))
+    return tuple(
+        min(tries, key=lambda each: (each.has_failed, each.outcome == "timeout"))
+        for key, tries in sorted(found.items(), key=lambda item: (int(item[0][0]), item[0]))
+        if not tries[0].has_failed or len(tries) + asked[key[0]].turn > 2
+    )
+
+
+def _question(host: str, due: Due, row: list[str]) -> Question:
+    pid, destination, word, whose, outcome, *said = row[2:]
+    is_dns = due.function == "dns"
+    is_as_new = due.destination == "own" or (destination in due.destination.split(",") and word == due.word)
+    return Question(
+        function=due.function,
+        host=host,
+        pod=due.pod.name,
+        pid=int(pid),
+        source=due.pod.address,
+        destination=destination,
+        port=53 if is_dns else int(due.word),
+        protocol="udp" if is_dns else "tcp",
+        outcome=_REPLIES[outcome],
+        destination_host=due.destination_host,
+        destination_pod=due.destination_pod,
+        name=word if is_dns else "",
+        resolver="both" if whose == "own" and is_as_new else whose.strip("-"),
+        said=" ".join(said),
+    )
+
+
+def confirmed(questions: Iterable[Question], later: Listing) -> Iterator[Question]:
+    """Add the network policies to the failed questions, and drop those whose pod at either end has gone since."""
+    pods = {(pod.name, pod.address): pod for place in later.places.values() for pod in place.all_pods}
+    for each in questions:
+        source, target = pods.get((each.pod, each.source)), pods.get((each.destination_pod, each.destination))
+        if not each.has_failed:
+            yield each
+        elif later.policies_unread or not {each.host, each.destination_host or each.host} <= later.places.keys():
+            yield replace(each, policies_unread=later.policies_unread or "the API server no longer lists the pods")
+        elif source and (target or not each.destination_pod):
+            target = _DNS_POD if each.destination in later.services.dns else target
+            yield replace(each, policy=forbidding(later.policies, each, source, target))
+
+
+def stray(places: Mapping[str, Place], host: str) -> tuple[str, ...]:
+    """Return the address of the host's canary and the node's ranges, if the address is not in them.
+
+    Some plugins ignore these ranges, so most of the other pods must keep to theirs.
+    """
+    place = places[host]
+    if place.canary is None or not place.ranges or _is_within(place.canary, place):
+        return ()
+    votes = Counter(_is_within(pod, each) for each in places.values() for pod in each.pods if pod.address)
+    return (place.canary.address, ", ".join(place.ranges)) if votes[True] > votes[False] else ()
+
+
+def _is_within(pod: RunningPod, place: Place) -> bool:
+    return any(ipaddress.ip_address(pod.address) in ipaddress.ip_network(each, False) for each in place.ranges)

@@ -1,0 +1,110 @@
+"""The table of functions: whether each one works, fails or was not tested, and why. Pure."""
+
+from __future__ import annotations
+
+from collections.abc import Collection, Iterator
+from dataclasses import dataclass
+
+from ...model import Cluster, Finding
+from ..controllers.leases import heartbeats
+from ..node_gates import briefly
+from .answers import ASKED, answers_of
+from .functions import FUNCTIONS, Proof, State, broken_by, shown_by
+from .ring import lacking
+
+__all__ = ["Row", "proofs", "table"]
+
+_OF_CANARY = {
+    "start_pod": "a canary pod was scheduled and ran",
+    "pod_address": "a canary pod got one",
+    "volumes": "a canary pod got an emptyDir and a projected volume",
+}
+
+
+@dataclass(frozen=True)
+class Row:
+    """One function of the cluster."""
+
+    function: str
+    title: str
+    state: State
+    why: str
+    # The nodes on which the function fails, or else those on which it works.
+    hosts: tuple[str, ...] = ()
+
+
+def table(cluster: Cluster, findings: Collection[Finding]) -> tuple[Row, ...]:
+    """Return a row for each function. A function that fails on one node fails."""
+    known = proofs(cluster, findings)
+    return tuple(_row(name, [each for each in known if each.function == name], cluster) for name in FUNCTIONS)
+
+
+def proofs(cluster: Cluster, findings: Collection[Finding]) -> tuple[Proof, ...]:
+    """Return what the tests and the critical findings say of each function on each node."""
+    tested = [*_writes(cluster), *_of_canaries(cluster), *_of_questions(cluster)]
+    # A finding only says that a function may be broken. If pods have asked, their answers decide.
+    decided = {each.function for each in tested if each.state != "not_tested"} & {*ASKED, "logs"}
+    for finding in findings:
+        if finding.severity != "critical":
+            continue
+        if (shown := shown_by(finding)) and shown not in ASKED:
+            tested.append(Proof(shown, finding.host, "fails", finding.summary))
+        broken = (name for name in broken_by(finding) if name not in decided)
+        tested += [Proof(name, finding.host, "fails", finding.summary, finding=finding.code) for name in broken]
+    return tuple(tested)
+
+
+def _writes(cluster: Cluster) -> Iterator[Proof]:
+    """Yield what test writes prove. Without them, a fresh lease shows that a write was accepted a moment ago."""
+    if written := [host for host, said in cluster.canaries.items() if said == "ok"]:
+        yield from (Proof("write", host, "works", "a test object was written") for host in written)
+    elif (beats := heartbeats(cluster)) and any(each.fresh for each in beats.pulses.values()):
+        yield Proof("write", "", "works", "leases are being renewed")
+    elif cluster.masters and all(
+        n.apiserver and n.apiserver.present and not n.apiserver.listening for n in cluster.masters
+    ):
+        yield Proof("write", "", "fails", "no API server runs")
+
+
+def _of_canaries(cluster: Cluster) -> Iterator[Proof]:
+    for host, canary in cluster.pod_canaries.items():
+        for name, why in _OF_CANARY.items():
+            if canary.untried or canary.not_started:
+                yield Proof(name, host, "not_tested", canary.untried or "the canary pod did not start")
+            elif name == "start_pod" and canary.unscheduled:
+                yield Proof(name, host, "works", "a canary pod ran without the scheduler")
+            else:
+                yield Proof(name, host, "works", why)
+        if canary.garbage == "collected":
+            yield Proof("cleanup", host, "works", "an object without its owner was deleted")
+        elif canary.garbage or canary.untried:
+            yield Proof("cleanup", host, "not_tested", canary.garbage or canary.untried)
+
+
+def _of_questions(cluster: Cluster) -> Iterator[Proof]:
+    for host, asked in cluster.asked.items():
+        yield from (each.proof for each in answers_of(cluster, host))
+        if asked.untried:
+            yield from (Proof(name, host, "not_tested", f"{host}: {asked.untried}") for name in ASKED)
+        if asked.log == "ok":
+            yield Proof("logs", host, "works", "the API server read a log")
+
+
+def _row(name: str, known: list[Proof], cluster: Cluster) -> Row:
+    for state in ("fails", "works"):
+        if some := [each for each in known if each.state == state]:
+            hosts = tuple(dict.fromkeys(each.host for each in some if each.host))
+            is_named = not hosts or name == "cleanup" or (state == "fails" and len(hosts) == 1)
+            why = some[0].why if is_named else f"{some[0].why} ({briefly(hosts)})"
+            return Row(name, FUNCTIONS[name], some[0].state, why, hosts)
+    return Row(name, FUNCTIONS[name], "not_tested", known[0].why if known else _why_not(name, cluster))
+
+
+def _why_not(name: str, cluster: Cluster) -> str:
+    """Say why nothing is known about a function."""
+    if name == "write":
+        return "no lease was seen to be renewed"
+    if name not in (*ASKED, "logs"):
+        return "no canary was run"
+    no_pod = "no two nodes have a pod to ask" if name == "pod_to_pod" else "no running pod could be asked"
+    return cluster.services.unread or lacking(cluster, cluster.services).get(name, no_pod)

@@ -1,0 +1,141 @@
+# shellcheck shell=sh
+# Asks questions that only read from the network namespaces of this node's pods. Only programs of the node run: an image
+# may have no tools, but bash has sockets.
+# Each line of KR_ARG_QUESTIONS is NUMBER TURN UID FUNCTION DESTINATION WORD. WORD is a port, or the name to resolve.
+# For dns, DESTINATION lists the servers of a new pod with commas, or is "-" for none, or "own" if the pod itself is new.
+# The questions of turn 1 are asked once. Only if one fails are all questions asked, with more patience.
+# Prints: asked NUMBER PID DESTINATION WORD WHOSE OUTCOME [ERROR]
+# Requires: questions
+KR_NO_JOURNAL=1 # a diagnosis writes nothing on a node
+
+# A closed port answers with a reset, and a rule that rejects with ICMP. Both mean "refused", so count the ICMP errors.
+# shellcheck disable=SC2016 # of bash
+KR_CONNECT='
+  errors() {
+    n=
+    while read -r key six _ _ four _; do
+      case $key in Icmp:) n=$n/$four ;; Icmp6InDestUnreachs) n=$n/$six ;; esac
+    done <"/proc/self/net/snmp$1"
+  }
+  case $1 in *:*) family=6 ;; *) family= ;; esac
+  errors "$family"; before=$n
+  if true 3<>"/dev/tcp/$1/$2"; then echo connected; else errors "$family"; [ "$n" != "$before" ] || echo quiet; fi'
+# shellcheck disable=SC2016 # of bash
+KR_RESOLVE='exec 3<>"/dev/udp/$1/53" && echo "$2" | base64 -d >&3 && exec dd bs=4 count=1 <&3'
+
+# kr_pod_process UID: set KR_POD_PID to a process of the pod, with a resolver if possible. Fail if no process of the pod
+# has a network of its own.
+kr_pod_process() {
+  KR_POD_PID=
+  # The cgroup driver systemd writes the UID with underscores.
+  kr_groups=$(grep -ls "pod${1%%-*}[-_].*[-_]${1##*-}" /proc/[0-9]*/cgroup)
+  for kr_process in $kr_groups; do
+    kr_process=${kr_process%/cgroup}
+    # shellcheck disable=SC3013 # dash, bash and busybox have -ef
+    if [ ! -e "$kr_process/ns/net" ] || [ "$kr_process/ns/net" -ef /proc/self/ns/net ]; then continue; fi
+    KR_POD_PID=${kr_process##*/} KR_RESOLVER=$kr_process/root/etc/resolv.conf
+    if [ -f "$KR_RESOLVER" ] && [ ! -L "$KR_RESOLVER" ]; then break; fi
+    KR_RESOLVER=/dev/null
+  done
+  [ -n "$KR_POD_PID" ]
+}
+
+# kr_in_pod BASH WORD…
+kr_in_pod() {
+  kr_text=$1
+  shift
+  kr_limit "$KR_TURN" nsenter -t "$KR_POD_PID" -n bash -c "$kr_text" bash "$@"
+  case $? in 124 | 143) echo 'timed out' >&2 ;; esac
+}
+
+# kr_dns_query NAME: print a question for the name's A record (RFC 1035) in base64. It must leave in one datagram, but
+# uutils writes what follows the last newline separately. So it ends with a newline, as padding (RFC 7830).
+kr_dns_query() {
+  {
+    printf 'kr\001\000\000\001\000\000\000\000\000\001'
+    IFS=.
+    for kr_label in $1; do printf "\\$((${#kr_label} / 8))$((${#kr_label} % 8))%s" "$kr_label"; done
+    printf '\000\000\001\000\001\000\000\051\004\320\000\000\000\000\000\005\000\014\000\001\012'
+  } | base64
+}
+
+# kr_once FUNCTION DESTINATION WORD: ask once, and set KR_OUTCOME. DNS needs no record: the name may have only IPv6.
+kr_once() {
+  case $1 in
+    dns) kr_got=$({ kr_in_pod "$KR_RESOLVE" "$2" "$(kr_dns_query "$3")" | od -An -tx1; } 2>&1) ;;
+    *) kr_got=$(kr_in_pod "$KR_CONNECT" "$2" "$3" 2>&1) ;;
+  esac
+  case $1:$kr_got in
+    *nsenter:*) KR_OUTCOME=unknown ;;
+    *connected | pod_to_pod:*refused*quiet | *' 6b 72 8'?' '?0*) KR_OUTCOME=answered ;;
+    *' 6b 72 8'?' '?2*) KR_OUTCOME='error SERVFAIL' ;;
+    *' 6b 72 8'?' '?3*) KR_OUTCOME='error NXDOMAIN' ;;
+    *' 6b 72 8'?' '?5*) KR_OUTCOME='error REFUSED' ;;
+    *refused*) KR_OUTCOME='refused connection refused' ;;
+    *nreachable* | *'o route to host'*) KR_OUTCOME='unreachable no route to host' ;;
+    *'not permitted'* | *'ermission denied'*) KR_OUTCOME='unreachable not permitted' ;;
+    *'timed out'*) KR_OUTCOME='timeout no answer' ;;
+    *) KR_OUTCOME=unknown ;;
+  esac
+}
+
+# kr_question FUNCTION DESTINATION WORD WHOSE: ask, twice in the second turn, and print the outcome.
+kr_question() {
+  kr_once "$@"
+  if [ "$KR_TURN" = 2 ] && [ "$KR_OUTCOME" != answered ]; then
+    kr_earlier=$KR_OUTCOME
+    # The ICMP errors of the other questions have arrived after this pause.
+    case $1:$KR_OUTCOME in pod_to_pod:refused*) kr_between_polls ;; esac
+    kr_once "$@"
+    # The kernel limits the rate of ICMP errors.
+    case $KR_OUTCOME in timeout*) KR_OUTCOME=$kr_earlier ;; esac
+  fi
+  echo "asked $kr_number $KR_POD_PID $2 $3 $4 $KR_OUTCOME"
+}
+
+# kr_names SERVERS NAME: ask the pod's own servers if the kubelet gave it those of the cluster, then the other SERVERS.
+kr_names() {
+  # The pod can write this file, so only addresses and a domain are taken from it.
+  kr_own=$(kr_limit 2 awk -v new="$1" -v name="$2" '
+    NR > 50 { exit }
+    $1 == "nameserver" && $2 ~ /^([0-9.]+|[0-9a-f]*:[0-9a-f:.]+)$/ && n++ < 3 { servers = servers " " $2 }
+    $1 == "search" && $3 ~ /^svc\.[A-Za-z0-9.-]+$/ { name = "kubernetes.default." $3; new = "own" }
+    END { if (new == "own") print name servers " " }' "$KR_RESOLVER")
+  for kr_server in ${kr_own#* }; do kr_question dns "$kr_server" "${kr_own%% *}" own & done
+  kr_rest=$1,
+  while [ -n "$kr_rest" ]; do
+    kr_server=${kr_rest%%,*} kr_rest=${kr_rest#*,}
+    case $kr_server/$kr_own in
+      -/* | own/* | *"/$2"*" $kr_server "*) ;;
+      *) kr_question dns "$kr_server" "$2" new & ;;
+    esac
+  done
+}
+
+# kr_turn TURN: ask the questions up to this turn at once. Each attempt may take TURN seconds.
+kr_turn() {
+  KR_TURN=$1 kr_last=
+  printf '%s\n' "$KR_ARG_QUESTIONS" | {
+    while read -r kr_number kr_due kr_uid kr_function kr_to kr_word; do
+      [ "$kr_due" -le "$KR_TURN" ] || continue
+      [ "$kr_uid" = "$kr_last" ] || kr_pod_process "$kr_uid"
+      kr_last=$kr_uid
+      case $KR_POD_PID:$kr_function in
+        :*) echo unknown ;;
+        *:dns) kr_names "$kr_to" "$kr_word" ;;
+        *) kr_question "$kr_function" "$kr_to" "$kr_word" - & ;;
+      esac
+    done
+    wait
+  }
+}
+
+for kr_tool in nsenter bash dd od timeout; do
+  kr_have "$kr_tool" || kr_refuse no_tool "there is no $kr_tool on this node to test the network of a pod with"
+done
+kr_first=$(kr_turn 1)
+printf '%s\n' "$kr_first"
+if printf '%s\n' "$kr_first" | grep -qv ' answered$'; then
+  kr_turn 2
+  kr_value forward_policy "$(kr_limit 10 iptables -w -S FORWARD 2>/dev/null | sed -n 's/^-P FORWARD //p')"
+fi

@@ -1,0 +1,67 @@
+"""The end of a run: where canaries start, how long failed functions are waited for, and their repairs. Pure."""
+
+from __future__ import annotations
+
+from collections.abc import Collection
+
+from .._diagnose.functions.answers import failed_questions
+from .._diagnose.functions.functions import broken_by, shown_by
+from .._diagnose.functions.ring import sample
+from .._repair.registry import KINDS
+from ..model import Cluster, Judgement, Step
+from . import settling
+
+__all__ = ["LAST_PHASE", "canary_hosts", "failing_hosts", "late_steps", "patience"]
+
+# What the option `phases` of judge calls the repairs that follow the canaries.
+LAST_PHASE = "functions"
+# The other phases change etcd or keys, which is only safe in the order of their plays.
+_REPEATABLE = ("host", "runtime", "kubelet", "apiserver", "rbac", "controllers", "kubelet_serving")
+_SAMPLE = 5  # nodes that get a canary although nothing is known against them
+_BRIEFLY = 15  # seconds
+
+
+def canary_hosts(judgement: Judgement, cluster: Cluster, inside: Collection[str]) -> list[str]:
+    """Return the nodes that were repaired or have a finding, and a sample of the others."""
+    hosts = [n.name for n in cluster.nodes if n.name in inside and n.reachable and not n.distribution]
+    wanted = {*(each.host for each in judgement.findings), *(host for __, host in cluster.attempts)}
+    return sample(hosts, wanted, _SAMPLE)
+
+
+def failing_hosts(cluster: Cluster) -> list[str]:
+    """Return the nodes at either end of a failed question, and those without logs or a running canary."""
+    hosts = [host for each in failed_questions(cluster) for host in (each.host, each.destination_host) if host]
+    hosts += [host for host, each in cluster.asked.items() if each.log not in ("", "ok")]
+    hosts += [host for host, each in cluster.pod_canaries.items() if each.not_started or each.garbage == "left"]
+    return list(dict.fromkeys(hosts))
+
+
+def late_steps(judgement: Judgement, cluster: Cluster) -> list[Step]:
+    """Return the steps against failed functions and their causes. No repair is made twice."""
+    known = {each.id: each for each in judgement.findings}
+    chain = {each.id for each in judgement.critical if shown_by(each) or broken_by(each)}
+    while causes := {known[each].cause for each in chain} & known.keys() - chain:
+        chain |= causes
+    stopped = {host for (__, host), state in cluster.attempts.items() if state != "done"}
+    due = [
+        step
+        for step in judgement.steps
+        if step.phase in _REPEATABLE
+        and step.host not in stopped
+        and any(f"{code}@{step.host}" in chain for code in step.codes)
+        and (step.kind, step.host) not in cluster.attempts
+    ]
+    following = {(KINDS[step.kind].then, step.host) for step in due}
+    return [step for step in judgement.steps if step in due or (step.kind, step.host) in following]
+
+
+def patience(judgement: Judgement, cluster: Cluster, seconds: int) -> int:
+    """Return how many of these seconds the failed functions are worth waiting for.
+
+    The wait is brief if something seems to need a repair, because a starting add-on can look like a lasting fault.
+    """
+    findings = settling.expected(judgement.findings, cluster)
+    if not any(each.settling and shown_by(each) for each in findings):
+        return 0
+    is_stuck = settling.stuck(findings) or any(each.code == "host.unreachable" for each in findings)
+    return min(seconds, _BRIEFLY) if is_stuck or late_steps(judgement, cluster) else seconds

@@ -1,0 +1,6 @@
+---
+- name: Delete the canary pods
+  kuberevive.cluster.pod_canary:
+    state: absent
+  when: survey_judgement.has_canaries
+  run_once: true
