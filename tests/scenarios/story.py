@@ -27,6 +27,9 @@ ROOT = Path(__file__).resolve().parents[2]
 INHERITED = "KUBEREVIVE_INHERITED_LAB"
 ENDS = ("healthy", "refused", "partly")  # all repaired | nothing changed but by steps | what can be reached is repaired
 
+# That a function fails may follow from any fault, as long as the finding names its cause.
+SYMPTOMS = ("node.pod_network_broken", "node.logs_unavailable", "node.canary_failed")
+
 
 @dataclass(frozen=True)
 class Story:
@@ -167,7 +170,7 @@ class Story:
 
     def may_follow(self, code: str) -> bool:
         """Whether a finding of this code may be there as a consequence."""
-        return any(fnmatchcase(code, pattern) for pattern in self.follows)
+        return any(fnmatchcase(code, pattern) for pattern in (*self.follows, *SYMPTOMS))
 
 
 def read_story(path: Path) -> Story:

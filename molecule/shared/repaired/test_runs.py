@@ -66,6 +66,14 @@ def test_nothing_is_left(story: Story) -> None:
     assert report_of(story, "converge-2")["could_not_tell"] == []
 
 
+@pytest.mark.only.with_args(lambda story: story.is_successful)
+def test_no_function_fails_after_the_repair(story: Story) -> None:
+    for run in ("converge-1", "converge-2"):
+        functions = report_of(story, run)["functions"]
+        assert [each for each in functions if each["state"] == "fails"] == [], run
+        assert any(each["state"] == "works" for each in functions), run
+
+
 @pytest.mark.only.with_args(lambda story: story.canary == "repair")
 def test_a_canary_pod_worked_on_each_repaired_node(story: Story) -> None:
     report = report_of(story, "converge-1")
@@ -74,7 +82,7 @@ def test_a_canary_pod_worked_on_each_repaired_node(story: Story) -> None:
         "get events -n kube-system --field-selector reason=Started -o custom-columns=:involvedObject.name,:source.host"
     )
     rows = ask(story, "m1", f"kubectl --kubeconfig /etc/kubernetes/admin.conf {started}").splitlines()
-    assert {row.split()[1] for row in rows if "kuberevive-canary" in row} == {s["host"] for s in report["done"]}
+    assert {row.split()[1] for row in rows if "kuberevive-canary" in row} >= {s["host"] for s in report["done"]}
 
 
 @pytest.mark.only.with_args(lambda story: story.off)

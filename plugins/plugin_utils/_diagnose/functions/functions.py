@@ -75,4 +75,4 @@ def with_breakers(finding: Finding, causes: tuple[str, ...]) -> tuple[str, ...]:
         return causes
     near = [code for code, broken in BREAKS.items() if function in broken or f"{function}@here" in broken]
     far = [f"{code}@any" for code in near if function in BREAKS[code]]
-    return (*(each for each in causes if "@" not in each), *near, *(each for each in causes if "@" in each), *far)
+    return (*(each for each in causes if "@" not in each), *near, *far, *(each for each in causes if "@" in each))

@@ -19,14 +19,17 @@ _NO_NETWORK = (
     *("host.ip_forward_off", "host.bridge_unfiltered", "kubelet.network_differs", "addon.missing@any"),
     *("addon.proxy_server_unreachable@any", "addon.not_ready@any", "host.ip_forward_off@any"),
     *("kubelet.network_differs@any", "node.essential_pod_down@any", "node.not_ready@any", "runtime.image_missing@any"),
-    *("kubelet.pods_stuck@any", "host.unreachable@any", "apiserver.down@any"),
+    *("kubelet.pods_stuck@any", "host.unreachable@any", "runtime.down@any", "kubelet.down@any"),
+    # After a boot, kube-proxy and DNS only work once they can read the API.
+    *("pki.tokens_rejected@any", "pki.account_key_differs@any", "rbac.bootstrap_object_missing@any"),
+    *("rbac.kubeadm_object_missing@any", "apiserver.down@any", "apiserver.not_ready@any", *_NO_LEADER),
 )
 _NO_LOGS = (
     *("network.kubelet_blocked", "kubelet.serving_csr_pending", "kubelet.serving_csr_unexpected"),
     *("kubelet.serving_cert_unusable", "kubelet.serving_cert_near_expiry", "node.not_ready", "kubelet.down"),
     *("runtime.down", "pki.ca_copy_differs", "kubelet.endpoint_unreachable", "kubelet.client_cert_expired"),
     *("pki.cert_expired@master", "pki.cert_untrusted@master", "rbac.kubeadm_object_missing@any"),
-    "rbac.bootstrap_object_missing@any",
+    *("rbac.bootstrap_object_missing@any", "pki.ca_differs@any", "host.address_changed", "apiserver.not_ready@any"),
 )
 
 

@@ -2,7 +2,7 @@
 # Asks questions that only read from the network namespaces of this node's pods. Only programs of the node run: an image
 # may have no tools, but bash has sockets.
 # Each line of KR_ARG_QUESTIONS is NUMBER TURN UID FUNCTION DESTINATION WORD. WORD is a port, or the name to resolve.
-# For dns, DESTINATION lists the servers of a new pod with commas, or is "-" for none, or "own" if the pod itself is new.
+# For dns, DESTINATION lists the servers of a new pod with commas, or is "-" for none, or "own" if the pod is new.
 # The questions of turn 1 are asked once. Only if one fails are all questions asked, with more patience.
 # Prints: asked NUMBER PID DESTINATION WORD WHOSE OUTCOME [ERROR]
 # Requires: questions

@@ -1,0 +1,190 @@
+"""Which pods ask, whose fault a failure is, the table, and the trial of a repair."""
+
+from __future__ import annotations
+
+from dataclasses import replace
+from types import SimpleNamespace
+
+import pytest
+from builders.captured import captured
+
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._diagnose.functions import ring
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._diagnose.functions.functions import Proof
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._diagnose.functions.policies import forbidding
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._diagnose.functions.table import table
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._inspect.functions.listing import (
+    Listing,
+    Place,
+    RunningPod,
+)
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._inspect.functions.questions import (
+    CANARY,
+    Asked,
+    Question,
+    Services,
+)
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._repair.step_report import Part
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._repair.trial import on_trial
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._report.page.page import as_html, as_markdown, page_of
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._report.report import end
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._report.report_text import as_text
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._run import proving
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._run.judgement import judged
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils.model import Finding, Judgement, Node, Step
+
+SERVICES = Services("10.96.0.1", ("10.96.0.10",), "")
+WEB = RunningPod("shop/web", "1", "10.244.1.2", labels={"app": "web"})
+GOOD = Question("dns", "w1", WEB.name, 7, WEB.address, "10.96.0.10", 53, "udp", "answered", name="k", resolver="both")
+BAD = replace(GOOD, outcome="timeout", said="no answer")
+
+
+def asked(*questions, **more):
+    return replace(captured("current", "healthy"), services=SERVICES, asked={"w1": Asked(questions, **more)})
+
+
+def many(count):
+    pods = tuple(replace(WEB, name=f"shop/web-{n}") for n in range(30))
+    cluster = replace(asked(), nodes=tuple(Node(f"w{n}", ("workers",)) for n in range(count)))
+    return cluster, Listing(SERVICES, {node.name: Place("Ready", pods) for node in cluster.nodes})
+
+
+@pytest.mark.parametrize("count", [2, 10, 200])
+def test_connections_grow_linearly_and_reach_every_node(count):
+    due = [each for some in ring.questions_for(*many(count)).values() for each in some]
+    assert (sum(each.turn == 1 for each in due), len(due)) == (3 * count, 8 * count)
+    assert len({each.destination_host for each in due} - {""}) == count
+
+
+@pytest.mark.parametrize("status", ["Ready,SchedulingDisabled", "NotReady"])
+def test_a_node_in_maintenance_neither_asks_nor_is_asked(status):
+    cluster, listed = many(3)
+    listed.places["w1"] = replace(listed.places["w1"], status=status)
+    due = ring.questions_for(cluster, listed)
+    assert {host: some[0].destination_host for host, some in due.items()} == {"w0": "w2", "w2": "w0"}
+
+
+def test_canaries_start_on_a_sample_and_on_every_node_with_a_finding():
+    cluster, listed = many(500)
+    findings = tuple(Finding("host.swap_on", host, "warning", "") for host in ("w7", "w499"))
+    hosts = proving.canary_hosts(Judgement(findings, (), (), ()), cluster, listed.places)
+    assert len(hosts) == 7
+    assert {"w7", "w499"} < set(hosts)
+
+
+def test_a_cluster_that_never_had_dns_or_a_proxy_has_them_not_tested():
+    master = asked().node("m1")
+    master = replace(master, rbac=None, controllers=replace(master.controllers, workloads=()))
+    cluster = replace(asked(), nodes=(master, asked().node("w1")), services=replace(SERVICES, dns=()))
+    assert ring.questions_for(cluster, Listing(cluster.services, {"w1": Place("Ready", (WEB,))})) == {"w1": []}
+    rows = {row.function: (row.state, row.why) for row in table(cluster, ())}
+    assert rows["dns"] == ("not_tested", "the cluster has no DNS")
+    assert ring.lacking(captured("current", "healthy"), cluster.services) == {}, "only its Service was deleted"
+
+
+@pytest.mark.parametrize(
+    ("questions", "state", "ending"),
+    [
+        ([GOOD], "works", "healthy"),
+        ([BAD], "fails", "broken"),
+        ([BAD, replace(GOOD, pod="bank/db")], "works", "healthy"),
+        ([replace(GOOD, resolver="own"), replace(BAD, resolver="new")], "fails", "broken"),
+        ([replace(BAD, resolver="own"), replace(GOOD, resolver="new")], "works", "healthy"),
+        ([replace(GOOD, resolver="own"), replace(BAD, pod=f"{CANARY}1")], "fails", "broken"),
+        ([BAD, replace(BAD, pod="bank/db"), replace(GOOD, pod=f"{CANARY}1")], "fails", "broken"),
+        ([replace(BAD, policy="NetworkPolicy shop/p")], "not_tested", "not_proven"),
+        ([replace(BAD, policy="NetworkPolicy shop/p"), replace(BAD, pod="bank/db")], "fails", "broken"),
+        ([replace(BAD, policies_unread="HTTP 500")], "not_tested", "not_proven"),
+    ],
+)
+def test_whose_fault_a_failure_is(questions, state, ending):
+    judgement = judged(cluster := asked(*questions))
+    assert {row.function: row.state for row in table(cluster, judgement.findings)}["dns"] == state
+    assert end(judgement, 0)[0] == ending
+
+
+def test_every_report_has_the_table():
+    judgement = judged(cluster := asked(BAD, log="i/o timeout", forward_policy="DROP"))
+    assert {each.code for each in judgement.critical} == {"node.pod_network_broken", "node.logs_unavailable"}
+    assert "-P FORWARD DROP" in str(judgement.findings)
+    assert "fails       resolve a name: a new pod on w1" in as_text(judgement, cluster, show="diagnosis")
+    page = page_of(judgement, cluster, run_id="r")
+    assert "| serve logs | fails |" in as_markdown(page)
+    assert 'mount volumes</th><td><span class="state unknown">not tested</span></td><td>no canary' in as_html(page)
+
+
+def test_a_failure_counts_only_if_it_is_repeated_and_its_pod_still_runs():
+    due = [ring.Due(1, WEB, "dns", "10.96.0.10", "k")]
+    bad, good = (f"asked 0 7 10.96.0.10 k own {words}" for words in ("timeout no answer", "answered"))
+    assert [ring.answered("w1", due, lines) for lines in ([bad], [bad, good], [bad, bad])] == [(), (GOOD,), (BAD,)]
+    assert list(ring.confirmed([BAD], Listing(SERVICES, {"w1": Place("Ready", (WEB,))}))) == [BAD]
+    assert list(ring.confirmed([BAD], Listing(SERVICES, {"w1": Place("Ready")}))) == []
+
+
+@pytest.mark.parametrize(("others", "is_stray"), [("10.244.1.2", True), ("10.88.0.9", False)])
+def test_the_range_of_a_node_counts_only_if_the_plugin_keeps_to_it(others, is_stray):
+    place = Place("Ready", (replace(WEB, address=others),), replace(WEB, address="10.88.0.2"), ("10.244.1.0/24",))
+    assert bool(ring.stray({"w1": place}, "w1")) is is_stray
+
+
+PLAIN, CALICO, CILIUM = "networking.k8s.io/v1", "crd.projectcalico.org/v1", "cilium.io/v2"
+EGRESS = {"policyTypes": ["Egress"]}
+
+
+@pytest.mark.parametrize(
+    ("version", "namespace", "spec", "excuses"),
+    [
+        (PLAIN, "shop", EGRESS, True),
+        (PLAIN, "bank", EGRESS, False),
+        (PLAIN, "shop", {"policyTypes": ["Ingress"]}, False),
+        (PLAIN, "kube-system", {"policyTypes": ["Ingress"]}, True),
+        (PLAIN, "shop", {**EGRESS, "podSelector": {"matchLabels": {"app": "db"}}}, False),
+        (PLAIN, "shop", {**EGRESS, "egress": [{"ports": [{"protocol": "UDP", "port": 53}]}]}, False),
+        (PLAIN, "shop", {**EGRESS, "egress": [{"ports": [{"protocol": "TCP", "port": 53}]}]}, True),
+        (CALICO, "", {"types": ["Egress"], "selector": "all()"}, True),
+        (CALICO, "", {"types": ["Egress"], "selector": "has(app) && app == 'db'"}, False),
+        (CALICO, "", {"types": ["Egress"], "selector": "app == 'db' || app == 'web'"}, True),
+        (CILIUM, "shop", {"endpointSelector": {"matchLabels": {"k8s:app": "web"}}, "egressDeny": [{}]}, True),
+        (CILIUM, "shop", {"endpointSelector": {}, "ingress": [{}]}, False),
+        (CILIUM, "", {"nodeSelector": {}, "egress": [{}]}, False),
+    ],
+)
+def test_only_a_policy_that_applies_is_an_excuse(version, namespace, spec, excuses):
+    about = {"name": "p", **({"namespace": namespace} if namespace else {})}
+    policy = {"apiVersion": version, "kind": "Policy", "metadata": about, "spec": spec}
+    assert bool(forbidding([policy], BAD, WEB, RunningPod("kube-system/dns", "", ""))) is excuses
+    assert not forbidding([policy], replace(BAD, outcome="error", said="SERVFAIL"), WEB, None)
+
+
+def test_after_the_canaries_only_the_causes_of_failed_functions_are_repaired_and_only_once():
+    findings = (
+        Finding("node.canary_failed", "w1", "critical", "", cause="host.disk_full@w1"),
+        Finding("host.disk_full", "w1", "critical", ""),
+        Finding("host.swap_on", "w1", "warning", ""),
+    )
+    steps = [
+        Step(kind, "host", "w1", "", (f.code,))
+        for kind, f in zip(("disk_space", "swap_off"), findings[1:], strict=True)
+    ]
+    judgement = replace(judged(asked()), findings=findings, steps=tuple(steps))
+    assert proving.late_steps(judgement, asked()) == steps[:1]
+    assert proving.late_steps(judgement, replace(asked(), attempts={("disk_space", "w1"): "done"})) == []
+
+
+def test_a_function_is_waited_for_after_a_repair():
+    cluster = replace(asked(BAD), attempts={("kubelet_start", "w1"): "done"})
+    assert proving.patience(judged(cluster), cluster, 240) == 240
+    assert proving.patience(judged(asked(GOOD)), cluster, 240) == 0
+
+
+@pytest.mark.parametrize(
+    ("dns", "service", "stays"),
+    [("works", "works", True), ("fails", "works", False), ("not_tested", "works", False), ("works", "fails", False)],
+)
+def test_a_change_stays_only_if_the_function_works_and_no_other_breaks(dns, service, stays):
+    work = SimpleNamespace(
+        proofs_known=lambda: (Proof("dns", "w1", "fails", ""), Proof("service", "w1", "works", "")),
+        proofs_now=lambda: (Proof("dns", "w1", dns, ""), Proof("service", "w1", service, "")),
+    )
+    back = Part(lines=("taken back",))
+    parts = list(on_trial(work, ["dns"], lambda: [Part(changed=True)], lambda: [back], seconds=0))
+    assert (back not in parts, not parts[-1].failed) == (stays, stays)
