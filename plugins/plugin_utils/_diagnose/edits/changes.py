@@ -51,8 +51,6 @@ class Reference:
     files: tuple[str, ...]
     # sorted by file and line; empty if the files equal the reference
     differences: tuple[Difference, ...]
-    # when the reference was in use; 0 means now, or unknown
-    at: int = 0
     # files that the reference does not have: all their lines are differences
     added: tuple[str, ...] = ()
 
@@ -156,7 +154,6 @@ def _own_past(history: History, component: str, files: list[ConfigFile]) -> Iter
             pod.name,
             (manifest.path,),
             tuple(differences(manifest, manifest_of(pod, component, manifest.text), is_unknown_to_mirror)),
-            pod.ready,
         )
         for pod in (history.stored.pods.get(component, ()) if history.stored else ())
     ]
@@ -166,7 +163,7 @@ def _own_past(history: History, component: str, files: list[ConfigFile]) -> Iter
     if process and process.started + _LONG < manifest.changed:
         old = with_command(manifest.text, process.command)
         if changed := tuple(differences(manifest, old) if old else ()):  # the same flags say nothing about the rest
-            yield Reference("container", process.container, (manifest.path,), changed, process.started)
+            yield Reference("container", process.container, (manifest.path,), changed)
 
 
 def _is_last_edit(history: History, file: ConfigFile) -> bool:
@@ -190,7 +187,7 @@ def _backups(history: History, file: ConfigFile) -> Iterator[tuple[Reference, bo
             is_beside = copy.path.rpartition("/")[0] == file.path.rpartition("/")[0]
             is_fresh = is_beside and 0 <= file.changed - copy.changed < DAY
             changed = tuple(differences(file, copy.text))
-            yield Reference("backup", copy.path, (file.path,), changed, copy.changed), is_fresh
+            yield Reference("backup", copy.path, (file.path,), changed), is_fresh
 
 
 def _of_peer(cluster: Cluster, node: Node, peer: Peer | None, files: list[ConfigFile]) -> Iterator[Reference]:
@@ -246,7 +243,7 @@ def _of_archive(cluster: Cluster, node: Node, component: str, files: list[Config
         for each in differences(f, known[f.path].text if f.path in known else "")
     )
     if known:
-        yield Reference("archive", cluster.backup.name, (*known, *added), tuple(found), made, tuple(added))
+        yield Reference("archive", cluster.backup.name, (*known, *added), tuple(found), tuple(added))
 
 
 def _of_configmap(history: History, files: list[ConfigFile]) -> Iterator[Reference]:
