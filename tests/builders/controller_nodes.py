@@ -43,7 +43,6 @@ def controller(name: str, **changes: Any) -> Controller:
         name,
         manifest=FileFact(f"/etc/kubernetes/manifests/{name}.yaml", "ok"),
         kubeconfig=f"/etc/kubernetes/{name.removeprefix('kube-')}.conf",
-        listening=True,
         started=EPOCH - 900,
         kubeconfig_state="ok",
         kubeconfig_mtime=EPOCH - 5000,

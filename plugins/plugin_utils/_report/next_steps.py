@@ -10,6 +10,7 @@ from .._diagnose.node_gates import is_blank
 from .._diagnose.nodes.backups import backup_hint, last_backup
 from .._diagnose.pki.certificates import age
 from .._diagnose.site.site_findings import SiteFinding
+from .._diagnose.sizes import grouped
 from .._diagnose.starting import makes_progress
 from .._repair.consents import names_in
 from .._repair.step_report import StepReport
@@ -19,7 +20,7 @@ from ..model import Cluster, Finding, Judgement, Refusal
 from .advice import advice_for
 from .consequences import with_consequences
 from .node_ranges import NodeNames
-from .report import grouped, not_attempted, packages, skipped
+from .report import not_attempted, packages, skipped
 
 __all__ = ["NextStep", "first_of", "next_steps"]
 
@@ -196,7 +197,7 @@ def _asking(what: str, consent: str, cluster: Cluster, again: Collection[str]) -
 
 def _for_unknown(judgement: Judgement, names: NodeNames, again: Collection[str]) -> Iterator[NextStep]:
     """Yield a next step for each reason why a vital check had no result."""
-    for same in grouped(judgement.unproven, lambda each: each.lacks):
+    for same in grouped((each.lacks, each) for each in judgement.unproven).values():
         hosts = names.short(list(dict.fromkeys(host for each in same for host in each.on or (each.host,))))
         if lacks := same[0].lacks:
             yield NextStep(f"Install {packages(lacks)} on {hosts}, then run:", tuple(again))

@@ -4,7 +4,7 @@ from __future__ import annotations
 
 import json
 import os
-from collections.abc import Callable, Collection, Iterable
+from collections.abc import Collection, Iterable
 from pathlib import Path
 from typing import Any
 
@@ -12,7 +12,7 @@ from .._diagnose.coverage import coverage
 from .._diagnose.functions.table import table
 from .._diagnose.node_gates import briefly, expected_down
 from .._diagnose.nodes.backups import last_backup
-from .._diagnose.sizes import counted
+from .._diagnose.sizes import counted, grouped
 from .._repair.consents import meaning, names_in
 from .._repair.step_report import StepReport
 from .._run.rerun import playbook_for
@@ -30,7 +30,6 @@ __all__ = [
     "cannot_settle",
     "end",
     "ending",
-    "grouped",
     "nodes",
     "not_attempted",
     "packages",
@@ -213,19 +212,11 @@ def packages(tools: str) -> str:
     return " and ".join(_PACKAGES.get(tool, tool) for tool in tools.split(" and "))
 
 
-def grouped(outcomes: Collection[Outcome], key: Callable[[Outcome], str]) -> list[list[Outcome]]:
-    """Group outcomes by a key, in order of first appearance."""
-    groups: dict[str, list[Outcome]] = {}
-    for outcome in outcomes:
-        groups.setdefault(key(outcome), []).append(outcome)
-    return list(groups.values())
-
-
 def _missing_tools(unproven: Collection[Outcome]) -> str:
     """Return " (no TOOL on HOSTS)" for the tools that these checks lacked, or ""."""
     tools = [
         f"no {group[0].lacks} on {_first_few([host for o in group for host in o.on], ', ')}"
-        for group in grouped([o for o in unproven if o.lacks], lambda o: o.lacks)
+        for group in grouped((o.lacks, o) for o in unproven if o.lacks).values()
     ]
     return f" ({'; '.join(tools)})" if tools else ""
 

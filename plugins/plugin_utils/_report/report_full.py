@@ -6,14 +6,14 @@ from collections.abc import Collection, Iterator
 from dataclasses import replace
 from pathlib import Path
 
-from .._diagnose.sizes import counted
+from .._diagnose.sizes import counted, grouped
 from .._repair.consents import meaning, names_in
 from .._repair.step_report import StepReport
 from .._run import rerun
 from ..model import Cluster, Finding, Judgement, Outcome, Refusal, Step
 from .consequences import walk
 from .manual import see
-from .report import NOT_ATTEMPTED, grouped, not_attempted, packages, repairs_title
+from .report import NOT_ATTEMPTED, not_attempted, packages, repairs_title
 from .terminal import Line, command
 
 __all__ = ["in_full"]
@@ -84,9 +84,9 @@ def _unproven(unproven: Collection[Outcome]) -> Iterator[Line]:
             Line(""),
             Line("Vital checks without a result (the cluster cannot be called healthy without them):"),
         )
-    for group in grouped(unproven, lambda o: o.lacks or o.why):
+    for group in grouped((o.lacks or o.why, o) for o in unproven).values():
         yield Line(f"  {_reason(group)}: {counted(group, 'check')}", "warning")
-        for same in grouped(group, lambda o: o.code):
+        for same in grouped((o.code, o) for o in group).values():
             hosts = ", ".join(dict.fromkeys(o.host for o in same))
             yield Line(f"      {same[0].code} of {hosts}: {same[0].vital}")
         lacks = group[0].lacks

@@ -8,6 +8,7 @@ from datetime import datetime
 from typing import Any
 
 from .._diagnose.addons.addons import awaited, unserved
+from .._diagnose.causes import causes_of
 from .._diagnose.controllers.leases import names_of, unelected
 from .._diagnose.edits.failure import RUNTIME
 from .._diagnose.starting import exits, is_starting, makes_progress
@@ -83,7 +84,7 @@ def stuck(findings: tuple[Finding, ...], done: Collection[tuple[str, str]] = (),
     for finding in findings:
         if finding.severity != "critical":
             continue
-        root = _root(finding, known)
+        root = (finding, *causes_of(finding, known))[-1]
         is_due = root.repair in KINDS and KINDS[root.repair].phase in phases
         if not root.settling and not is_due and root.code not in NO_OBSTACLE and (root.host, root.code) not in done:
             return root.id
@@ -104,15 +105,6 @@ def repaired(cluster: Cluster, steps: Iterable[StepReport]) -> set[tuple[str, st
         if step.state == "done" and step.ended and (at := seen.get(step.host)) and at < step.ended
         for code in step.codes
     }
-
-
-def _root(finding: Finding, known: dict[str, Finding]) -> Finding:
-    """Return the finding's root cause, which may be the finding itself."""
-    seen = {finding.id}
-    while finding.cause in known and finding.cause not in seen:
-        seen.add(finding.cause)
-        finding = known[finding.cause]
-    return finding
 
 
 def wait_args(node: Node, nodes: list[Node], now: datetime) -> dict[str, Any]:

@@ -21,8 +21,6 @@ from .units import TIME_UNITS, unit_problems
 
 __all__: list[str] = []
 
-MIB = 1024 * 1024
-
 
 def _merge_verdicts(verdicts: Iterable[Verdict]) -> Verdict:
     """Merge verdicts into the one finding that a node has per code: worst severity, all summaries and evidence."""

@@ -44,7 +44,6 @@ class Controller:
     log_tail: tuple[str, ...] = ()
     # where a run moved the manifest, or empty
     held: str = ""
-    listening: bool = False
     # epoch seconds the running process started; 0: none runs
     started: int = 0
     kubeconfig_state: str = ""
@@ -172,17 +171,13 @@ class ControllersFacts:
         """Return the facts of kube-controller-manager or kube-scheduler, or None."""
         return next((c for c in self.controllers if c.name == name), None)
 
-    def lease(self, namespace: str, name: str) -> Lease | None:
-        """Return the lease with that namespace and name, or None."""
-        return next((x for x in self.leases if x.namespace == namespace and x.name == name), None)
-
 
 def parse(section: Section) -> ControllersFacts:
     """Build ControllersFacts from the probe's section. Raises ValueError if that was cut off before the leases."""
     if "api" not in section.values:
         raise ValueError(f"the inspection took too long ({section.state})")
     answers, error = _answered(section)
-    lists = {name: read_lists(_text(section, name), count) for name, count in _LISTS.items()}
+    lists = {name: read_lists(section.text(name), count) for name, count in _LISTS.items()}
     (nodes, *__), scope = lists["nodes"], section.value("scope", "all")
     has_all = answers and scope == "all"
     failed = unreached(section)
@@ -190,13 +185,13 @@ def parse(section: Section) -> ControllersFacts:
         controllers=tuple(_controller(section, name) for name in section.all("controller")),
         api_answers=answers,
         api_error=error,
-        leases=tuple(_leases(_text(section, "leases"))) if answers else (),
+        leases=tuple(_leases(section.text("leases"))) if answers else (),
         nodes=_with_reasons(_nodes(nodes), section.outputs.get("conditions"), lists["hanging"]) if answers else (),
         scope=scope,
         nodes_listed=True if has_all and not nodes.why else None,
-        requests=read_requests(_text(section, "requests")) if has_all else None,
+        requests=read_requests(section.text("requests")) if has_all else None,
         workloads=_workloads(lists["workloads"]) if answers else None,
-        kubelet_error=_text(section, "api_errors").strip(),
+        kubelet_error=section.text("api_errors").strip(),
         pods_of=section.value("pods_of"),
         pods=_pods(lists["pods"][0]),
         now=section.number("now"),
@@ -212,12 +207,12 @@ def parse(section: Section) -> ControllersFacts:
 
 def _is_server_failure(section: Section, answers: bool | None) -> bool:
     """Return whether reading the leases failed for a reason other than the credential or the node's tools."""
-    return answers is False and not any(each.code in _REFUSED for each in read_lists(_text(section, "leases")))
+    return answers is False and not any(each.code in _REFUSED for each in read_lists(section.text("leases")))
 
 
 def _unread(section: Section, lists: dict[str, list[Listed]]) -> dict[str, str]:
     """Map each list that could not be read from the API to the reason."""
-    leases = why_unread(read_lists(_text(section, "leases")))  # without them nothing else is kept
+    leases = why_unread(read_lists(section.text("leases")))  # without them nothing else is kept
     whys = {name: leases or why_unread(each) for name, each in lists.items() if name in section.outputs}
     if not leases and lists["proxy"][0].code == 404:
         del whys["proxy"]
@@ -244,16 +239,12 @@ def after_renewal(facts: ControllersFacts) -> ControllersFacts:
     return replace(facts, controllers=known)
 
 
-def _text(section: Section, name: str) -> str:
-    return section.outputs[name].text if name in section.outputs else ""
-
-
 def _answered(section: Section) -> tuple[bool | None, str]:
     """Return whether the leases could be read (None if the node's own tools are at fault), and the error."""
     state = section.value("api")
     if state != "asked" or "leases" not in section.outputs:
         return (False if state in ("not_listening", "asking") else None), _WHY.get(state, state)
-    text = _text(section, "leases")
+    text = section.text("leases")
     failed = next((each for each in read_lists(text) if each.why), None)
     if failed is None:
         return True, ""
@@ -278,7 +269,7 @@ def _controller(section: Section, name: str) -> Controller:
     kubeconfig = section.value(f"{name}.kubeconfig")
     conf = section.file(kubeconfig)
     log = last_log_lines(section, name)
-    before = lines(_text(section, f"{name}.before"))
+    before = lines(section.text(f"{name}.before"))
     refused: Line | None = next((w for w in reversed(log.lines) if "Unauthorized" in w.text), None)
     refusal = next((w for w in reversed(log.lines) if _REFUSAL.search(w.text)), Line(None, ""))
     lately = (w for w in log.lines if w.at and section.number("now") - w.at.timestamp() < 120)
@@ -290,7 +281,6 @@ def _controller(section: Section, name: str) -> Controller:
         unauthorized_at=refused.at if refused else None,
         log_tail=tuple(line.text for line in log.lines[-20:]),
         held=section.value(f"{name}.held"),
-        listening=section.value(f"{name}.listening") == "yes",
         started=section.number(f"{name}.started"),
         kubeconfig_state=conf.state,
         kubeconfig_mtime=conf.mtime,

@@ -89,8 +89,6 @@ class KubeletFacts:
     kubeconfig_authority: str = field(default="", repr=False)
     # The kubeconfig's client-certificate path, "embedded", or empty.
     kubeconfig_cert: str = ""
-    # The bootstrap kubeconfig; None if the unit names none.
-    bootstrap: FileFact | None = None
     # --root-dir
     root: str = "/var/lib/kubelet"
     cert_dir: str = "/var/lib/kubelet/pki"
@@ -205,7 +203,6 @@ def parse(section: Section) -> KubeletFacts:
         kubeconfig_server=login.server if login else "",
         kubeconfig_authority=login.authority if login else "",
         kubeconfig_cert=("embedded" if login.user.embedded is not None else login.user.path) if login else "",
-        bootstrap=section.file(section.value("bootstrap_path")) if section.value("bootstrap_path") else None,
         root=section.value("root", KubeletFacts.root),
         cert_dir=cert_dir,
         client=client,
@@ -291,8 +288,7 @@ def settings_in(text: str) -> dict[str, Any]:
 
 
 def _unit(section: Section) -> dict[str, str]:
-    output = section.outputs.get("unit")
-    pairs = (line.partition("=") for line in (output.text if output else "").splitlines())
+    pairs = (line.partition("=") for line in section.text("unit").splitlines())
     return {key: value for key, mark, value in pairs if mark}
 
 
@@ -303,8 +299,7 @@ def _active_for(section: Section, unit: dict[str, str]) -> int | None:
 
 
 def _version(section: Section) -> str:
-    output = section.outputs.get("version")
-    found = re.search(r"v\d+\.\d+\.\d+\S*", output.text if output else "")
+    found = re.search(r"v\d+\.\d+\.\d+\S*", section.text("version"))
     return found.group(0) if found else ""
 
 
@@ -417,6 +412,5 @@ def _admin_credentials(section: Section, client: Cert | None, cert_dir: str) -> 
 
 def _log(section: Section) -> tuple[str, ...]:
     """Return the last 20 error lines of the kubelet's journal."""
-    output = section.outputs.get("journal")
-    said = [line.text.strip() for line in lines(output.text if output else "")]
+    said = [line.text.strip() for line in lines(section.text("journal"))]
     return tuple(excerpt(line) for line in said if _ERROR.search(line))[-20:]

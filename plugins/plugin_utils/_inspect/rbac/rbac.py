@@ -141,7 +141,7 @@ def parse(section: Section) -> RbacFacts:
 
 
 def _lists(section: Section, name: str, count: int) -> list[Listed]:
-    return read_lists(section.outputs[name].text if name in section.outputs else "", count)
+    return read_lists(section.text(name), count)
 
 
 def _by_api(section: Section) -> dict[str, Any]:

@@ -171,7 +171,7 @@ def test_with_no_api_it_is_unknown() -> None:
 
 
 def test_controllers_held_back_are_let_go_when_the_apiserver_they_need_is_there() -> None:
-    gone = tuple(controller(n, started=0, listening=False, log_written=EPOCH - 90, restarts=7) for n in BOTH)
+    gone = tuple(controller(n, started=0, log_written=EPOCH - 90, restarts=7) for n in BOTH)
     given = cluster(m1={"controllers": controllers(controllers=gone)})
     findings = judge(given, LAYERS)[0]
     assert {f.id: f.cause for f in findings} == {
@@ -282,7 +282,7 @@ def test_no_restart_while_the_kubeconfig_itself_has_run_out_or_kubelet_is_down()
 
 
 def test_a_component_that_does_not_run_says_its_last_word() -> None:
-    gone = (controller(BOTH[0], started=0, listening=False, kubeconfig_state="empty"), controller(BOTH[1]))
+    gone = (controller(BOTH[0], started=0, kubeconfig_state="empty"), controller(BOTH[1]))
     finding = found(cluster(m2={"controllers": controllers(controllers=gone)}))["controllers.down@m2"]
     assert finding.severity == "warning"
     assert finding.evidence == (

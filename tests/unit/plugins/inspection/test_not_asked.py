@@ -36,7 +36,6 @@ YES_OR_NO = {
     "Checkpoint.claims": "of a file that can be read; of an empty one nothing is left to name a claim",
     "Controller.elects": "a flag",
     "Controller.renewed": "only where a run says so; else the certificate's own dates are asked",
-    "Controller.listening": f"/proc/net/tcp needs no tool, and {_REPORTED}",
     "Entry.is_named": "decided when a backup is made, and asked of no node",
     "EncryptionFacts.reloads": "a flag",
     "Candidate.union": _FILE,
