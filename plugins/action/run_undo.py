@@ -61,7 +61,7 @@ class ActionModule(StepBase):
         msg = "; ".join(lines) or "the run changed nothing here"
         return {"changed": bool(due), "due": bool(due), "lines": lines, "msg": msg}
 
-    def apply(self, step: Step) -> Iterator[Part]:
+    def apply(self, step: Step[Any]) -> Iterator[Part]:
         """Undo the run's changes, and yield the outcome of each part."""
         yield from run_undo.apply(self, step, self._cluster())
 

@@ -20,6 +20,7 @@ from .._diagnose.nodes.backup_lacks import lacks_of
 from .._inspect.backup import Machine, Proof
 from .._inspect.etcd.etcd_gateway import coded
 from .._repair.encryption.encryption_client import EncryptionClient, NotRead
+from .._repair.etcd.etcd_args import PeerArgs
 from .._repair.etcd.etcd_client import EtcdClient
 from .._repair.transfer.archived import WORK
 from .._repair.work import StepRefused
@@ -44,7 +45,7 @@ _UID = re.compile(rb"[0-9a-f]{8}(-[0-9a-f]{4}){3}-[0-9a-f]{12}")
 
 
 def proof_of(
-    work: StepBase, peer: dict[str, Any], file: str, machines: Sequence[Machine], contents: Contents, prefix: str
+    work: StepBase, peer: PeerArgs, file: str, machines: Sequence[Machine], contents: Contents, prefix: str
 ) -> Proof:
     """Try out a backup: check its key pairs, start etcd from the snapshot, count the objects and decrypt them.
 
@@ -60,7 +61,7 @@ def proof_of(
         return replace(proof, problems=(*proof.problems, f"the trial on {peer['peer']} has failed: {error}"))
 
 
-def _started(work: StepBase, peer: dict[str, Any], file: str) -> dict[str, Any]:
+def _started(work: StepBase, peer: PeerArgs, file: str) -> PeerArgs:
     """Start a trial etcd from the snapshot, and return the arguments that address it."""
     host = urlsplit(peer["peer_endpoint"]).netloc.rpartition(":")[0]
     args = {**peer, "do": "try", "place": file.rpartition("/")[0], "file": file, "address": host}
@@ -106,7 +107,7 @@ def _counted(proof: Proof, etcd: EtcdClient, root: str) -> Proof:
 def _decrypted(
     proof: Proof,
     client: EncryptionClient,
-    trial: dict[str, Any],
+    trial: PeerArgs,
     machines: Sequence[Machine],
     contents: Contents,
     prefix: str,

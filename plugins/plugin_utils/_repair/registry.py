@@ -20,6 +20,7 @@ __all__ = [
     "Case",
     "Conditions",
     "Option",
+    "PathsArgs",
     "Plan",
     "Planned",
     "Refuse",
@@ -59,6 +60,12 @@ class Conditions(TypedDict, total=False):
     relies_on: list[str]
     # A later step repairs more of the kubelet's files, and only the last one stops the kubelet.
     keeps_kubelet: bool
+
+
+class PathsArgs(TypedDict):
+    """The arguments of a step of which Python only needs the files."""
+
+    paths: list[str]
 
 
 def with_sh(args: _Args, sh: Mapping[str, object]) -> _Args:

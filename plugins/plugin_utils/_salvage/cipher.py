@@ -12,20 +12,18 @@ from contextlib import suppress
 from dataclasses import dataclass, field
 from typing import NamedTuple
 
+from .._diagnose.encryption.aes_cbc import decrypt_cbc, encrypt_cbc
 from .._diagnose.encryption.encryption_records import NEEDED, Record, opens, read
 from .wire import Malformed, coded, fields, number, parse_message, part, replaced
 
 with suppress(ImportError):  # ansible-core depends on it; only ansible-test imports this file without
     from cryptography.exceptions import InvalidTag
-    from cryptography.hazmat.primitives.ciphers import Cipher
     from cryptography.hazmat.primitives.ciphers.aead import AESGCM
-    from cryptography.hazmat.primitives.ciphers.algorithms import AES
-    from cryptography.hazmat.primitives.ciphers.modes import CBC
 
 __all__ = ["ENCRYPTED", "Keys", "NoKey", "Opened", "Wrapped"]
 
 ENCRYPTED = b"k8s:enc:"
-_BLOCK, _NONCE, _INFO = 16, 12, 32
+_NONCE, _INFO = 12, 32
 
 
 class NoKey(Exception):
@@ -137,16 +135,10 @@ def _with_prefix(head: bytes, inner: Opened) -> Opened:
 
 def _cbc(key: bytes, name: bytes, body: bytes) -> Opened:
     """Decrypt an AES-CBC value, or raise Malformed."""
-
-    def seal(plain: bytes) -> bytes:
-        start, fill = os.urandom(_BLOCK), _BLOCK - len(plain) % _BLOCK
-        return start + Cipher(AES(key), CBC(start)).encryptor().update(plain + bytes([fill]) * fill)
-
-    padded = Cipher(AES(key), CBC(body[:_BLOCK])).decryptor().update(body[_BLOCK:])
-    size = padded[-1] if padded else 0
-    if len(body) % _BLOCK or not 0 < size <= _BLOCK or not padded.endswith(bytes([size]) * size):
-        raise Malformed
-    return Opened(padded[:-size], seal)
+    try:
+        return Opened(decrypt_cbc(key, body), lambda plain: encrypt_cbc(key, plain))
+    except ValueError:
+        raise Malformed from None
 
 
 def _gcm(key: bytes, name: bytes, body: bytes) -> Opened:

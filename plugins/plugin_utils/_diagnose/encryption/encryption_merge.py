@@ -8,20 +8,13 @@ from __future__ import annotations
 import base64
 import copy
 import hashlib
-import os
 from collections.abc import Iterable, Mapping
-from contextlib import suppress
 from typing import Any
 
 from ..._inspect.encryption.encryption import Candidate, KeyRecords
 from ..._inspect.text.yaml_text import dump_yaml
+from .aes_cbc import decrypt_cbc, encrypt_cbc
 from .encryption_records import Record, fits_by_padding, opener, opens, read
-
-with suppress(ImportError):  # ansible-core depends on it; only ansible-test imports this file without
-    from cryptography.hazmat.primitives.ciphers import Cipher
-    from cryptography.hazmat.primitives.ciphers.algorithms import AES
-    from cryptography.hazmat.primitives.ciphers.modes import CBC
-    from cryptography.hazmat.primitives.padding import PKCS7
 
 __all__ = [
     "MARK",
@@ -151,14 +144,7 @@ def rewritten(name: str, value: bytes, key: bytes, keep: bytes, keep_name: str) 
     record = read(name, value)
     if record.provider != "aescbc" or not opens(record, key):
         raise ValueError(f"{name} changed after it was read")
-    vector, body = record.body[:16], record.body[16:]
-    padded = Cipher(AES(key), CBC(vector)).decryptor().update(body)
-    unpadder = PKCS7(128).unpadder()
-    plain = unpadder.update(padded) + unpadder.finalize()
-    vector = os.urandom(16)
-    padder = PKCS7(128).padder()
-    again = Cipher(AES(keep), CBC(vector)).encryptor().update(padder.update(plain) + padder.finalize())
-    return b"k8s:enc:aescbc:v1:%s:" % keep_name.encode() + vector + again
+    return b"k8s:enc:aescbc:v1:%s:" % keep_name.encode() + encrypt_cbc(keep, decrypt_cbc(key, record.body))
 
 
 def _has(rule: Mapping[str, Any], opened: KeyRecords) -> bool:

@@ -120,7 +120,7 @@ def condition(node: Node, cluster: Cluster) -> Condition:
         why = node.why or node.sections.get("etcd", "not inspected")
         return Condition(node, "unknown", (why,))
     if not facts.here:
-        return _without_manifest(node, facts, cluster)
+        return _without_manifest(node, cluster)
     if facts.data_unreadable:
         return Condition(node, "unknown", (f"{facts.data_dir or 'its data directory'}: {facts.data_unreadable}",))
     if not facts.parses:
@@ -138,7 +138,7 @@ def _would_be_new(node: Node, cluster: Cluster) -> bool:
     return cluster.would("etcd_member_replace", node.name) or cluster.would("etcd_quorum_restore", node.name)
 
 
-def _without_manifest(node: Node, facts: EtcdFacts, cluster: Cluster) -> Condition:
+def _without_manifest(node: Node, cluster: Cluster) -> Condition:
     """Return the condition of a node without etcd: "unknown" if it may be meant to have a member, else "none"."""
     if any(n.etcd is not None and n.etcd.here for n in cluster.etcd_hosts) and not has_no_member(node, cluster):
         return Condition(

@@ -90,6 +90,11 @@ class Reply:
         """Return whether the request succeeded."""
         return self.http == 200
 
+    @property
+    def why(self) -> str:
+        """Return the error, or else the HTTP status."""
+        return self.error or str(self.http)
+
 
 def coded(data: str | bytes) -> str:
     """Encode a key or value in base64, as the gateway expects."""

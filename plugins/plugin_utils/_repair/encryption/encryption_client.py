@@ -3,16 +3,18 @@
 from __future__ import annotations
 
 import base64
-from collections.abc import Iterator, Mapping
-from typing import Any
+from collections.abc import Iterator, Mapping, Sequence
 
 from ..._diagnose.encryption.encryption_records import Record, read
 from ..._inspect.backup import BACKUP
 from ..._inspect.etcd.etcd_gateway import coded
+from ..etcd.etcd_args import PeerArgs
+from ..etcd.etcd_client import connection
 from ..step_report import Part
 from ..transfer.archived import archived
 from ..transfer.keyring import Keyring, KeyringError
 from ..work import StepRefused, Work
+from .encryption_plan import PutArgs
 
 __all__ = ["EncryptionClient", "NotRead", "record_of"]
 
@@ -51,41 +53,33 @@ class EncryptionClient:
             except StepRefused as error:
                 raise KeyringError(str(error)) from None
 
-    def put(self, args: Mapping[str, Any], what: str, content: bytes, title: str) -> Part:
+    def put(self, args: PutArgs, what: str, content: bytes, title: str) -> Part:
         """Write the configuration on a master and restart its kube-apiserver.
 
-        what: its description for the operator; title: of the step. args: those of restart_args and of the file, and
-        host if it is not the step's own.
+        what: its description for the operator; title: of the step.
         """
         at, sent = str(args.get("host") or ""), {**args, "what": what, "content": coded(content)}
         written = self.work.outcome(self.work.pipe("api.sh encryption_config.sh", sent, at=at), title)
         if written.failed:
             return written
-        answer = self.work.pipe("api.sh component_restart.sh", dict(args), _RESTART, at)
+        answer = self.work.pipe("api.sh component_restart.sh", args, _RESTART, at)
         return written.then(self.work.outcome(answer, title))
 
-    def records(
-        self, peer: Mapping[str, Any], places: Mapping[str, tuple[str, ...]]
-    ) -> Iterator[tuple[str, list[Record], str]]:
+    def records(self, peer: PeerArgs, places: Mapping[str, Sequence[str]]) -> Iterator[tuple[str, list[Record], str]]:
         """Yield (resource, up to 5000 records, revision) from etcd, all at the same revision. Raises NotRead."""
         revision = ""
         for resource, prefixes in places.items():
             for prefix in prefixes:
                 end = prefix[:-1] + chr(ord(prefix[-1]) + 1)
-                args = {**_of_peer(peer), "count": _AT_ONCE, "end": coded(end)}
+                args = {**connection(peer), "count": _AT_ONCE, "end": coded(end)}
                 start = coded(prefix)
                 while start:
                     sent = {**args, "start": start, "revision": revision or "0"}
-                    answer = self.work.pipe("encryption_scan.sh", sent, at=str(peer["peer"]))
+                    answer = self.work.pipe("encryption_scan.sh", sent, at=peer["peer"])
                     if not answer.done or "revision" not in answer.values:
                         raise NotRead(answer.why)
                     revision, start = answer.values["revision"], answer.values["next"]
                     yield resource, [record_of(line) for line in answer.rest if line.startswith("r ")], revision
-
-
-def _of_peer(args: Mapping[str, Any]) -> dict[str, Any]:
-    """Return only the arguments that are needed to connect to the peer's etcd."""
-    return {k: v for k, v in args.items() if k in ("peer_endpoint", "peer_ca", "peer_cert", "peer_key")}
 
 
 def record_of(line: str) -> Record:

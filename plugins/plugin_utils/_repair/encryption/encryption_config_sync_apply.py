@@ -12,14 +12,15 @@ from ..step_report import Part
 from ..transfer.keyring import Keyring, KeyringError
 from ..work import StepRefused, Work
 from .encryption_client import EncryptionClient
+from .encryption_plan import SyncArgs
 
 __all__ = ["apply"]
 
 
-def apply(work: Work, step: Step) -> Iterator[Part]:
+def apply(work: Work, step: Step[SyncArgs]) -> Iterator[Part]:
     """Save a snapshot, copy the proven configuration through memory only, and restart kube-apiserver."""
-    args = dict(step.args)
-    proven = from_plain(Candidate, dict(args.pop("proven")))
+    args = step.args
+    proven = from_plain(Candidate, args["proven"])
     yield snapshot(work, args)
     client = EncryptionClient(work)
     try:

@@ -2,9 +2,9 @@
 
 from __future__ import annotations
 
-from collections.abc import Mapping
+from collections.abc import Mapping, Sequence
 from dataclasses import replace
-from typing import Any
+from typing import Any, NotRequired, TypedDict
 
 from ..._diagnose.encryption.encryption import encryption_of, meaning, proven_config, ranges, rules_at, unknown
 from ..._diagnose.etcd import etcd_membership
@@ -14,21 +14,31 @@ from ...codec import from_plain, to_plain
 from ...model import Cluster, Finding, Node
 from ..apiserver.apiserver_plan import refuse_if_last_keys, restart_args
 from ..edits.hand_written import CONSENT
-from ..etcd.etcd_args import peer_args
-from ..registry import (
-    Case,
-    Planned,
-    Refuse,
-    Restarts,
-    StepKind,
-    Undoing,
-    critical,
-)
+from ..etcd.etcd_args import PeerArgs, peer_args
+from ..registry import Case, Planned, Refuse, Restarts, StepKind, Undoing, critical, with_sh
 
-__all__: list[str] = []
+__all__ = ["PutArgs", "SyncArgs"]
 
 
-def _plan_sync(node: Node, cluster: Cluster, findings: tuple[Finding, ...]) -> Planned:
+class PutArgs(TypedDict):
+    file: str
+    mode: str
+    owner: str
+    # The master, if it is not the step's host.
+    host: NotRequired[str]
+
+
+class SyncArgs(PutArgs, PeerArgs):
+    # A Candidate as plain values.
+    proven: dict[str, Any]
+
+
+class RewriteArgs(PeerArgs):
+    masters: list[PutArgs]
+    places: Mapping[str, Sequence[str]]
+
+
+def _plan_sync(node: Node, cluster: Cluster, findings: tuple[Finding, ...]) -> Planned[SyncArgs]:
     facts = encryption_of(node)
     if facts is None or facts.file is None:
         raise Refuse(
@@ -41,27 +51,20 @@ def _plan_sync(node: Node, cluster: Cluster, findings: tuple[Finding, ...]) -> P
     if peer is None:
         raise Refuse(f"{no_reference(cluster)}, so the required snapshot cannot be taken")
     put = _put_args(node, facts, facts.file.path, found.candidate, cluster)
-    args = {**put, **peer_args(peer), "proven": to_plain(found.candidate)}
+    args: SyncArgs = {**put, **peer_args(peer), "proven": to_plain(found.candidate)}
     where = f"{found.candidate.path} of {found.candidate.host}"
     return Planned(
         f"restore the encryption configuration of kube-apiserver on {node.name} from {where}, and restart it", args
     )
 
 
-def _put_args(
-    node: Node, facts: EncryptionFacts, path: str, source: Candidate | None, cluster: Cluster
-) -> dict[str, Any]:
+def _put_args(node: Node, facts: EncryptionFacts, path: str, source: Candidate | None, cluster: Cluster) -> PutArgs:
     """Return the arguments of EncryptionClient.put for a master. Refuses if its API server cannot be restarted."""
     refuse_if_last_keys(node, cluster)
     mode, owner = _owned(facts, source, cluster)
-    return {
-        **restart_args(node, cluster, ("kube-apiserver",)),
-        "started": ["0"],  # restart it even if the process is new: it read the old file
-        "unserved": True,
-        "file": path,
-        "mode": mode,
-        "owner": owner,
-    }
+    # "started" restarts it even if the process is new: it read the old file.
+    sh = {**restart_args(node, cluster, ("kube-apiserver",)), "started": ["0"], "unserved": True}
+    return with_sh(PutArgs(file=path, mode=mode, owner=owner), sh)
 
 
 def _owned(facts: EncryptionFacts, source: Candidate | None, cluster: Cluster) -> tuple[str, str]:
@@ -93,19 +96,19 @@ def _is_proven(finding: Finding, node: Node, cluster: Cluster) -> bool:
     return found is not None and meaning(rules_at(node, cluster)) == meaning(found.rules)
 
 
-def _synced(node: Node, args: Mapping[str, Any]) -> Node:
+def _synced(node: Node, args: SyncArgs) -> Node:
     """Predict the node's facts after it has received the proven configuration."""
     facts = encryption_of(node)
     if facts is None or facts.file is None or node.apiserver is None:
         return node
-    file = replace(facts.file, state="ok", mode=str(args["mode"]), owner=str(args["owner"]))
+    file = replace(facts.file, state="ok", mode=args["mode"], owner=args["owner"])
     rules = from_plain(Candidate, dict(args["proven"])).rules
     after = replace(facts, file=file, rules=rules, problem="", withheld="")
     started = max(node.apiserver.started, file.mtime) if node.apiserver.started else 0
     return replace(node, apiserver=replace(node.apiserver, encryption=after, started=started))
 
 
-def _plan_rewrite(node: Node, cluster: Cluster, findings: tuple[Finding, ...]) -> Planned:
+def _plan_rewrite(node: Node, cluster: Cluster, findings: tuple[Finding, ...]) -> Planned[RewriteArgs]:
     if outside := ", ".join(m.name for m in cluster.masters if m.outside):
         raise Refuse(
             f"the API servers of all control plane nodes must be restarted, but --limit excludes {outside}: "
@@ -127,7 +130,7 @@ def _plan_rewrite(node: Node, cluster: Cluster, findings: tuple[Finding, ...]) -
             masters.append(_master_args(each, proof, cluster))
         except Refuse as no:
             raise Refuse(f"{each.name}: {no.reason}", later=no.later) from None
-    args = {**peer_args(peer), "masters": masters, "places": ranges(rules, _prefix(cluster))}
+    args: RewriteArgs = {**peer_args(peer), "masters": masters, "places": ranges(rules, _prefix(cluster))}
     return Planned("re-encrypt all records in etcd with one key, and configure it on all control plane nodes", args)
 
 
@@ -166,17 +169,14 @@ def _serving(cluster: Cluster) -> Node | None:
     return None
 
 
-def _master_args(node: Node, proof: EncryptionProof, cluster: Cluster) -> dict[str, Any]:
+def _master_args(node: Node, proof: EncryptionProof, cluster: Cluster) -> PutArgs:
     """Return the arguments of the parts that run on one master. Refuses if that is impossible."""
     facts = encryption_of(node)
     if not node.reachable or facts is None or facts.file is None or node.apiserver is None:
         raise Refuse("the encryption configuration of its kube-apiserver could not be read")
     source = next((c for c in proof.candidates if c.current and c.rules), None)
-    return {
-        **_put_args(node, facts, facts.file.path, source, cluster),
-        "host": node.name,
-        "confs": node.layout.admin_confs,
-    }
+    args: PutArgs = {**_put_args(node, facts, facts.file.path, source, cluster), "host": node.name}
+    return with_sh(args, {"confs": node.layout.admin_confs})
 
 
 def _prefix(cluster: Cluster) -> str:
@@ -184,7 +184,7 @@ def _prefix(cluster: Cluster) -> str:
     return next((f.prefix for n in cluster.masters if (f := encryption_of(n)) is not None), "/registry")
 
 
-StepKind(
+StepKind[RewriteArgs](
     "encryption_rewrite",
     "apiserver_encryption",
     5,
@@ -205,7 +205,7 @@ in etcd, in a transaction that only succeeds if the record is unchanged.
 The next run continues after an interrupted one. Keys are only kept in the memory of this process.
 """,
 ).register()
-StepKind(
+StepKind[SyncArgs](
     "encryption_config_sync",
     "apiserver_encryption",
     10,

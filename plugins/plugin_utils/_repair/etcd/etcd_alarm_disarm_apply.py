@@ -10,11 +10,12 @@ from ...model import Step
 from ..step_report import Part
 from ..work import StepRefused, Work
 from .etcd_client import EtcdClient, PartFailed, did
+from .etcd_corrupt_plan import DisarmArgs
 
 __all__ = ["apply"]
 
 
-def apply(work: Work, step: Step) -> Iterator[Part]:
+def apply(work: Work, step: Step[DisarmArgs]) -> Iterator[Part]:
     """Compare the members' data, disarm the alarm through the step's peer, and wait until etcd serves reads."""
     etcd = EtcdClient(work, step.args)
     hashes = etcd.hashes(step.args["urls"], 0, etcd.db_size())
@@ -27,6 +28,6 @@ def apply(work: Work, step: Step) -> Iterator[Part]:
     if running := etcd.answering(step.args["silent"]):
         raise StepRefused("alive", f"another etcd member answers at {', '.join(running)}")
     yield did(etcd.disarm("CORRUPT"), "disarmed the CORRUPT alarm")
-    own = [str(step.args["peer_endpoint"])]
+    own = [step.args["peer_endpoint"]]
     if why := wait(30, lambda: etcd.why_unread(own)):
         raise PartFailed(f"etcd still rejects requests: {why}")

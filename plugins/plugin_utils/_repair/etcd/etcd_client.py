@@ -5,10 +5,9 @@ from __future__ import annotations
 import base64
 import json
 import re
-from collections.abc import Iterable, Iterator, Mapping, Sequence
+from collections.abc import Iterable, Iterator, Sequence
 from contextlib import contextmanager, suppress
 from dataclasses import replace
-from typing import Any
 
 from ansible.errors import AnsibleError
 
@@ -20,9 +19,10 @@ from ..._transport.answer import Answer
 from ..._transport.waiting import for_size, scaled, wait
 from ..step_report import Part
 from ..work import StepRefused, Work
+from .etcd_args import PeerArgs
 from .etcd_progress import EtcdProgress
 
-__all__ = ["CANARY", "EtcdClient", "PartFailed", "did", "snapshot", "snapshot_into"]
+__all__ = ["CANARY", "EtcdClient", "PartFailed", "connection", "did", "snapshot", "snapshot_into"]
 
 CANARY = "/kuberevive/canary"
 _LOCK = "/kuberevive/members"
@@ -38,18 +38,16 @@ class PartFailed(AnsibleError):
 
 
 class EtcdClient:
-    """Sends requests to etcd from the step's peer, with that member's certificates. args come from peer_args()."""
+    """Sends requests to etcd from the step's peer, with that member's certificates."""
 
-    def __init__(self, work: Work, args: Mapping[str, Any]) -> None:
+    def __init__(self, work: Work, args: PeerArgs) -> None:
         self.work = work
         self.args = args
-        self.peer = str(args["peer"])
+        self.peer = args["peer"]
 
     def ask(self, urls: Sequence[str], path: str, body: str = "{}", limit: int = 6) -> list[Reply]:
         """Send the same request to each URL, and return the replies in that order."""
-        wanted = ("peer_ca", "peer_cert", "peer_key")
-        values = {name: self.args[name] for name in wanted}
-        values |= {"urls": list(urls), "path": path, "body": body, "limit": str(limit)}
+        values = {**connection(self.args), "urls": list(urls), "path": path, "body": body, "limit": str(limit)}
         answer = self.work.pipe("etcd_call.sh", values, 60 + limit * len(urls), at=self.peer)
         if answer.refused:
             raise StepRefused(*answer.refused)
@@ -58,7 +56,7 @@ class EtcdClient:
 
     def ask_peer(self, path: str, body: str = "{}", limit: int = 6) -> Reply:
         """Send one request to the peer's own member."""
-        return self.ask([str(self.args["peer_endpoint"])], path, body, limit)[0]
+        return self.ask([self.args["peer_endpoint"]], path, body, limit)[0]
 
     def hashes(self, urls: Sequence[str], revision: int, size: int) -> list[Reply]:
         """Ask the members for the hash of their data up to that revision (0 for all). size is the database's, in bytes.
@@ -89,16 +87,14 @@ class EtcdClient:
 
     def progress(self) -> EtcdProgress:
         """Return a progress watcher for the start of the peer's member."""
-        return EtcdProgress(self.work, self.peer, str(self.args.get("peer_data_dir") or ""))
+        return EtcdProgress(self.work, self.peer, self.args.get("peer_data_dir", ""))
 
     def members(self) -> tuple[Member, ...]:
         """Return the peer's member list. Refuse if it cannot be read."""
         answer = self.ask_peer("/v3/cluster/member/list")
         listed = gateway.members(answer)
         if not listed:
-            raise StepRefused(
-                "no_list", f"the etcd member list could not be read on {self.peer}: {answer.error or answer.http}"
-            )
+            raise StepRefused("no_list", f"the etcd member list could not be read on {self.peer}: {answer.why}")
         return listed
 
     def reads(self, urls: Sequence[str], limit: int = 5) -> list[Reply]:
@@ -108,16 +104,16 @@ class EtcdClient:
     def why_unread(self, urls: list[str]) -> str:
         """Return why a linearizable read through the first URL fails, or ""."""
         answer = self.reads(urls)[0]
-        return "" if answer.ok else answer.error or str(answer.http)
+        return "" if answer.ok else answer.why
 
     def writes(self) -> str:
         """Write, read and delete the canary through the peer's member. Return the problem, or ""."""
         key, value = gateway.coded(CANARY), gateway.coded(self.work.store.run_id)
         put = self.ask_peer("/v3/kv/put", json.dumps({"key": key, "value": value}))
-        got = self.reads([str(self.args["peer_endpoint"])])[0]
+        got = self.reads([self.args["peer_endpoint"]])[0]
         self.ask_peer("/v3/kv/deleterange", json.dumps({"key": key}))
         if not put.ok:
-            return put.error or str(put.http)
+            return put.why
         read = [str(kv.get("value")) for kv in got.data.get("kvs") or ()]
         return "" if read == [value] else "the value that was read differs"
 
@@ -161,10 +157,7 @@ class EtcdClient:
         granted = self.ask_peer("/v3/lease/grant", json.dumps({"TTL": str(seconds)}))
         lease = str(granted.data.get("ID") or "")
         if not granted.ok or not lease:
-            return (
-                "the etcd member list could not be locked, because etcd granted no lease: "
-                f"{granted.error or granted.http}"
-            )
+            return f"the etcd member list could not be locked, because etcd granted no lease: {granted.why}"
         key, owner = gateway.coded(_LOCK), gateway.coded(f"{self.work.store.run_id} for {self.work.host}")
         body = {
             "compare": [{"key": key, "target": "CREATE", "result": "EQUAL", "create_revision": "0"}],
@@ -192,18 +185,23 @@ def _holder(answer: Reply) -> str:
     )
 
 
+def connection(args: PeerArgs) -> dict[str, object]:
+    """Return only the arguments with which a script connects to the peer's etcd."""
+    return {k: v for k, v in args.items() if k in ("peer_endpoint", "peer_ca", "peer_cert", "peer_key")}
+
+
 def did(changed: bool, *lines: str) -> Part:
     """Build the result of a successful part, with lines for the report."""
     return Part(changed, lines)
 
 
-def snapshot(work: Work, args: Mapping[str, Any]) -> Part:
-    """Save a verified etcd snapshot on the peer, or reuse one of the last ten minutes. args come from peer_args()."""
+def snapshot(work: Work, args: PeerArgs) -> Part:
+    """Save a verified etcd snapshot on the peer, or reuse one of the last ten minutes."""
     saved = work.outcome(_saved(work, args, own=work.variable(_FRESH)), f"save an etcd snapshot on {args['peer']}")
     return replace(saved, changed=False)  # a backup is no change
 
 
-def snapshot_into(work: Work, args: Mapping[str, Any], directory: str) -> str:
+def snapshot_into(work: Work, args: PeerArgs, directory: str) -> str:
     """Save a new snapshot in that directory of the peer, and return its path. Raises PartFailed."""
     answer = _saved(work, args, into=directory)
     if "snapshot" not in answer.values:
@@ -211,8 +209,7 @@ def snapshot_into(work: Work, args: Mapping[str, Any], directory: str) -> str:
     return answer.values["snapshot"]
 
 
-def _saved(work: Work, args: Mapping[str, Any], **more: str) -> Answer:
+def _saved(work: Work, args: PeerArgs, **more: str) -> Answer:
     """Run the snapshot script on the peer and return its answer."""
-    wanted = ("peer_endpoint", "peer_ca", "peer_cert", "peer_key")
-    values = {name: args[name] for name in wanted} | {"db_size": str(EtcdClient(work, args).db_size())}
-    return work.pipe("etcd_snapshot.sh", {**values, **more}, at=str(args["peer"]))
+    values = {**connection(args), "db_size": str(EtcdClient(work, args).db_size())}
+    return work.pipe("etcd_snapshot.sh", {**values, **more}, at=args["peer"])

@@ -12,14 +12,19 @@ from ..._diagnose.etcd.etcd_stale_members import gone_hosts
 from ..._inspect.etcd.etcd import EtcdFacts
 from ...model import Cluster, Finding, Node, facts_of
 from ..registry import Case, Planned, Refuse, StepKind, Undoing
-from .etcd_args import peer_args
+from .etcd_args import PeerArgs, peer_args
 
-__all__ = ["plan_disarm"]
+__all__ = ["DisarmArgs", "plan_disarm"]
 
 _CONSENT = "etcd.data_corrupt"
 
 
-def plan_disarm(node: Node, cluster: Cluster, findings: tuple[Finding, ...]) -> Planned:
+class DisarmArgs(PeerArgs):
+    urls: list[str]
+    silent: list[str]
+
+
+def plan_disarm(node: Node, cluster: Cluster, findings: tuple[Finding, ...]) -> Planned[DisarmArgs]:
     """Plan to disarm the CORRUPT alarm. Refuse unless a majority has the same data, and all others are stopped."""
     found = agreement(cluster)
     if not found.is_majority:
@@ -74,7 +79,7 @@ def _effect(node: Node, args: Mapping[str, Any]) -> Node:
     return replace(node, etcd=replace(node.etcd, linearizable=True, status=node.etcd.status.disarmed("CORRUPT")))
 
 
-StepKind(
+StepKind[DisarmArgs](
     "etcd_alarm_disarm",
     "etcd",
     4,  # before etcd_defragment: the alarm rejects a compaction, too

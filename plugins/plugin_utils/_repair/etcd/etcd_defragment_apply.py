@@ -6,7 +6,6 @@ import base64
 import json
 from collections.abc import Iterator
 from functools import partial
-from typing import Any
 
 from ..._diagnose.sizes import human
 from ..._inspect.etcd import etcd_gateway as gateway
@@ -15,15 +14,17 @@ from ..._transport.waiting import for_size, scaled, wait
 from ...model import Step
 from ..step_report import Part
 from ..work import StepRefused, Work
+from .etcd_args import PeerArgs
 from .etcd_client import EtcdClient, PartFailed, did
 from .etcd_quota import ensure_room, higher_quota
+from .etcd_space_plan import SpaceArgs
 
 __all__ = ["apply"]
 
 _LONG = 300  # seconds: a member does not answer while it is defragmented
 
 
-def apply(work: Work, step: Step) -> Iterator[Part]:
+def apply(work: Work, step: Step[SpaceArgs]) -> Iterator[Part]:
     """Compact etcd, defragment each member, disarm the alarm, and verify a write. All parts are idempotent.
 
     A member that is down is skipped: it can only be replaced when writes are accepted again.
@@ -39,11 +40,11 @@ def apply(work: Work, step: Step) -> Iterator[Part]:
     work.say("etcd", f"compacting etcd ({status.db_size >> 20} MiB), for at most {scaled(limit)} s")
     compacted = etcd.ask_peer("/v3/kv/compaction", body, limit)
     if not compacted.ok and "has been compacted" not in compacted.error:
-        raise PartFailed(f"etcd could not be compacted: {compacted.error or compacted.http}")
+        raise PartFailed(f"etcd could not be compacted: {compacted.why}")
     yield did(compacted.ok, f"compacted etcd up to revision {status.revision}")
     for member in sorted(etcd.members(), key=lambda m: m.id == status.leader):
         name, url = member.name or member.id, list(member.client_urls[:1])
-        if why := wait(10, partial(_useless, etcd, url)):
+        if why := wait(10, partial(_useless, etcd, url, step.args)):
             yield did(False, f"etcd member {name} was not defragmented, because {why}")
             continue
         if member.id in step.args["room"] and (
@@ -55,12 +56,12 @@ def apply(work: Work, step: Step) -> Iterator[Part]:
     yield from ensure_room(etcd, step.args)
 
 
-def _useless(etcd: EtcdClient, url: list[str]) -> str:
+def _useless(etcd: EtcdClient, url: list[str], args: SpaceArgs) -> str:
     """Return why defragmenting the member is not worth its downtime (only a higher quota helps), or ""."""
-    status, quota = _status(etcd, url), etcd.args.get("quota")
+    status, quota = _status(etcd, url), args.get("quota")
     if status is None or not quota or status.in_use < NEARLY_FULL * max(status.db_size, quota):
         return ""
-    if status.in_use < quota and not (etcd.args["raise"] and higher_quota(quota, status.in_use)):
+    if status.in_use < quota and not (args["raise"] and higher_quota(quota, status.in_use)):
         return ""
     etcd.disarm("NOSPACE")  # a write, as in _lacks
     return f"{human(status.in_use)} of its {human(status.db_size)} are in use"
@@ -78,7 +79,7 @@ def _lacks(etcd: EtcdClient, url: list[str], room: int) -> str:
     return f"free {human(missing)} more for the new copy of its database"
 
 
-def _defragment(etcd: EtcdClient, name: str, url: list[str], own: dict[str, Any] | None) -> Part:
+def _defragment(etcd: EtcdClient, name: str, url: list[str], own: PeerArgs | None) -> Part:
     """Defragment one member. own is peer_args() of its node, or None if that is uninspected or outside --limit."""
     status = _status(etcd, url)
     if status is None:
@@ -87,17 +88,17 @@ def _defragment(etcd: EtcdClient, name: str, url: list[str], own: dict[str, Any]
     etcd.work.say("etcd", f"defragmenting etcd member {name} ({before} MiB)")
     if own is None:
         (answer,) = etcd.ask(url, "/v3/maintenance/defragment", limit=for_size(_LONG, size))
-        why = "" if answer.ok else answer.error or str(answer.http)
+        why = "" if answer.ok else answer.why
     else:
         said = etcd.work.pipe("etcd_defragment.sh", {**own, "bytes": size}, at=own["peer"])
         part = etcd.work.outcome(said, f"on {own['peer']}")
         why, lines = part.failed or _why_not(said.values), part.lines
     if why:
         raise PartFailed(f"etcd member {name} could not be defragmented: {why}")
-    after = _size(etcd, url)
+    after = _status(etcd, url)
     if after is None:
         raise PartFailed(f"etcd member {name} does not answer after it was defragmented: the others were left alone")
-    return did(True, f"defragmented etcd member {name}: {before} MiB, now {after} MiB", *lines)
+    return did(True, f"defragmented etcd member {name}: {before} MiB, now {after.db_size >> 20} MiB", *lines)
 
 
 def _why_not(values: dict[str, str]) -> str:
@@ -107,13 +108,7 @@ def _why_not(values: dict[str, str]) -> str:
         return ""
     if values.get("restarted"):
         return "its process has ended meanwhile: see its log, and whether it has run out of memory or was restarted"
-    return values.get("stalled") or answer.error or str(answer.http)
-
-
-def _size(etcd: EtcdClient, url: list[str]) -> int | None:
-    """Return the size of the member's database in MiB, or None if the member does not answer."""
-    status = _status(etcd, url)
-    return status.db_size >> 20 if status is not None else None
+    return values.get("stalled") or answer.why
 
 
 def _status(etcd: EtcdClient, url: list[str]) -> gateway.Status | None:

@@ -10,24 +10,27 @@ from ..._inspect.etcd.etcd import EtcdFacts
 from ..._inspect.etcd.etcd_log import Blocked
 from ...model import Cluster, Finding, Node, facts_of
 from ..kubelet.kubelet_start_plan import plan_own_start
-from ..registry import Planned, Restarts, StepKind, Undoing
+from ..registry import Conditions, Planned, Restarts, StepKind, Undoing
 from .etcd_start import unheld_of_etcd
 
 __all__: list[str] = []
 
 
-def _plan(node: Node, cluster: Cluster, findings: tuple[Finding, ...]) -> Planned:
+class _OwnerArgs(Conditions):
+    restart: bool
+
+
+def _plan(node: Node, cluster: Cluster, findings: tuple[Finding, ...]) -> Planned[_OwnerArgs]:
     facts = facts_of(node, EtcdFacts)
-    args = {"data_dir": facts.data_dir, "wal_dir": facts.wal_dir, "user": facts.blocked.user, "unit": facts.unit}
-    args["unheld"] = unheld_of_etcd(node, cluster)  # also without a restart: etcd is tried again and again
+    sh = {"data_dir": facts.data_dir, "wal_dir": facts.wal_dir, "user": facts.blocked.user, "unit": facts.unit}
+    unheld = unheld_of_etcd(node, cluster)  # also without a restart: etcd is tried again and again
     kubelet = node.kubelet
     restart = not facts.unit and kubelet is not None and kubelet.healthy
     if restart:
         plan_own_start(node, cluster, ())
-    args["healthz"] = kubelet.healthz_at if restart and kubelet is not None else ""
-    return Planned(
-        f"give {facts.data_dir} to user {facts.blocked.user}, as whom etcd runs", {**args, "restart": restart}
-    )
+    sh["healthz"] = kubelet.healthz_at if restart and kubelet is not None else ""
+    title = f"give {facts.data_dir} to user {facts.blocked.user}, as whom etcd runs"
+    return Planned(title, {"restart": restart, "unheld": unheld}, sh=sh)
 
 
 def _effect(node: Node, args: Mapping[str, Any]) -> Node:
@@ -35,7 +38,7 @@ def _effect(node: Node, args: Mapping[str, Any]) -> Node:
     return replace(node, etcd=replace(facts, blocked=Blocked(user=facts.blocked.user), log_tail=(), log_previous=()))
 
 
-StepKind(
+StepKind[_OwnerArgs](
     "etcd_data_owner",
     "etcd",
     6,

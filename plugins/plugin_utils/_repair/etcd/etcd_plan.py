@@ -2,9 +2,9 @@
 
 from __future__ import annotations
 
-from collections.abc import Mapping
 from dataclasses import replace
-from typing import Any, Literal
+from posixpath import basename
+from typing import Literal
 
 from ..._diagnose.etcd import etcd_membership as view
 from ..._diagnose.etcd.etcd_log import inconsistent_consent
@@ -18,9 +18,11 @@ from ..._diagnose.rbac.rbac import started_empty
 from ..._inspect.host.units import HOLD
 from ...model import Cluster, Finding, Node
 from ..registry import Case, Planned, Refuse, Restarts, StepKind, Undoing, Visits
-from .etcd_args import MEMBER_SCRIPTS, member_of, own_args, peer_args
+from .etcd_args import MEMBER_SCRIPTS, MemberArgs, OwnArgs, member_args, member_of, own_args
 
 __all__ = [
+    "HoldArgs",
+    "ReplaceMemberArgs",
     "plan_hold",
     "quorum_peer",
     "unusable_certificate",
@@ -31,10 +33,20 @@ _SNAPSHOTS = "/var/lib/kuberevive"
 _ROOM = 64 * 1024  # bytes for a directory, a note and a renamed file
 
 
-def _why(node: Node, cluster: Cluster) -> dict[str, Any]:
+class HoldArgs(OwnArgs):
+    why: str
+    do: str
+
+
+class ReplaceMemberArgs(MemberArgs):
+    peers: list[str]
+    cannot_join: str
+
+
+def _why(node: Node, cluster: Cluster) -> str:
     """Return the evidence that a hold saves, because the member's log and answers are lost with its process."""
     seen = view.condition(node, cluster)
-    return {"why": f"{seen.state} {' '.join(seen.evidence).strip()[:500]}"} if seen.state in view.LOST else {"why": ""}
+    return f"{seen.state} {' '.join(seen.evidence).strip()[:500]}" if seen.state in view.LOST else ""
 
 
 def _peer(node: Node, cluster: Cluster) -> Node | None:
@@ -62,7 +74,7 @@ def quorum_peer(node: Node, cluster: Cluster) -> Node:
     return peer
 
 
-def _plan_replace(node: Node, cluster: Cluster, findings: tuple[Finding, ...]) -> Planned:
+def _plan_replace(node: Node, cluster: Cluster, findings: tuple[Finding, ...]) -> Planned[ReplaceMemberArgs]:
     if started_empty(cluster):
         raise Refuse(
             "the other etcd members belong to a new, empty cluster (etcd.cluster_empty): restore its data first"
@@ -103,12 +115,14 @@ def _plan_replace(node: Node, cluster: Cluster, findings: tuple[Finding, ...]) -
     title = f"replace the etcd member of {node.name} through the member on {peer.name}"
     if facts.db_revision and (status := member_of(peer).status):
         title += f" (revision {facts.db_revision} by revision {status.revision})"
-    args = {**own_args(node), **_why(node, cluster), **peer_args(peer), "lost": [node.name, *others_lost]}
     listed = view.entry_of(member_of(node).peer_urls, member_of(peer).members)
-    args["entry"] = listed.id if listed else ""
-    args["peers"] = image_donors(node, cluster)
-    # Not refused here, because an earlier phase usually repairs it.
-    args["cannot_join"] = unusable_certificate(node, cluster, "etcd-peer")
+    args: ReplaceMemberArgs = {
+        **member_args(node, peer),
+        "entry": listed.id if listed else "",
+        "peers": image_donors(node, cluster),
+        # Not refused here, because an earlier phase usually repairs it.
+        "cannot_join": unusable_certificate(node, cluster, "etcd-peer"),
+    }
     if view.condition(node, cluster).state in view.LOST:
         # if it has lost its data again since it was re-added, it is re-added once more, with a new ID
         args["readd"] = ""
@@ -119,7 +133,7 @@ def _plan_replace(node: Node, cluster: Cluster, findings: tuple[Finding, ...]) -
             "revision": facts.db_revision,
             "consent": code,
         }
-    return Planned(title, args)
+    return Planned(title, args, sh={"why": _why(node, cluster), "lost": [node.name, *others_lost]})
 
 
 def unusable_certificate(node: Node, cluster: Cluster, name: Literal["etcd-peer", "etcd-server"]) -> str:
@@ -164,7 +178,7 @@ def _may_lose(finding: Finding, node: Node, cluster: Cluster) -> bool:
     return not seen.disposable and not seen.differs
 
 
-def plan_hold(node: Node, cluster: Cluster, findings: tuple[Finding, ...]) -> Planned:
+def plan_hold(node: Node, cluster: Cluster, findings: tuple[Finding, ...]) -> Planned[HoldArgs]:
     """Plan to keep the node's etcd, and the API server that depends on it, from starting."""
     if any(finding.code == "etcd.data_inconsistent" for finding in findings):
         raise Refuse(
@@ -180,7 +194,7 @@ def plan_hold(node: Node, cluster: Cluster, findings: tuple[Finding, ...]) -> Pl
     # Even if the member cannot be replaced: with an empty directory, a first member would start a new cluster. Another
     # member would be filled by a survivor and form a quorum with it, without the data that only lost or unreachable
     # members had committed.
-    args = {**own_args(node), **_why(node, cluster), "do": "hold"}
+    args: HoldArgs = {**own_args(node), "why": _why(node, cluster), "do": "hold"}
     api = " and kube-apiserver" if args["apiserver_manifest"] or args["apiserver_unit"] else ""
     return Planned(f"keep etcd{api} on {node.name} from starting until its member is replaced", args)
 
@@ -192,12 +206,12 @@ def _full(node: Node, directory: str) -> str:
     return disk.mount if disk is not None and (disk.free < _ROOM or (disk.inodes and not disk.inodes_free)) else ""
 
 
-def _held(node: Node, args: Mapping[str, Any]) -> Node:
+def _held(node: Node, args: HoldArgs) -> Node:
     """Predict the node's facts after a hold."""
     facts = member_of(node)
-    held = str(args["held_dir"])
-    manifest = replace(facts.manifest, path=f"{held}/{_base(args['manifest'])}") if facts.manifest else None
-    apiserver = f"{held}/{_base(args['apiserver_manifest'])}" if args.get("apiserver_manifest") else ""
+    held = args["held_dir"]
+    manifest = replace(facts.manifest, path=f"{held}/{basename(args['manifest'])}") if facts.manifest else None
+    apiserver = f"{held}/{basename(args['apiserver_manifest'])}" if args.get("apiserver_manifest") else ""
     after = replace(
         facts,
         manifest=manifest,
@@ -208,34 +222,29 @@ def _held(node: Node, args: Mapping[str, Any]) -> Node:
         status=None,
         linearizable=None,
     )
-    state, __, line = str(args.get("why", "")).partition(" ")
+    state, __, line = args["why"].partition(" ")
     return replace(node, etcd=replace(after, held_state=state, held_line=line))
 
 
-def _base(path: Any) -> str:
-    """Return the last component of the path."""
-    return str(path).rpartition("/")[2]
-
-
-def _released(node: Node, args: Mapping[str, Any]) -> Node:
+def _released(node: Node, args: OwnArgs) -> Node:
     """Predict the node's facts after its member was allowed to start again."""
     facts = member_of(node)
-    manifest = replace(facts.manifest, path=str(args["manifest"])) if facts.manifest else None
-    home = str(args.get("apiserver_manifest") or facts.apiserver_manifest)
+    manifest = replace(facts.manifest, path=args["manifest"]) if facts.manifest else None
+    home = args["apiserver_manifest"] or facts.apiserver_manifest
     after = replace(
         facts, manifest=manifest, manifest_held="", apiserver_held="", apiserver_manifest=home, held_state=""
     )
     return replace(node, etcd=after)
 
 
-def with_new_data(node: Node, args: Mapping[str, Any]) -> Node:
+def with_new_data(node: Node, args: OwnArgs) -> Node:
     """Predict the node's facts after a replacement or restore: the member reads, and its old log is obsolete."""
     node = _released(node, args)
     after = replace(member_of(node), readd="", log_tail=(), log_previous=(), status=None, members=(), linearizable=True)
     return replace(node, etcd=after)
 
 
-def _plan_release(node: Node, cluster: Cluster, findings: tuple[Finding, ...]) -> Planned:
+def _plan_release(node: Node, cluster: Cluster, findings: tuple[Finding, ...]) -> Planned[OwnArgs]:
     """Plan to let a held member start again.
 
     Refuse beside a cluster of one, which an interrupted restore may have left: the held members would form a second
@@ -255,7 +264,7 @@ def _plan_release(node: Node, cluster: Cluster, findings: tuple[Finding, ...]) -
         )
     title = f"let etcd and kube-apiserver on {node.name} start again, because the etcd data is usable"
     unheld = " ".join(view.fillable(node, cluster))
-    return Planned(title, {**own_args(node), "do": "release", "unheld": unheld})
+    return Planned(title, {**own_args(node), "unheld": unheld}, sh={"do": "release"})
 
 
 def _good_after_all(finding: Finding, node: Node, cluster: Cluster) -> bool:
@@ -264,7 +273,7 @@ def _good_after_all(finding: Finding, node: Node, cluster: Cluster) -> bool:
 
 
 # Two components are stopped; systemd or the kubelet may be slow to start them.
-StepKind(
+StepKind[HoldArgs](
     "etcd_hold",
     "etcd_hold",
     10,
@@ -287,7 +296,7 @@ Otherwise, a first member without data would start as a new, empty cluster, and 
 keep the kubelet from starting etcd.
 """,
 ).register()
-StepKind(
+StepKind[OwnArgs](
     "etcd_release",
     "etcd",
     10,
@@ -307,7 +316,7 @@ Only planned if the data of the member is usable after all, for example because 
 meantime.
 """,
 ).register()
-StepKind(
+StepKind[ReplaceMemberArgs](
     "etcd_member_replace",
     "etcd",
     20,

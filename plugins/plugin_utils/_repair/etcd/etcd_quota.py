@@ -2,9 +2,8 @@
 
 from __future__ import annotations
 
-from collections.abc import Iterator, Mapping, Sequence
+from collections.abc import Iterator, Sequence
 from functools import partial
-from typing import Any
 
 from ..._diagnose.sizes import human
 from ..._inspect.etcd import etcd_gateway as gateway
@@ -12,6 +11,7 @@ from ..._inspect.etcd.etcd_content import NEARLY_FULL
 from ..._transport.waiting import wait
 from ..step_report import Part
 from .etcd_client import EtcdClient, PartFailed, did
+from .etcd_space_plan import MemberManifest, SpaceArgs
 
 __all__ = ["ensure_room", "higher_quota"]
 
@@ -25,11 +25,8 @@ def higher_quota(quota: int, size: int) -> int:
     return next((each for each in _QUOTAS if each > quota and size < NEARLY_FULL * each), 0)
 
 
-def ensure_room(etcd: EtcdClient, args: Mapping[str, Any]) -> Iterator[Part]:
-    """Verify after a compaction that etcd accepts writes and has room; if not, raise the quota or report that.
-
-    args: quota (bytes), largest (the largest resource), raise (whether that is allowed), manifests.
-    """
+def ensure_room(etcd: EtcdClient, args: SpaceArgs) -> Iterator[Part]:
+    """Verify after a compaction that etcd accepts writes and has room; if not, raise the quota or report that."""
     rejected = etcd.writes()
     status = gateway.status(etcd.ask_peer("/v3/maintenance/status", limit=_LONG))
     size = status.in_use or status.db_size if status is not None else 0
@@ -49,12 +46,9 @@ def ensure_room(etcd: EtcdClient, args: Mapping[str, Any]) -> Iterator[Part]:
         yield did(False, full)
 
 
-def _raise(etcd: EtcdClient, manifests: list[Any], quota: int, leader: str) -> Iterator[Part]:
-    """Raise the quota of one member at a time, the leader last, and only while all members answer.
-
-    manifests has the path, peer URLs and peer_args() of each member.
-    """
-    places = {url: (path, EtcdClient(etcd.work, args)) for path, urls, args in manifests for url in urls}
+def _raise(etcd: EtcdClient, manifests: list[MemberManifest], quota: int, leader: str) -> Iterator[Part]:
+    """Raise the quota of one member at a time, the leader last, and only while all members answer."""
+    places = {url: (path, EtcdClient(etcd.work, peer)) for path, urls, peer in manifests for url in urls}
     found: list[tuple[str, str, EtcdClient]] = []
     for member in sorted(etcd.members(), key=lambda m: m.id == leader):
         place = next((places[url] for url in member.peer_urls if url in places), None)
@@ -95,9 +89,9 @@ def _silent(members: Sequence[tuple[str, str, EtcdClient]]) -> str:
     Each is asked on its own node, because a client URL may be that of a load balancer.
     """
     for member, __, own in members:
-        (answer,) = own.reads([str(own.args["peer_endpoint"])])
+        (answer,) = own.reads([own.args["peer_endpoint"]])
         if not answer.ok:
-            return f"{own.peer}: {answer.error or answer.http}"
+            return f"{own.peer}: {answer.why}"
         if (other := gateway.answered_by(answer)) != member:
             return f"{own.peer}: member {other} answers instead of {member}"
     return ""

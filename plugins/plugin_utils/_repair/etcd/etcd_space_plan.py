@@ -2,9 +2,9 @@
 
 from __future__ import annotations
 
-from collections.abc import Mapping
+from collections.abc import Mapping, Sequence
 from dataclasses import replace
-from typing import Any
+from typing import Any, TypedDict
 
 from ..._diagnose.etcd.etcd_access import no_reference
 from ..._diagnose.etcd.etcd_corruption import agreement, alarmed
@@ -13,16 +13,27 @@ from ..._diagnose.host.file_systems import disk_with
 from ..._diagnose.sizes import human
 from ...model import Cluster, Finding, Node
 from ..registry import Planned, Refuse, Restarts, StepKind, Undoing
-from .etcd_args import peer_args
+from .etcd_args import PeerArgs, peer_args
 from .etcd_corrupt_plan import plan_disarm
 
-__all__: list[str] = []
+__all__ = ["MemberManifest", "SpaceArgs"]
 
 _RAISE = "etcd.quota_raise"
 _SPARE = 64 << 20  # bytes that must stay free on the disk while both the old and the new file exist
+# The path of the manifest, the peer URLs and the host of a member.
+MemberManifest = tuple[str, Sequence[str], PeerArgs]
+_MayRaise = TypedDict("_MayRaise", {"raise": bool})
 
 
-def _plan(node: Node, cluster: Cluster, findings: tuple[Finding, ...]) -> Planned:
+class SpaceArgs(PeerArgs, _MayRaise):
+    room: dict[str, int]
+    members: dict[str, PeerArgs]
+    quota: int
+    manifests: list[MemberManifest]
+    largest: str
+
+
+def _plan(node: Node, cluster: Cluster, findings: tuple[Finding, ...]) -> Planned[SpaceArgs]:
     readers = _readers(node, cluster)
     if not readers:
         raise Refuse(no_reference(cluster))
@@ -40,7 +51,7 @@ def _plan(node: Node, cluster: Cluster, findings: tuple[Finding, ...]) -> Planne
         raise Refuse("the quota of etcd is nearly full: delete objects, or raise the quota?", _RAISE)
     known = [(each, each.etcd) for each in cluster.etcd_hosts if each.etcd is not None]
     largest = next((facts.resources[0] for __, facts in known if facts.resources), None)
-    args = {
+    args: SpaceArgs = {
         **peer_args(readers[0]),
         "room": room,
         "members": {  # on whose nodes the kubelet may be suspended
@@ -51,7 +62,7 @@ def _plan(node: Node, cluster: Cluster, findings: tuple[Finding, ...]) -> Planne
         "raise": _RAISE in cluster.allow,
         "quota": min((facts.quota for __, facts in known if facts.status is not None), default=0),
         "manifests": [
-            [facts.manifest.path, facts.peer_urls, peer_args(each)] for each, facts in known if facts.manifest
+            (facts.manifest.path, facts.peer_urls, peer_args(each)) for each, facts in known if facts.manifest
         ],
         "largest": f"{largest.path} ({human(largest.size)})" if largest else "",
     }
@@ -81,7 +92,7 @@ def _effect(node: Node, args: Mapping[str, Any]) -> Node:
     return replace(node, etcd=replace(node.etcd, status=node.etcd.status.disarmed("NOSPACE")))
 
 
-StepKind(
+StepKind[SpaceArgs](
     "etcd_defragment",
     "etcd",
     5,

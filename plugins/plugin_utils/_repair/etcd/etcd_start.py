@@ -2,6 +2,8 @@
 
 from __future__ import annotations
 
+from typing import TypedDict
+
 from ..._diagnose.backoff import etcd_overdue
 from ..._diagnose.etcd import etcd_membership as view
 from ..._diagnose.node_gates import exclusion
@@ -10,7 +12,15 @@ from ..registry import Refuse
 from .etcd_args import member_of
 from .etcd_plan import plan_hold
 
-__all__ = ["start_args", "start_problem", "unheld", "unheld_of_etcd", "unheld_of_kubelet"]
+__all__ = ["StartArgs", "start_args", "start_problem", "unheld", "unheld_of_etcd", "unheld_of_kubelet"]
+
+
+class StartArgs(TypedDict):
+    etcd_manifest: str
+    etcd_wal: str
+    etcd_lost: str
+    etcd_loose: str
+    etcd_overdue: str
 
 
 def start_problem(node: Node, cluster: Cluster) -> str:
@@ -34,7 +44,7 @@ def start_problem(node: Node, cluster: Cluster) -> str:
     return ""
 
 
-def start_args(node: Node, cluster: Cluster) -> dict[str, str]:
+def start_args(node: Node, cluster: Cluster) -> StartArgs:
     """Return the arguments with which the script that starts the kubelet checks etcd again.
 
     The lost members must be held by then, but are not yet when the step is planned.

@@ -2,27 +2,30 @@
 
 from __future__ import annotations
 
-from collections.abc import Mapping
 from dataclasses import replace
-from typing import Any
+from typing import TypedDict
 
 from ..._diagnose.nodes.node_names import certified_names
 from ..._inspect.kubelet.kubelet import KubeletFacts
 from ...model import Cluster, Finding, Node, facts_of
 from ..registry import Planned
 
-__all__ = ["effect_host_name", "plan_host_name"]
+__all__ = ["HostNameArgs", "effect_host_name", "plan_host_name"]
 
 
-def plan_host_name(node: Node, cluster: Cluster, findings: tuple[Finding, ...]) -> Planned:
+class HostNameArgs(TypedDict):
+    name: str
+
+
+def plan_host_name(node: Node, cluster: Cluster, findings: tuple[Finding, ...]) -> Planned[HostNameArgs]:
     """Plan to restore the host name in the kubelet's certificate. The check has ruled out another owner."""
     name = certified_names(facts_of(node, KubeletFacts))[0]
     return Planned(f"restore the host name {name}", {"name": name})
 
 
-def effect_host_name(node: Node, args: Mapping[str, Any]) -> Node:
+def effect_host_name(node: Node, args: HostNameArgs) -> Node:
     """Predict the node with its host name restored."""
-    name = str(args["name"])
+    name = args["name"]
     kubelet = facts_of(node, KubeletFacts)
     sources = tuple(f"hostname={name}" if s.startswith("hostname=") else s for s in kubelet.name_sources)
     host = replace(node.host, hostname=name) if node.host is not None else None

@@ -2,9 +2,9 @@
 
 from __future__ import annotations
 
-from collections.abc import Iterator, Mapping
+from collections.abc import Iterator
 from dataclasses import replace
-from typing import Any
+from typing import Any, TypedDict
 
 from ..._diagnose.controllers.leases import kubelet_version
 from ..._diagnose.edits.named import named_in
@@ -20,9 +20,12 @@ from ..._inspect.text.kubeconfig import Kubeconfig, read_kubeconfig
 from ...model import Cluster, Finding, Node, facts_of, once
 from ..apiserver.apiserver_plan import loopback, own_url, same_host
 from ..edits.hand_written import CONSENT, need_consent
+from ..etcd.etcd_start import StartArgs
 from ..registry import Planned, Refuse
 
 __all__ = [
+    "KubeconfigArgs",
+    "KubeletConfigArgs",
     "effect_config",
     "effect_kubeconfig",
     "effect_start",
@@ -37,7 +40,12 @@ _PER_HOST = ("providerID", "address", "staticPodURLHeader")
 # kubelet_kubeconfig
 
 
-def plan_kubeconfig(node: Node, cluster: Cluster, findings: tuple[Finding, ...]) -> Planned:
+class KubeconfigArgs(TypedDict):
+    path: str
+    server: str
+
+
+def plan_kubeconfig(node: Node, cluster: Cluster, findings: tuple[Finding, ...]) -> Planned[KubeconfigArgs]:
     """Plan to recreate kubelet.conf with the cluster entry of a peer and the client certificate of this node."""
     kubelet = facts_of(node, KubeletFacts)
     name, why = name_to_sign(node, cluster)
@@ -46,16 +54,17 @@ def plan_kubeconfig(node: Node, cluster: Cluster, findings: tuple[Finding, ...])
     path = kubelet.kubeconfig.path if kubelet.kubeconfig else node.layout.kubelet_conf
     for source, server, authority in _cluster_entries(node, cluster):
         if server and authority:
-            args = {
-                "path": path,
-                "server": server,
+            args: KubeconfigArgs = {"path": path, "server": server}
+            sh = {
                 "ca_data": authority,
                 "ca_file": kubelet.ca.path if kubelet.ca else "",
                 "node_name": name,
                 "pem": kubelet.current_pem,
                 "may_replace": CONSENT in cluster.allow,
             }
-            return Planned(f"recreate {path} with the server and CA of {source} and this node's certificate", args)
+            return Planned(
+                f"recreate {path} with the server and CA of {source} and this node's certificate", args, sh=sh
+            )
     raise Refuse("no other node has a kubelet kubeconfig to copy the server and CA from")
 
 
@@ -124,15 +133,15 @@ def _has_api(api: ApiserverFacts) -> bool:
     return here and bool(api.address) and not api.address.startswith("127.") and api.address != "::1"
 
 
-def effect_kubeconfig(node: Node, args: Mapping[str, Any]) -> Node:
+def effect_kubeconfig(node: Node, args: KubeconfigArgs) -> Node:
     """Predict the node with a kubelet.conf that refers to its own certificate."""
     kubelet = facts_of(node, KubeletFacts)
-    fact = replace(kubelet.kubeconfig or FileFact(str(args.get("path", "")), "missing"), state="ok")
+    fact = replace(kubelet.kubeconfig or FileFact(args["path"], "missing"), state="ok")
     changed = replace(
         kubelet,
         kubeconfig=fact,
         kubeconfig_problem="",
-        kubeconfig_server=str(args.get("server", "")),
+        kubeconfig_server=args["server"],
         kubeconfig_cert=kubelet.current_pem,
     )
     return replace(node, kubelet=changed)
@@ -141,7 +150,12 @@ def effect_kubeconfig(node: Node, args: Mapping[str, Any]) -> Node:
 # kubelet_config
 
 
-def plan_config(node: Node, cluster: Cluster, findings: tuple[Finding, ...]) -> Planned:
+class KubeletConfigArgs(TypedDict):
+    path: str
+    content: str
+
+
+def plan_config(node: Node, cluster: Cluster, findings: tuple[Finding, ...]) -> Planned[KubeletConfigArgs]:
     """Plan to copy config.yaml from a peer of the same version that has no host-specific settings."""
     kubelet = facts_of(node, KubeletFacts)
     path = kubelet.config.path if kubelet.config else "/var/lib/kubelet/config.yaml"
@@ -161,9 +175,10 @@ def plan_config(node: Node, cluster: Cluster, findings: tuple[Finding, ...]) -> 
         needs, resolver = facts_of(peer, KubeletFacts).needs, _settings(cluster, peer.name).get("resolvConf")
         is_unused = bool(needs.resolver) and (needs.resolver != resolver or needs.resolver_state != "ok")
         named = [each for each in named_in(content) if not (is_unused and each == resolver)]
-        args = {"path": path, "content": content, "last": last, "rejected": rejected, "peer": peer.name, "named": named}
+        args: KubeletConfigArgs = {"path": path, "content": content}
+        sh = {"last": last, "rejected": rejected, "peer": peer.name, "named": named}
         return Planned(
-            f"restore {path} from {peer.name}", args, need_consent(cluster, own, content, f"that of {peer.name}")
+            f"restore {path} from {peer.name}", args, need_consent(cluster, own, content, f"that of {peer.name}"), sh=sh
         )
     why = "; ".join(f"{briefly(names)}: {reason}" for reason, names in reasons.items())
     raise Refuse(f"no other node has a kubelet configuration that can be copied{f': {why}' if why else ''}")
@@ -200,17 +215,17 @@ def _why_not_copyable(node: Node, peer: Node, cluster: Cluster) -> str:
     return ""
 
 
-def effect_config(node: Node, args: Mapping[str, Any]) -> Node:
+def effect_config(node: Node, args: KubeletConfigArgs) -> Node:
     """Predict the node with a valid config.yaml."""
     kubelet = facts_of(node, KubeletFacts)
-    fact = FileFact(str(args.get("path", "")), "ok", content=str(args.get("content", "")))
+    fact = FileFact(args["path"], "ok", content=args["content"])
     return replace(node, kubelet=replace(kubelet, config=fact, config_kind_ok=True))
 
 
 # kubelet_start
 
 
-def effect_start(node: Node, args: Mapping[str, Any]) -> Node:
+def effect_start(node: Node, args: StartArgs) -> Node:
     """Predict the node with its kubelet running and enabled."""
     kubelet = replace(
         facts_of(node, KubeletFacts), running=True, healthz="ok", active="active", enabled="enabled", log_tail=()

@@ -2,14 +2,12 @@
 
 from __future__ import annotations
 
-from collections.abc import Mapping
 from dataclasses import replace
-from typing import Any
 
 from ..._inspect.kubelet.kubelet import Checkpoint, KubeletFacts, settings_in
 from ..._inspect.kubelet.kubelet_state import OUTDATED
 from ...model import Cluster, Finding, Node, facts_of
-from ..registry import Planned, Refuse
+from ..registry import PathsArgs, Planned, Refuse
 from .kubelet import plan_config
 
 __all__ = ["effect_checkpoint", "plan_checkpoint"]
@@ -18,7 +16,7 @@ __all__ = ["effect_checkpoint", "plan_checkpoint"]
 _CONSENT = "kubelet.checkpoint_broken"
 
 
-def plan_checkpoint(node: Node, cluster: Cluster, findings: tuple[Finding, ...]) -> Planned:
+def plan_checkpoint(node: Node, cluster: Cluster, findings: tuple[Finding, ...]) -> Planned[PathsArgs]:
     """Plan to move damaged state files away, which the kubelet recreates. Losing data of pods needs consent."""
     kubelet = facts_of(node, KubeletFacts)
     broken = [c for c in kubelet.checkpoints if c.problem]
@@ -65,10 +63,10 @@ def _policy(kind: str, node: Node, cluster: Cluster) -> str | None:
         coming = plan_config(node, cluster, ())
     except Refuse:
         return None
-    return str(settings_in(str(coming.args["content"])).get(f"{kind}ManagerPolicy") or "none")
+    return str(settings_in(coming.args["content"]).get(f"{kind}ManagerPolicy") or "none")
 
 
-def effect_checkpoint(node: Node, args: Mapping[str, Any]) -> Node:
+def effect_checkpoint(node: Node, args: PathsArgs) -> Node:
     """Predict the node without the damaged state files."""
     kubelet = facts_of(node, KubeletFacts)
     gone = set(args.get("paths") or ())

@@ -14,9 +14,9 @@ from ..._diagnose.nodes.node_names import certified_names, name_to_sign
 from ..._inspect.kubelet.kubelet import KubeletFacts
 from ..._inspect.rbac.rbac_defaults import minor_of
 from ...model import Cluster, Finding, Node, facts_of
-from ..registry import Planned, Refuse
+from ..registry import Conditions, Planned, Refuse
 
-__all__ = ["adapted", "effect_flags_file", "plan_flags_file"]
+__all__ = ["FlagsFileArgs", "adapted", "effect_flags_file", "plan_flags_file"]
 
 _ASKED = 3  # other nodes
 _LINE = re.compile(r'KUBELET_KUBEADM_ARGS="([^"\n]*)"\s*')
@@ -27,7 +27,15 @@ _COMMON = frozenset(
 _BY_HAND = "write it manually, with the file of another node as an example"
 
 
-def plan_flags_file(node: Node, cluster: Cluster, findings: tuple[Finding, ...]) -> Planned:
+class FlagsFileArgs(Conditions):
+    path: str
+    peers: list[str]
+    name: str
+    addresses: list[str]
+    override: bool
+
+
+def plan_flags_file(node: Node, cluster: Cluster, findings: tuple[Finding, ...]) -> Planned[FlagsFileArgs]:
     """Plan to recreate kubeadm-flags.env from peers with the same version and runtime, preferably of the same role."""
     kubelet = facts_of(node, KubeletFacts)
     name, why = name_to_sign(_as_certified(node), cluster)
@@ -39,13 +47,13 @@ def plan_flags_file(node: Node, cluster: Cluster, findings: tuple[Finding, ...])
     if not peers:
         raise Refuse(f"no other node with this version and container runtime has {kubelet.flags_env.path}: {_BY_HAND}")
     own = [a for on, a in kubelet.addresses if a not in kubelet.floating and not on.startswith(POD_INTERFACES)]
-    args: dict[str, Any] = {
+    args: FlagsFileArgs = {
         "path": kubelet.flags_env.path,
         "peers": [n.name for n in peers[:_ASKED]],
         "name": name,
         "addresses": own,
+        "override": kubelet.hostname not in ("", name),
     }
-    args["override"] = kubelet.hostname not in ("", name)
     return Planned(f"recreate {kubelet.flags_env.path} from those of the other nodes", args)
 
 

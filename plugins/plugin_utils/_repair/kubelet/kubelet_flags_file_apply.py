@@ -10,12 +10,12 @@ from ..registry import Refuse
 from ..step_report import Part
 from ..transfer.named import need_named
 from ..work import StepRefused, Work
-from .kubelet_flags_file import adapted
+from .kubelet_flags_file import FlagsFileArgs, adapted
 
 __all__ = ["apply"]
 
 
-def apply(work: Work, step: Step) -> Iterator[Part]:
+def apply(work: Work, step: Step[FlagsFileArgs]) -> Iterator[Part]:
     """Write the flags file if those of the peers differ only in names and addresses.
 
     They are fetched like keys, because a flag may be a secret.
@@ -32,10 +32,5 @@ def apply(work: Work, step: Step) -> Iterator[Part]:
         raise StepRefused("no_source", f"{path} differs between {', '.join(peers)}: copy the right one manually")
     content = texts.pop()
     need_named(work, path, content, peers[0])
-    yield work.outcome(
-        work.pipe(
-            "kubelet_lib.sh kubelet_flags_file.sh",
-            {"path": path, "keeps_kubelet": step.args.get("keeps_kubelet"), "content": content},
-        ),
-        step.title,
-    )
+    args = {"path": path, "keeps_kubelet": step.args.get("keeps_kubelet"), "content": content}
+    yield work.outcome(work.pipe("kubelet_lib.sh kubelet_flags_file.sh", args), step.title)

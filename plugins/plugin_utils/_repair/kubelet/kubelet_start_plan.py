@@ -2,7 +2,6 @@
 
 from __future__ import annotations
 
-from collections.abc import Callable, Mapping
 from dataclasses import replace
 from typing import Any
 
@@ -14,24 +13,16 @@ from ..._diagnose.nodes.node_names import may_be_taken, reported_names
 from ..._diagnose.pods.pod_needs import damaged_units, is_local_unit
 from ..._diagnose.runtime.runtime_data import corruption
 from ..._inspect.kubelet.kubelet import KubeletFacts
-from ...model import LAYERS, Cluster, Finding, Node, facts_of
+from ...model import LAYERS, Args_co, Cluster, Finding, Node, facts_of
 from ..apiserver.apiserver_plan import loopback
-from ..etcd.etcd_start import start_args, start_problem, unheld
-from ..registry import (
-    Case,
-    Plan,
-    Planned,
-    Refuse,
-    Restarts,
-    StepKind,
-    Undoing,
-    critical,
-    guarded,
-)
+from ..etcd.etcd_start import StartArgs, start_args, start_problem, unheld
+from ..registry import Case, PathsArgs, Plan, Planned, Refuse, Restarts, StepKind, Undoing, critical, guarded
 from ..runtime.runtime_plan import plan_database
-from .certificates.kubelet_credential import effect_credential, plan_credential
-from .host_name import effect_host_name, plan_host_name
+from .certificates.kubelet_credential import CredentialArgs, effect_credential, plan_credential
+from .host_name import HostNameArgs, effect_host_name, plan_host_name
 from .kubelet import (
+    KubeconfigArgs,
+    KubeletConfigArgs,
     effect_config,
     effect_kubeconfig,
     effect_start,
@@ -40,14 +31,18 @@ from .kubelet import (
 )
 from .kubelet_checkpoint import effect_checkpoint, plan_checkpoint
 from .kubelet_flags import effect_flags, plan_cgroup, plan_flags
-from .kubelet_flags_file import effect_flags_file, plan_flags_file
+from .kubelet_flags_file import FlagsFileArgs, effect_flags_file, plan_flags_file
 
-__all__ = ["NO_RESTART", "moved", "moved_by_credential", "plan_if_startable", "plan_own_start", "plan_start"]
+__all__ = ["NO_RESTART", "plan_own_start", "plan_start"]
 
 NO_RESTART = "the kubelet is running, but could not start again after this repair"
 
 
-def plan_start(node: Node, cluster: Cluster, findings: tuple[Finding, ...]) -> Planned:
+class _KubeletStartArgs(StartArgs):
+    dead_etcd: str
+
+
+def plan_start(node: Node, cluster: Cluster, findings: tuple[Finding, ...]) -> Planned[_KubeletStartArgs]:
     """Plan to start the kubelet. Refuse if that is unsafe or futile, or if a repair that it needs is refused."""
     kubelet = facts_of(node, KubeletFacts)
     damaged = (f for f in damaged_units(node, cluster) if f.state != "empty" or not is_local_unit(f.path))
@@ -78,12 +73,12 @@ def plan_start(node: Node, cluster: Cluster, findings: tuple[Finding, ...]) -> P
         except Refuse as no:
             raise no.after(f"the kubelet cannot start before {kind} is applied, which is refused") from None
     disabled = kubelet.enabled == "disabled"
-    args = {"manifests": kubelet.manifests, "healthz": kubelet.healthz_at, "dead_etcd": _dead_etcd(node)}
-    args |= start_args(node, cluster)
+    args: _KubeletStartArgs = {"dead_etcd": _dead_etcd(node), **start_args(node, cluster)}
+    sh = {"manifests": kubelet.manifests, "healthz": kubelet.healthz_at}
     title = "enable and start the kubelet" if disabled else "start the kubelet"
     if args["etcd_overdue"]:
         title = "stop the kube-apiserver that keeps the kubelet from starting etcd, and restart the kubelet"
-    return Planned(title, args)
+    return Planned(title, args, sh=sh)
 
 
 def _dead_etcd(node: Node) -> str:
@@ -100,7 +95,7 @@ def _dead_etcd(node: Node) -> str:
     return port if alone and len(api.etcd_servers) == 1 and port.isdigit() else ""
 
 
-def plan_own_start(node: Node, cluster: Cluster, findings: tuple[Finding, ...]) -> Planned:
+def plan_own_start(node: Node, cluster: Cluster, findings: tuple[Finding, ...]) -> Planned[_KubeletStartArgs]:
     """Plan the kubelet's start, but refuse under another host's name: both would overwrite the same pods and status."""
     for name in reported_names(node):
         if why := may_be_taken(node, name, cluster):
@@ -108,56 +103,38 @@ def plan_own_start(node: Node, cluster: Cluster, findings: tuple[Finding, ...]) 
     return plan_start(node, cluster, findings)
 
 
-def moved(key: str) -> Callable[[Node, Mapping[str, Any]], list[str]]:
-    """Return a function that lists the files that a step moves or overwrites: the paths in its argument `key`."""
-    return lambda node, args: [str(p) for p in (args[key] if isinstance(args[key], list) else [args[key]])]
-
-
-def moved_by_credential(node: Node, args: Mapping[str, Any]) -> list[str]:
+def moved_by_credential(node: Node, args: CredentialArgs) -> list[str]:
     """List the files that kubelet_credential replaces: leaked credentials, the link, and a kubeconfig without it."""
     kubelet = facts_of(node, KubeletFacts)
-    renamed = [str(args["kubeconfig"])] if kubelet.kubeconfig_cert not in ("", kubelet.current_pem) else []
-    return [*moved("admin_paths")(node, args), kubelet.current_pem, *renamed]
+    renamed = [args["kubeconfig"]] if kubelet.kubeconfig_cert not in ("", kubelet.current_pem) else []
+    return [*args["admin_paths"], kubelet.current_pem, *renamed]
 
 
-_CONFIG, _CHECKPOINT = moved("path"), moved("paths")
-# Repairs that are applied while the kubelet is stopped.
-_STOPPED: dict[str, Plan] = {
-    "runtime_database": plan_database,
-    "kubelet_flags": plan_flags,
-    "kubelet_cgroup": plan_cgroup,
-    "host_name": plan_host_name,
-    "kubelet_config": guarded(plan_config, _CONFIG),
-    "kubelet_flags_file": guarded(plan_flags_file, _CONFIG),
-    "kubelet_kubeconfig": guarded(plan_kubeconfig, _CONFIG),
-    "kubelet_credential": guarded(plan_credential, moved_by_credential),
-    "kubelet_checkpoint": guarded(plan_checkpoint, _CHECKPOINT),
-}
+# By kind, the plans of the repairs that a stopped kubelet may need, without the check that it can start afterwards.
+_STOPPED: dict[str, Plan] = {"runtime_database": plan_database}
 
 
-def plan_if_startable(own: str) -> Plan:
-    """Return the plan function of the kind `own`, made to refuse if the kubelet could not start afterwards.
+class _WhileStopped(StepKind[Args_co]):
+    """A repair that stops the kubelet, and is followed by kubelet_start."""
 
-    So a running kubelet is not stopped in vain, and a stopped one is not partially repaired.
-    """
+    def register(self) -> None:
+        """Add this kind to KINDS, with a plan that refuses if the kubelet could not start afterwards.
 
-    def decide(node: Node, cluster: Cluster, findings: tuple[Finding, ...]) -> Planned:
-        decided = _STOPPED[own](node, cluster, findings)
-        if start := _refused_start(node, cluster):
-            raise start
-        return replace(decided, args={**decided.args, "unheld": unheld(node, cluster)})
+        So a running kubelet is not stopped in vain, and a stopped one is not partially repaired.
+        """
+        own = guarded(self.plan, self.moves) if self.moves else self.plan
+        _STOPPED[self.kind] = own
 
-    return decide
+        def plan(node: Node, cluster: Cluster, findings: tuple[Finding, ...]) -> Planned[Any]:
+            decided = own(node, cluster, findings)
+            try:
+                plan_own_start(node, cluster, ())
+            except Refuse as no:
+                is_healthy = facts_of(node, KubeletFacts).healthy
+                raise no.after(NO_RESTART if is_healthy else "the kubelet could not start after this repair") from None
+            return replace(decided, sh={"unheld": unheld(node, cluster)})
 
-
-def _refused_start(node: Node, cluster: Cluster) -> Refuse | None:
-    """Return the refusal that a start of the kubelet would meet, or None."""
-    try:
-        plan_own_start(node, cluster, ())
-    except Refuse as no:
-        why = NO_RESTART if facts_of(node, KubeletFacts).healthy else "the kubelet could not start after this repair"
-        return no.after(why)
-    return None
+        StepKind.register(replace(self, plan=plan, then="kubelet_start", restarts=Restarts("kubelet")))
 
 
 def _is_in_use(finding: Finding, node: Node, cluster: Cluster) -> bool:
@@ -174,23 +151,20 @@ def _exits(finding: Finding, node: Node, cluster: Cluster) -> bool:
     return not facts_of(node, KubeletFacts).healthy
 
 
-def _ends_apiserver(args: Mapping[str, Any]) -> bool:
+def _ends_apiserver(args: _KubeletStartArgs) -> bool:
     """Return whether the step stops an API server that still runs although its etcd is down."""
     return bool(args["dead_etcd"])
 
 
-_CREDENTIAL = plan_if_startable("kubelet_credential")
-StepKind(
+_WhileStopped(
     "kubelet_flags",
     "kubelet",
     6,
-    plan_if_startable("kubelet_flags"),
+    plan_flags,
     effect_flags,
     answers=("kubelet.flag_rejected",),
     scripts="kubelet_lib.sh kubelet_flags.sh",
     touches=LAYERS,
-    then="kubelet_start",
-    restarts=Restarts("kubelet"),
     undo=Undoing("if_named", "the kubelet would not start"),
     doc="""Remove flags that a kubelet does not have any more.
 
@@ -201,17 +175,15 @@ only reported.
 M(kuberevive.cluster.kubelet_start) starts the kubelet afterwards.
 """,
 ).register()
-StepKind(
+_WhileStopped(
     "kubelet_cgroup",
     "kubelet",
     7,
-    plan_if_startable("kubelet_cgroup"),
+    plan_cgroup,
     effect_flags,
     answers=("kubelet.cgroup_outdated", Case("kubelet.cgroup_driver", when=_exits)),
     scripts="kubelet_lib.sh kubelet_driver.sh kubelet_setting.sh",
     touches=LAYERS,
-    then="kubelet_start",
-    restarts=Restarts("kubelet"),
     undo=Undoing("if_named", "the kubelet would not start"),
     doc="""Let the kubelet run with the cgroups of the machine.
 
@@ -221,17 +193,15 @@ C(kubelet.cgroup_outdated), because a future version will not support cgroup v1 
 With Docker, sets its cgroup driver to that of Docker, if it does not start because they differ.
 """,
 ).register()
-StepKind(
+_WhileStopped[HostNameArgs](
     "host_name",
     "kubelet",
     8,
-    plan_if_startable("host_name"),
+    plan_host_name,
     effect_host_name,
     answers=("kubelet.host_name_changed",),
     scripts="kubelet_lib.sh host_name.sh",
     touches=LAYERS,
-    then="kubelet_start",
-    restarts=Restarts("kubelet"),
     undo=Undoing("if_named", "the kubelet's certificate is for the present name"),
     doc="""Restore the host name under which a node joined the cluster.
 
@@ -240,18 +210,16 @@ Uses the name in the kubelet's client certificate, now and after a reboot. Refus
 Stops the kubelet first, and starts it again if it was running; otherwise, use M(kuberevive.cluster.kubelet_start).
 """,
 ).register()
-StepKind(
+_WhileStopped[KubeletConfigArgs](
     "kubelet_config",
     "kubelet",
     10,
-    plan_if_startable("kubelet_config"),
+    plan_config,
     effect_config,
     answers=(Case("kubelet.config_missing", when=critical),),
     scripts="named.sh kubelet_lib.sh kubelet_config.sh",
     touches=LAYERS,
-    moves=_CONFIG,
-    then="kubelet_start",
-    restarts=Restarts("kubelet"),
+    moves=lambda node, args: [args["path"]],
     undo=Undoing("if_named", "the kubelet would not start", stops=True),  # without its staticPodPath
     doc="""Restore the kubelet's configuration file from another node.
 
@@ -266,16 +234,14 @@ Stops the kubelet before the file is changed,
 and starts it again if it was running; otherwise, use M(kuberevive.cluster.kubelet_start).
 """,
 ).register()
-StepKind(
+_WhileStopped[FlagsFileArgs](
     "kubelet_flags_file",
     "kubelet",
     12,
-    plan_if_startable("kubelet_flags_file"),
+    plan_flags_file,
     effect_flags_file,
     answers=("kubelet.config_missing",),
-    moves=_CONFIG,
-    then="kubelet_start",
-    restarts=Restarts("kubelet"),
+    moves=lambda node, args: [args["path"]],
     undo=Undoing("if_named", "the kubelet would start without some of its flags"),
     doc="""Recreate the kubelet's kubeadm-flags.env from those of other nodes.
 
@@ -287,18 +253,16 @@ Stops the kubelet before the file is changed,
 and starts it again if it was running; otherwise, use M(kuberevive.cluster.kubelet_start).
 """,
 ).register()
-StepKind(
+_WhileStopped[KubeconfigArgs](
     "kubelet_kubeconfig",
     "kubelet",
     20,
-    plan_if_startable("kubelet_kubeconfig"),
+    plan_kubeconfig,
     effect_kubeconfig,
     answers=("kubelet.kubeconfig_missing",),
     scripts="kubelet_lib.sh kubelet_kubeconfig.sh",
     touches=LAYERS,
-    moves=_CONFIG,
-    then="kubelet_start",
-    restarts=Restarts("kubelet"),
+    moves=lambda node, args: [args["path"]],
     undo=Undoing("if_named", "the kubelet would not start"),
     doc="""Recreate the kubelet's kubeconfig.
 
@@ -312,11 +276,11 @@ Stops the kubelet before the file is changed,
 and starts it again if it was running; otherwise, use M(kuberevive.cluster.kubelet_start).
 """,
 ).register()
-StepKind(
+_WhileStopped[CredentialArgs](
     "kubelet_credential",
     "kubelet",
     30,
-    _CREDENTIAL,
+    plan_credential,
     effect_credential,
     answers=(
         "kubelet.client_cert_expired",
@@ -328,8 +292,6 @@ StepKind(
     ),
     signs=True,
     moves=moved_by_credential,
-    then="kubelet_start",
-    restarts=Restarts("kubelet"),
     undo=Undoing("never", "the cluster did not accept the earlier credentials"),
     doc="""Issue a new client certificate for a kubelet.
 
@@ -339,18 +301,16 @@ only for that node. The node verifies the certificate and configures the kubelet
 If the node has an older certificate that is still valid, that one is used.
 """,
 ).register()
-StepKind(
+_WhileStopped[PathsArgs](
     "kubelet_checkpoint",
     "kubelet",
     50,
-    plan_if_startable("kubelet_checkpoint"),
+    plan_checkpoint,
     effect_checkpoint,
     answers=("kubelet.checkpoint_broken",),
     scripts="kubelet_lib.sh kubelet_checkpoint.sh",
     touches=LAYERS,
-    moves=_CHECKPOINT,
-    then="kubelet_start",
-    restarts=Restarts("kubelet"),
+    moves=lambda node, args: args["paths"],
     undo=Undoing("never", "the kubelet could not read the earlier file"),
     doc="""Move damaged state files of the kubelet away.
 
@@ -361,7 +321,7 @@ The files are moved to the backup directory of the run on that node.
 """,
 ).register()
 # Never stops two API servers at once. It checks which ports are in use, hence api.sh.
-StepKind(
+StepKind[_KubeletStartArgs](
     "kubelet_start",
     "kubelet",
     90,

@@ -2,7 +2,6 @@
 
 from __future__ import annotations
 
-import json
 from collections.abc import Iterator
 from contextlib import contextmanager, suppress
 from functools import partial
@@ -18,14 +17,15 @@ from ..etcd.etcd_client import PartFailed, did, snapshot
 from ..etcd.members.etcd_members import EtcdMembers
 from ..step_report import Part
 from ..work import Work
+from .address_move_plan import MembersArgs
 
 __all__ = ["apply"]
 
 
-def apply(work: Work, step: Step) -> Iterator[Part]:
+def apply(work: Work, step: Step[MembersArgs]) -> Iterator[Part]:
     """Update the peer URLs of the moved members. Each member keeps its ID, so the size of the quorum stays."""
     etcd, moves = EtcdMembers(work, step.args), step.args["moves"]
-    own = [str(step.args["peer_endpoint"])]
+    own = [step.args["peer_endpoint"]]
     unanswered = partial(etcd.why_unread, own)
     with _redirected(work, step, is_needed=len(step.args["hosts"]) > 1 and bool(unanswered())):
         if why := wait(240, unanswered, etcd.progress()):
@@ -45,13 +45,11 @@ def apply(work: Work, step: Step) -> Iterator[Part]:
 def _set_peer_urls(etcd: EtcdMembers, member: str, urls: list[str]) -> str:
     """Set the member's peer URLs. Return "" on success, else the error."""
     with etcd.list_locked():
-        answer = etcd.ask_peer("/v3/cluster/member/update", json.dumps({"ID": member, "peerURLs": urls}), 20)
-        is_done = any(each.id == member and set(each.peer_urls) == set(urls) for each in etcd.members())
-    return "" if is_done else answer.error or str(answer.http)
+        return etcd.set_peer_urls(member, urls)
 
 
 @contextmanager
-def _redirected(work: Work, step: Step, is_needed: bool) -> Iterator[None]:
+def _redirected(work: Work, step: Step[MembersArgs], is_needed: bool) -> Iterator[None]:
     """Redirect etcd's peer traffic from the old addresses to the new ones for the duration of the block, if needed.
 
     The rules of an interrupted run are removed at the end, too. A reboot removes them anyway.

@@ -5,63 +5,56 @@ from __future__ import annotations
 import re
 from collections.abc import Iterator
 from functools import partial
-from typing import Any
+from typing import cast
 
 from ..._transport.waiting import wait
 from ...model import Step
+from ..etcd.etcd_args import MemberArgs
 from ..etcd.etcd_client import EtcdClient, did, snapshot
 from ..etcd.etcd_progress import EtcdProgress
-from ..etcd.members.etcd_members import EtcdMembers
+from ..etcd.members.etcd_members import EtcdMembers, refuse_if_cloned
 from ..pki.certs_renew_apply import renew
 from ..rbac.kubeadm_stored import edit_stored
 from ..step_report import Part
-from ..work import StepRefused, Work
-from .address_move_plan import MOVE_SCRIPTS
+from ..work import Work
+from .address_move_plan import MOVE_SCRIPTS, MoveArgs
 
 __all__ = ["apply"]
 
 
-def apply(work: Work, step: Step) -> Iterator[Part]:
+def apply(work: Work, step: Step[MoveArgs]) -> Iterator[Part]:
     """Move the node to its new address.
 
     Each part can be repeated, and etcd's manifest is changed last: until then, the next run finds the old address.
     """
-    args = dict(step.args)
-    certificates, admin = args.pop("certificates", None), args.pop("admin", None)
+    args, member = step.args, cast(MemberArgs, step.args)
     yield work.outcome(work.pipe(MOVE_SCRIPTS, {**args, "do": "try"}), step.title)
-    if admin is not None:
-        yield from _with_quorum(work, step, args, certificates, admin)
+    if "admin" in args:
+        yield from _with_quorum(work, step, member)
     else:
-        if certificates is not None:
-            if there := EtcdClient(work, args).answering(
-                [url for url in args["old_urls"] if url not in args["peer_urls"]]
-            ):
-                raise StepRefused(
-                    "alive", f"a process still answers at {', '.join(there)}: this machine may be a clone of that one"
-                )
+        if "certificates" in args:
+            refuse_if_cloned(EtcdClient(work, member), member)
             yield work.outcome(work.pipe("mark.sh", args), step.title)
-            yield renew(work, certificates, step.title)
+            yield renew(work, args["certificates"], step.title)
         yield work.outcome(work.pipe(MOVE_SCRIPTS, {**args, "do": "move"}), step.title)
     yield did(False, args["left"])
 
 
-def _with_quorum(
-    work: Work, step: Step, args: dict[str, Any], certificates: dict[str, Any], admin: dict[str, Any]
-) -> Iterator[Part]:
+def _with_quorum(work: Work, step: Step[MoveArgs], member: MemberArgs) -> Iterator[Part]:
     """Move a node while the other members have a quorum: snapshot, certificates, member list, then the files."""
-    etcd = EtcdMembers(work, args)
+    etcd, args, admin = EtcdMembers(work, member), step.args, step.args["admin"]
     etcd.gate()
     etcd.movable()
-    yield snapshot(work, args)
-    yield renew(work, certificates, step.title)
+    yield snapshot(work, member)
+    yield renew(work, args["certificates"], step.title)
     if admin:
         why = {"why": f": its ClusterStatus has {args['to']}"}
         edit = partial(_status, args["from"], args["to"])
         yield edit_stored(work, admin | why, step.title, "ClusterStatus", edit, at=etcd.peer)
     yield etcd.move()
     yield work.outcome(work.pipe(MOVE_SCRIPTS, {**args, "do": "move"}), step.title)
-    progress = EtcdProgress(work, step.host, args["data_dir"])
-    wait(240, lambda: "" if etcd.reads(args["client_urls"][:1])[0].ok else "no answer", progress)
+    progress = EtcdProgress(work, step.host, member["data_dir"])
+    wait(240, lambda: "" if etcd.reads(member["client_urls"][:1])[0].ok else "no answer", progress)
     yield etcd.prove()
     if admin:
         search = {**admin, "old": [args["from"]]}

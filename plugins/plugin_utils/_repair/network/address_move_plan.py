@@ -2,10 +2,10 @@
 
 from __future__ import annotations
 
-from collections.abc import Iterable, Iterator, Mapping
+from collections.abc import Iterable, Iterator
 from dataclasses import replace
 from functools import partial
-from typing import Any
+from typing import Any, NotRequired, TypedDict
 
 from ..._diagnose.etcd import etcd_membership as view
 from ..._diagnose.etcd.etcd_servers import hosts_of, users_of
@@ -33,7 +33,7 @@ from ..._inspect.etcd.etcd import EtcdFacts
 from ..._inspect.kubelet.kubelet import KubeletFacts
 from ...model import Cluster, Finding, Node, facts_of
 from ..apiserver.apiserver_plan import refuse_if_last_keys
-from ..etcd.etcd_args import member_of, own_args, peer_args
+from ..etcd.etcd_args import MemberArgs, member_args, member_of
 from ..etcd.etcd_plan import quorum_peer
 from ..etcd.etcd_start import start_problem, unheld
 from ..pki.certificate_rows import own_name_problem, rows_with_address
@@ -41,42 +41,63 @@ from ..pki.pki_plan import signing_args
 from ..rbac.rbac_plan import admin_args
 from ..registry import AFTER_KEYS, Planned, Refuse, Restarts, StepKind, Undoing, Visits
 
-__all__ = ["MOVE_SCRIPTS"]
+__all__ = ["MOVE_SCRIPTS", "MembersArgs", "MoveArgs"]
 
 
 MOVE_SCRIPTS = "unit_hold.sh image_pin.sh etcd_hold.sh kubelet_lib.sh address_text.sh address_move.sh"
 _CONTROLLERS = ("kube-controller-manager", "kube-scheduler")
+_Ends = TypedDict("_Ends", {"from": str, "to": str})
 
 
-def _plan(node: Node, cluster: Cluster, findings: tuple[Finding, ...]) -> Planned:
+class _SwapArgs(TypedDict):
+    old: list[str]
+    new: list[str]
+    stopped: NotRequired[list[str]]
+
+
+class MoveArgs(_SwapArgs, _Ends):
+    left: str
+    # Only for a control plane node, whose step also has all of MemberArgs.
+    certificates: NotRequired[dict[str, object]]
+    admin: NotRequired[dict[str, object]]
+    mark: NotRequired[str]
+
+
+class MembersArgs(MemberArgs):
+    moves: dict[str, str]
+    hosts: list[str]
+
+
+def _plan(node: Node, cluster: Cluster, findings: tuple[Finding, ...]) -> Planned[MoveArgs]:
     old, new = _addresses(node, cluster)
     swaps = {**moves(cluster), **_allowed_moves(cluster), old: new}
     consent = move_consent(node, new) if move_consent(node, new) in cluster.allow else MOVE_ALL
-    args = {**_file_args(node, cluster, swaps), "from": old, "to": new, "left": _manual_steps(old, node, cluster)}
-    args["flags"] = sorted({flag for __, flag in flags_with(old, node) if flag.startswith("--")})
+    sh, left = _file_args(node, cluster), _manual_steps(old, node, cluster)
+    args: MoveArgs = {"old": list(swaps), "new": list(swaps.values()), "from": old, "to": new, "left": left}
+    sh["flags"] = sorted({flag for __, flag in flags_with(old, node) if flag.startswith("--")})
     if not node.is_master:
-        return Planned(f"move the kubelet of {node.name} from {old} to {new}", args, consent)
+        return Planned(f"move the kubelet of {node.name} from {old} to {new}", args, consent, sh=sh)
     etcd = _movable_member(node, cluster)
     certs, rows = rows_with_address(node, cluster, old, new)
     if lacking := {"etcd-peer", "etcd-server"} - {cert.name for cert in certs}:
         raise Refuse(f"the certificate {min(lacking)} could not be read, or is not for {old}: move the node by hand")
-    args |= {
-        **own_args(node),
+    args["certificates"] = {**signing_args(node, cluster, certs), "rows": rows, "command": "", "working": ""}
+    args["stopped"] = [*_CONTROLLERS, "kube-apiserver", "etcd"]
+    peer = quorum_peer(node, cluster) if _moves_alone(node, cluster, old) else None
+    member: MemberArgs = {
+        **member_args(node, peer or node),
         "manifest": etcd.manifest.path if etcd.manifest else "",
-        "stopped": [*_CONTROLLERS, "kube-apiserver", "etcd"],
         "old_urls": sorted(
             {*_moved(etcd.peer_urls, new, old), *_moved(etcd.peer_urls, old, move_begun(node, cluster) or old)}
         ),
         "peer_urls": _moved(etcd.peer_urls, old, new),
         "client_urls": _moved(etcd.client_urls, old, new),
-        "certificates": {**signing_args(node, cluster, certs), "rows": rows, "command": "", "working": ""},
     }
     title = f"move the control plane of {node.name} from {old} to {new}"
-    if not _moves_alone(node, cluster, old):
-        return Planned(title, {**args, **peer_args(node), "mark": f"{MOVED}{old}-{new}"}, consent)
-    peer = quorum_peer(node, cluster)
+    if peer is None:
+        return Planned(title, {**args, "mark": f"{MOVED}{old}-{new}"}, consent, sh={**sh, **member})
     admin = admin_args(peer) if peer.apiserver is not None and peer.apiserver.listening else {}
-    return Planned(title, {**args, **peer_args(peer), "admin": admin, "starts": True}, consent, "etcd")
+    return Planned(title, {**args, "admin": admin}, consent, "etcd", sh={**sh, **member, "starts": True})
 
 
 def _movable_member(node: Node, cluster: Cluster) -> EtcdFacts:
@@ -151,7 +172,7 @@ def _allowed_moves(cluster: Cluster) -> dict[str, str]:
     return {old[0]: new[0] for old, new in both if len(old) == len(new) == 1}
 
 
-def _file_args(node: Node, cluster: Cluster, swaps: Mapping[str, str]) -> dict[str, Any]:
+def _file_args(node: Node, cluster: Cluster) -> dict[str, Any]:
     """Return the arguments of address_move.sh. Refuse if restarting the kubelet or kube-apiserver would be unsafe."""
     kubelet = facts_of(node, KubeletFacts)
     if kubelet.running and (why := start_problem(node, cluster)):
@@ -160,8 +181,6 @@ def _file_args(node: Node, cluster: Cluster, swaps: Mapping[str, str]) -> dict[s
         refuse_if_last_keys(node, cluster)
     names = {name for each in cluster.masters for name in (each.name, *reported_names(each))}
     return {
-        "old": list(swaps),
-        "new": list(swaps.values()),
         "files": list(dict.fromkeys(_files(node))),
         "names": sorted(names | ({kubelet.endpoint.name} if kubelet.endpoint is not None else set())),
         "unheld": unheld(node, cluster),
@@ -193,7 +212,7 @@ def _manual_steps(old: str, node: Node, cluster: Cluster) -> str:
     return f"replace {old} in your load balancer, DNS, firewall rules and the kubeconfigs of users{flags}"
 
 
-def _effect(node: Node, args: Mapping[str, Any]) -> Node:
+def _effect(node: Node, args: MoveArgs) -> Node:
     kubelet, new = facts_of(node, KubeletFacts), f"IP:{args['to']}"
     used = tuple(each for each in kubelet.needs.listens_at if each.address != args["from"])
     node = replace(node, kubelet=replace(kubelet, needs=replace(kubelet.needs, listens_at=used)))
@@ -204,7 +223,7 @@ def _effect(node: Node, args: Mapping[str, Any]) -> Node:
     return with_mark(_followed(node, args), args.get("mark", ""))
 
 
-def _followed(node: Node, args: Mapping[str, Any]) -> Node:
+def _followed(node: Node, args: _SwapArgs) -> Node:
     """Predict the node's facts after its kubeconfigs, /etc/hosts and API server have got the new addresses."""
     swaps, kubelet = dict(zip(args["old"], args["new"], strict=True)), facts_of(node, KubeletFacts)
     url = partial(moved_url, swaps=swaps)
@@ -218,26 +237,25 @@ def _followed(node: Node, args: Mapping[str, Any]) -> Node:
     return replace(node, kubelet=kubelet, pki=pki, apiserver=api)
 
 
-def _plan_follow(node: Node, cluster: Cluster, findings: tuple[Finding, ...]) -> Planned:
+def _plan_follow(node: Node, cluster: Cluster, findings: tuple[Finding, ...]) -> Planned[_SwapArgs]:
     """Plan to replace the former addresses of other nodes in this node's files."""
     if former_addresses(node, cluster):
         raise Refuse("this node has another address itself, and must be moved first", later=True)
     found = outdated(node, cluster)
-    args = {**_file_args(node, cluster, found), "do": "move", "stopped": list(_CONTROLLERS * node.is_master)}
-    return Planned(
-        f"replace {', '.join(f'{old} with {new}' for old, new in found.items())}, and restart the kubelet", args
-    )
+    args: _SwapArgs = {"old": list(found), "new": list(found.values()), "stopped": list(_CONTROLLERS * node.is_master)}
+    title = f"replace {', '.join(f'{old} with {new}' for old, new in found.items())}, and restart the kubelet"
+    return Planned(title, args, sh={**_file_args(node, cluster), "do": "move"})
 
 
-def _plan_members(node: Node, cluster: Cluster, findings: tuple[Finding, ...]) -> Planned:
+def _plan_members(node: Node, cluster: Cluster, findings: tuple[Finding, ...]) -> Planned[MembersArgs]:
     if waiting := [each.name for each in cluster.masters if lost(each) and each.name in view.quorum(cluster).good]:
         raise Refuse(f"{briefly(waiting)} must be moved first", later=True)
     hosts = [n.name for n in cluster.etcd_hosts if n.reachable and n.etcd is not None and n.etcd.here]
-    args = {**own_args(node), **peer_args(view.reference(cluster) or node), "moves": moves(cluster), "hosts": hosts}
+    args: MembersArgs = {**member_args(node, view.reference(cluster) or node), "moves": moves(cluster), "hosts": hosts}
     return Planned("give the list of etcd's members the new addresses", args)
 
 
-StepKind(
+StepKind[MoveArgs](
     "address_move",
     "pki_trust",
     5,
@@ -265,7 +283,7 @@ Refused if etcd still answers at the old address, or does not run as a static po
 changed.
 """,
 ).register()
-StepKind(
+StepKind[_SwapArgs](
     "address_follow",
     "kubelet",
     3,
@@ -284,7 +302,7 @@ keep running. Only after M(kuberevive.cluster.address_move) has had consent.
 """,
 ).register()
 # Before other members are replaced: etcd accepts no new one while its list has an unhealthy voter.
-StepKind(
+StepKind[MembersArgs](
     "address_members",
     "etcd",
     4,

@@ -29,7 +29,7 @@ from ..registry import Refuse
 __all__ = ["days_of", "new_names", "own_name_problem", "request_of", "rows_of", "rows_with_address"]
 
 
-class _Row(NamedTuple):
+class Row(NamedTuple):
     """One certificate, in the order in which certs_renew.sh reads the fields."""
 
     name: str
@@ -46,22 +46,30 @@ class _Row(NamedTuple):
     usages: str = ""
     server: str = ""
     cluster: str = ""
+    # The renewal threshold and the new lifetime, in days.
+    within: int = 0
+    days: int = 0
 
-    def line(self, within: int, days: int) -> str:
-        """Format the row for certs_renew.sh, with the renewal threshold and the new lifetime, both in days."""
-        return "|".join((*self, str(within), str(days)))
+    @property
+    def line(self) -> str:
+        """Format the row for certs_renew.sh."""
+        return "|".join(map(str, self))
+
+    def checked(self) -> Row:
+        """Return the row. Refuse if a value has a separator of the line: the script would write to another path."""
+        if unsafe := next((each for each in map(str, self) if "|" in each or "\n" in each), ""):
+            raise Refuse(f"{unsafe!r} contains | or a line break: rename it, or renew {self.name} manually")
+        return self
 
 
-def rows_of(node: Node, cluster: Cluster) -> tuple[dict[str, str], dict[str, Refuse]]:
+def rows_of(node: Node, cluster: Cluster) -> tuple[dict[str, Row], dict[str, Refuse]]:
     """Return the rows of the renewable certificates and the refusals of the others, both by certificate name."""
-    rows: dict[str, str] = {}
+    rows: dict[str, Row] = {}
     refused: dict[str, Refuse] = {}
     for cert in managed(node):
         try:
             row = _row(cert, node, cluster, with_remote_keys(node, cluster))
-            rows[cert.name] = row.line(
-                renewal_threshold(cert, renew_within_on(node, cluster)).days, days_of(cert, node, cluster)
-            )
+            rows[cert.name] = row._replace(within=renewal_threshold(cert, renew_within_on(node, cluster)).days)
         except Refuse as no:
             refused[cert.name] = no
     return rows, refused
@@ -76,11 +84,10 @@ def rows_with_address(node: Node, cluster: Cluster, old: str, new: str) -> tuple
         raise Refuse(unproven)
     if any(len(ca_keys(node, authority_of(cert))) > 1 for cert in certs):
         raise Refuse("a CA is being replaced, so other nodes may not trust new certificates: finish its rotation first")
-    rows = [_row(cert, node, cluster, facts_of(node, PkiFacts), f"IP:{new}") for cert in certs]
-    return certs, [row.line(0, days_of(cert, node, cluster)) for cert, row in zip(certs, rows, strict=True)]
+    return certs, [_row(cert, node, cluster, facts_of(node, PkiFacts), f"IP:{new}").line for cert in certs]
 
 
-def _row(cert: Cert, node: Node, cluster: Cluster, facts: PkiFacts, *more: str) -> _Row:
+def _row(cert: Cert, node: Node, cluster: Cluster, facts: PkiFacts, *more: str) -> Row:
     """Build the row that renews a certificate, adding its missing SANs and `more`. Raises Refuse."""
     if "not_a_file" in (cert.state, cert.key_state):
         path = cert.path if cert.state == "not_a_file" else cert.key_path
@@ -99,7 +106,7 @@ def _row(cert: Cert, node: Node, cluster: Cluster, facts: PkiFacts, *more: str) 
     fields = (cert.name, cert.kind, cert.path, cert.key_path, ca.path, ca.key_path)
     if cert.state == "ok":
         names = (*new_names(cert, node, cluster), *more)
-        return _Row(*fields, sans=",".join(map(_openssl_name, names)))
+        return Row(*fields, sans=",".join(map(_openssl_name, names)), days=days_of(cert, node, cluster)).checked()
     if cert.kind == "pair" and (problem := own_name_problem(node, cluster)):
         raise Refuse(f"{broken(cert)}, and {problem}")
     values = template(cert, node, cluster)
@@ -109,9 +116,11 @@ def _row(cert: Cert, node: Node, cluster: Cluster, facts: PkiFacts, *more: str) 
             "restore it from a"
             " backup or create it with kubeadm init phase certs"
         )
-    common, organizations, sans, *others = values
+    common, organizations, sans, usages, server, cluster_name = values
     sans = ",".join(_openssl_name(san) for san in sans.split(","))
-    return _Row(*fields, common, organizations, sans, *others)
+    return Row(
+        *fields, common, organizations, sans, usages, server, cluster_name, days=days_of(cert, node, cluster)
+    ).checked()
 
 
 def days_of(cert: Cert, node: Node, cluster: Cluster) -> int:
@@ -121,7 +130,7 @@ def days_of(cert: Cert, node: Node, cluster: Cluster) -> int:
     return max(1, min(life, left).days)
 
 
-def request_of(cert: Cert, row: str, node: Node, cluster: Cluster) -> dict[str, Any] | None:
+def request_of(cert: Cert, own: Row, node: Node, cluster: Cluster) -> dict[str, Any] | None:
     """Return the arguments of request_sign.sh if another host signs the certificate, else None.
 
     The arguments dictate subject and extensions: the node only contributes a new key.
@@ -129,7 +138,7 @@ def request_of(cert: Cert, row: str, node: Node, cluster: Cluster) -> dict[str, 
     ca = facts_of(node, PkiFacts).cert(authority_of(cert))
     if ca is None or (found := signer_elsewhere(node, ca, cluster)) is None:
         return None
-    own, (host, theirs) = _Row(*row.split("|")[: len(_Row._fields)]), found
+    host, theirs = found
     subject = [f"CN={own.common_name}", *(f"O={each}" for each in reversed(own.organizations.split(",")) if each)]
     names = ",".join(dict.fromkeys(filter(None, (*cert.sans, *own.sans.split(",")))))
     usages = own.usages or ",".join(cert.usages)
@@ -141,7 +150,7 @@ def request_of(cert: Cert, row: str, node: Node, cluster: Cluster) -> dict[str, 
         "extensions": [f"{key}={value}" for key, value in (*extensions, ("subjectAltName", names)) if value],
         "signer_ca": theirs.path,
         "signer_key": theirs.key_path,
-        "days": days_of(cert, node, cluster),
+        "days": own.days,
     }
 
 

@@ -3,13 +3,15 @@
 from __future__ import annotations
 
 import time
-from collections.abc import Iterator
-from typing import Any
+from collections.abc import Iterator, Mapping
+from typing import cast
 
 from ...model import Step
+from ..etcd.etcd_args import PeerArgs
 from ..etcd.etcd_client import snapshot
 from ..step_report import Part
 from ..work import Work
+from .pki_plan import RenewArgs
 
 __all__ = ["SCRIPTS", "apply", "renew"]
 
@@ -17,13 +19,13 @@ SCRIPTS = "api.sh x509.sh certs_health.sh certs_renew.sh"
 _SIGN = "x509.sh request_sign.sh"
 
 
-def apply(work: Work, step: Step) -> Iterator[Part]:
+def apply(work: Work, step: Step[RenewArgs]) -> Iterator[Part]:
     """Renew the certificates, sending requests to another host if that has the CA key.
 
     In a working cluster, save an etcd snapshot first.
     """
     if step.args.get("peer"):
-        yield snapshot(work, step.args)
+        yield snapshot(work, cast(PeerArgs, step.args))
     requests, signed = step.args.get("requests") or {}, []
     if requests:
         asked = work.pipe(SCRIPTS, {**step.args, "requested": list(requests), "now": int(time.time())})
@@ -36,6 +38,6 @@ def apply(work: Work, step: Step) -> Iterator[Part]:
     yield renew(work, {**step.args, "signed": signed}, step.title)
 
 
-def renew(work: Work, args: dict[str, Any], title: str) -> Part:
+def renew(work: Work, args: Mapping[str, object], title: str) -> Part:
     """Run certs_renew.sh, passing the controller's time so that the node can check its clock before it signs."""
     return work.outcome(work.pipe(SCRIPTS, {**args, "now": int(time.time())}), title)

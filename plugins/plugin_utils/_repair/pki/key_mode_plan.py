@@ -2,9 +2,8 @@
 
 from __future__ import annotations
 
-from collections.abc import Mapping
 from dataclasses import replace
-from typing import Any
+from typing import TypedDict
 
 from ..._inspect.pki.pki import OpenKey, PkiFacts
 from ...model import Cluster, Finding, Node, facts_of
@@ -16,7 +15,11 @@ _SERVING = frozenset(("apiserver", "etcd-server", "etcd-peer"))
 _LOGINS = frozenset(("controller-manager.conf", "scheduler.conf"))
 
 
-def _plan(node: Node, cluster: Cluster, findings: tuple[Finding, ...]) -> Planned:
+class _ModeArgs(TypedDict):
+    left: list[str]
+
+
+def _plan(node: Node, cluster: Cluster, findings: tuple[Finding, ...]) -> Planned[_ModeArgs]:
     facts = facts_of(node, PkiFacts)
     keys, own = facts.open_keys, _control_plane_keys(facts)
     problems = {key.path: why for key in keys if (why := _problem(key, own))}
@@ -27,7 +30,8 @@ def _plan(node: Node, cluster: Cluster, findings: tuple[Finding, ...]) -> Planne
     title = f"set the mode of {', '.join(changes)}"
     return Planned(
         f"{title}, except: {'; '.join(problems.values())}" if problems else title,
-        {"rows": rows, "left": list(problems)},
+        {"left": list(problems)},
+        sh={"rows": rows},
     )
 
 
@@ -76,12 +80,12 @@ def _restricted_mode(key: OpenKey) -> str:
     return f"{int(key.mode, 8) & kept & 0o666:o}"
 
 
-def _effect(node: Node, args: Mapping[str, Any]) -> Node:
+def _effect(node: Node, args: _ModeArgs) -> Node:
     facts = facts_of(node, PkiFacts)
     return replace(node, pki=replace(facts, open_keys=tuple(k for k in facts.open_keys if k.path in args["left"])))
 
 
-StepKind(
+StepKind[_ModeArgs](
     "key_mode",
     "pki",
     30,

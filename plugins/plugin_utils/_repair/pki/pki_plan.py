@@ -2,10 +2,10 @@
 
 from __future__ import annotations
 
-from collections.abc import Iterable, Mapping
+from collections.abc import Iterable, Mapping, Sequence
 from dataclasses import replace
 from datetime import datetime, timedelta
-from typing import Any
+from typing import Any, TypedDict
 
 from ..._diagnose.apiserver.working_apiservers import is_serving, waits_for_etcd
 from ..._diagnose.etcd.etcd_access import closed
@@ -37,7 +37,7 @@ from ...model import Cluster, Finding, Node, facts_of
 from ..apiserver.apiserver_plan import asking_args, peer_url
 from ..etcd.etcd_args import peer_args
 from ..etcd.etcd_start import unheld_of_etcd
-from ..registry import Case, Option, Planned, Refuse, StepKind, Undoing, Visits
+from ..registry import Case, Option, PathsArgs, Planned, Refuse, StepKind, Undoing, Visits
 from .certificate_rows import days_of, new_names, request_of, rows_of
 
 _USERS = "pki.user_kubeconfig"
@@ -45,7 +45,26 @@ _ADMIN = "pki.admin_conf_missing"  # the finding, and its consent
 _FEW = 3  # up to this number, only these certificates are renewed; otherwise all
 
 
-def _plan_renew(node: Node, cluster: Cluster, findings: tuple[Finding, ...]) -> Planned:
+class _SigningArgs(TypedDict):
+    skew: int
+    days: int
+    not_after: str
+
+
+class RenewArgs(_SigningArgs):
+    """If the control plane works, a step also has the PeerArgs for a snapshot."""
+
+    all: list[str]
+    added: Mapping[str, Sequence[str]]
+    # By certificate, the arguments of request_sign.sh.
+    requests: dict[str, dict[str, Any]]
+    unusable: str
+    ended: bool
+    unheld: str
+    working: str
+
+
+def _plan_renew(node: Node, cluster: Cluster, findings: tuple[Finding, ...]) -> Planned[RenewArgs]:
     node = _with_admin_conf(node) if any(f.code == _ADMIN for f in findings) else node
     facts, now = facts_of(node, PkiFacts), cluster.now
     within = renew_within_on(node, cluster)
@@ -80,11 +99,15 @@ def _plan_renew(node: Node, cluster: Cluster, findings: tuple[Finding, ...]) -> 
     if problems:
         title += f", except {', '.join(problems)}: {'; '.join(dict.fromkeys(problems.values()))}"
     unusable = (c.name for c in chosen if broken(c) or is_not_yet_valid(c, now) or is_foreign(c, node))
-    args = {
-        "rows": [rows[c.name] for c in chosen],
+    sh = {
+        **_health_args(node, cluster, chosen),
+        "rows": [rows[c.name].line for c in chosen],
         "command": command,
         "names": names,
         "offline": all(m.apiserver is not None and not m.apiserver.listening for m in cluster.masters),
+    }
+    args: RenewArgs = {
+        "working": sh["working"],
         "added": added,
         "requests": requests,
         **signing_args(node, cluster, chosen),
@@ -94,7 +117,7 @@ def _plan_renew(node: Node, cluster: Cluster, findings: tuple[Finding, ...]) -> 
         # With a new certificate, a lost member could rejoin, or be filled by this one.
         "unheld": unheld_of_etcd(node, cluster) if {c.name for c in chosen} & {"etcd-server", "etcd-peer"} else "",
     }
-    return Planned(title, {**args, **_health_args(node, cluster, chosen)})
+    return Planned(title, args, sh=sh)
 
 
 def _with_admin_conf(node: Node) -> Node:
@@ -103,7 +126,7 @@ def _with_admin_conf(node: Node) -> Node:
     return replace(node, pki=replace(facts, certs=(*facts.certs, lost))) if lost is not None else node
 
 
-def signing_args(node: Node, cluster: Cluster, certs: list[Cert]) -> dict[str, Any]:
+def signing_args(node: Node, cluster: Cluster, certs: list[Cert]) -> _SigningArgs:
     """Return the step arguments for the new certificates' shortest validity and the allowed clock skew in seconds."""
     days = min((days_of(cert, node, cluster) for cert in certs), default=YEAR.days)
     return {"skew": int(max_skew(cluster)), "days": days, "not_after": (cluster.now + timedelta(days)).isoformat()}
@@ -187,9 +210,9 @@ def _why_health_unknown(node: Node) -> str:
     return f"kube-apiserver is listening, but did not report whether it is ready: {api.ask_error or 'no answer'}"
 
 
-def _after_renewal(node: Node, args: Mapping[str, Any]) -> Node:
+def _after_renewal(node: Node, args: RenewArgs) -> Node:
     facts = facts_of(_with_admin_conf(node) if "admin.conf" in args["all"] else node, PkiFacts)
-    ends = datetime.fromisoformat(str(args["not_after"]))
+    ends = datetime.fromisoformat(args["not_after"])
     names = set(args["all"])
 
     def renewed(cert: Cert) -> Cert:
@@ -213,11 +236,11 @@ def _after_renewal(node: Node, args: Mapping[str, Any]) -> Node:
     return replace(node, pki=replace(facts, certs=certs, served=served), controllers=controllers)
 
 
-def _plan_refresh(node: Node, cluster: Cluster, findings: tuple[Finding, ...]) -> Planned:
+def _plan_refresh(node: Node, cluster: Cluster, findings: tuple[Finding, ...]) -> Planned[PathsArgs]:
     facts = facts_of(node, PkiFacts)
     admin = facts.cert("admin.conf")
     if admin is None:
-        raise Refuse(f"{node.name} has no {facts.conf_dir}/admin.conf from which the copies could be updated")
+        raise Refuse(f"{node.name} has no {node.layout.kubeadm_admin_conf} from which the copies could be updated")
     if needs_renewal(admin, facts, cluster.now, renew_within(cluster)):
         problem = authority_problem(facts, admin, cluster.now)
         if problem:
@@ -233,7 +256,9 @@ def _plan_refresh(node: Node, cluster: Cluster, findings: tuple[Finding, ...]) -
     title = f"update the client certificate in {', '.join(copies)} from admin.conf"
     ca = facts.cert("ca")
     rows = [f"{c.keeper}|{c.content_sha256 or 'empty'}|{c.path}" for c in copies.values()]
-    return Planned(title, {"admin": admin.path, "ca": ca.path if ca else "", "copies": rows, "paths": list(copies)})
+    return Planned(
+        title, {"paths": list(copies)}, sh={"admin": admin.path, "ca": ca.path if ca else "", "copies": rows}
+    )
 
 
 def _users_copies(finding: Finding, node: Node, cluster: Cluster) -> bool:
@@ -246,18 +271,13 @@ def _users_copies(finding: Finding, node: Node, cluster: Cluster) -> bool:
     return any(refreshable(c) for c in theirs) and (len(theirs) == len(stale) or _USERS in cluster.allow)
 
 
-def _copies(node: Node, args: Mapping[str, Any]) -> list[str]:
-    """Return the paths of the copies of admin.conf that the step updates."""
-    return list(args["paths"])
-
-
-def _after_refresh(node: Node, args: Mapping[str, Any]) -> Node:
+def _after_refresh(node: Node, args: PathsArgs) -> Node:
     facts = facts_of(node, PkiFacts)
     admin = facts.cert("admin.conf")
     if admin is None:
         return node
 
-    done = set(_copies(node, args))
+    done = set(args["paths"])
 
     def refreshed(cert: Cert) -> Cert:
         if cert.path not in done:
@@ -268,19 +288,14 @@ def _after_refresh(node: Node, args: Mapping[str, Any]) -> Node:
     return replace(node, pki=replace(facts, certs=tuple(refreshed(c) for c in facts.certs)))
 
 
-def _were_unusable(args: Mapping[str, Any]) -> bool:
+def _were_unusable(args: RenewArgs) -> bool:
     """Return whether an old certificate was unusable or had less than a day left, which rules out an undo."""
     return bool(args.get("unusable") or args.get("ended"))
 
 
-def _is_working(args: Mapping[str, Any]) -> bool:
-    """Return whether the node's control plane was working when the renewal was planned."""
-    return bool(args["working"])
-
-
 _LATER = ("apiserver", "controllers")  # phases of components that do not reload a new certificate by themselves
 # In a working cluster, one master at a time. The limit includes waiting for the renewal of another run, and restarts.
-StepKind(
+StepKind[RenewArgs](
     "certs_renew",
     "pki",
     10,
@@ -299,7 +314,7 @@ StepKind(
         Case(_ADMIN, when=lambda finding, node, cluster: _ADMIN in cluster.allow),
     ),
     limit=1200,
-    alone=_is_working,
+    alone=lambda args: bool(args["working"]),
     signs=True,
     options={
         "within": Option(
@@ -338,7 +353,7 @@ A certificate that another CA signed is only replaced, and names are only added,
 kubelets trust the CA of this node.
 """,
 ).register()
-StepKind(
+StepKind[PathsArgs](
     "kubeconfig_refresh",
     "pki",
     20,
@@ -347,7 +362,7 @@ StepKind(
     answers=("pki.admin_kubeconfig_stale", Case("pki.user_kubeconfig_stale", when=_users_copies, consent=_USERS)),
     scripts="x509.sh kubeconfig_refresh.sh",
     touches=("pki",),
-    moves=_copies,
+    moves=lambda node, args: args["paths"],
     undo=Undoing("never", "a user's own file is not written again: copy it from the backup directory"),
     doc="""Update the client certificate in old copies of admin.conf.
 

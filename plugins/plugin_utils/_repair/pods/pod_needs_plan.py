@@ -20,8 +20,9 @@ from ...model import Cluster, Finding, Node, facts_of
 from ..etcd.etcd_start import unheld
 from ..kubelet.kubelet_start_plan import plan_own_start
 from ..registry import Case, Conditions, Planned, Refuse, Restarts, StepKind, Undoing, Visits
+from ..runtime.runtime_plan import NeededArgs
 
-__all__ = ["COPY_SECRET", "CopyArgs", "NamedFileArgs", "with_needs"]
+__all__ = ["COPY_SECRET", "CopyArgs", "ImageCopyArgs", "NamedFileArgs", "with_needs"]
 
 COPY_SECRET = "kubelet.copy_secret_file"  # a consent
 # Flags whose files may hold a password, a token or a key.
@@ -48,7 +49,12 @@ def with_needs(node: Node, **needs: Any) -> Node:
 # image_copy
 
 
-def _plan_images(node: Node, cluster: Cluster, findings: tuple[Finding, ...]) -> Planned:
+class ImageCopyArgs(NeededArgs, Conditions):
+    damaged: list[str]
+    healthz: str
+
+
+def _plan_images(node: Node, cluster: Cluster, findings: tuple[Finding, ...]) -> Planned[ImageCopyArgs]:
     kubelet, runtime = facts_of(node, KubeletFacts), node.runtime
     if runtime is None or not abilities(runtime.kind).handles_images:
         raise Refuse("images can only be copied between nodes with containerd, CRI-O or Docker")
@@ -59,10 +65,18 @@ def _plan_images(node: Node, cluster: Cluster, findings: tuple[Finding, ...]) ->
     peers = image_donors(node, cluster)
     if not peers:
         raise Refuse(f"no other node with {runtime.kind} can be reached to copy {names} from")
-    store = {"images": images, "peers": peers, "runtime": runtime.kind, "socket": runtime.socket}
-    args = {**store, "damaged": damaged, "healthz": kubelet.healthz_at, "unheld": unheld(node, cluster)}
-    also = [pod.image for pod in kubelet.pods if pod.image]
-    return Planned(f"copy {names} from another node", {**args, "also": also, "kubelet_root": kubelet.root})
+    args: ImageCopyArgs = {
+        "images": images,
+        "damaged": damaged,
+        "also": [pod.image for pod in kubelet.pods if pod.image],
+        "peers": peers,
+        "runtime": runtime.kind,
+        "socket": runtime.socket,
+        "healthz": kubelet.healthz_at,
+        "kubelet_root": kubelet.root,
+        "unheld": unheld(node, cluster),
+    }
+    return Planned(f"copy {names} from another node", args)
 
 
 def _is_wanted(finding: Finding, node: Node, cluster: Cluster) -> bool:
@@ -70,7 +84,7 @@ def _is_wanted(finding: Finding, node: Node, cluster: Cluster) -> bool:
     return not not_started(node, cluster)
 
 
-def _effect_images(node: Node, args: Mapping[str, Any]) -> Node:
+def _effect_images(node: Node, args: ImageCopyArgs) -> Node:
     """Predict the node with its images, and without the log lines that a damaged image caused."""
     if args["damaged"]:
         if node.controllers is not None:
@@ -84,7 +98,7 @@ def _effect_images(node: Node, args: Mapping[str, Any]) -> Node:
     return with_needs(replace(node, runtime=node.runtime and replace(node.runtime, lost_images=False)), empty_pause="")
 
 
-StepKind(
+StepKind[ImageCopyArgs](
     "image_copy",
     "kubelet",
     62,

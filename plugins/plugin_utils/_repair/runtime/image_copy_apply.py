@@ -14,9 +14,11 @@ from ..._diagnose.runtime.runtime_data import PAUSE
 from ..._diagnose.sizes import human
 from ..._transport.answer import Answer
 from ...model import Step
+from ..pods.pod_needs_plan import ImageCopyArgs
 from ..step_report import Part
 from ..transfer.node_files import agreed, transfer
 from ..work import StepRefused, Work
+from .runtime_plan import DatabaseArgs, ImageArgs, NeededArgs
 
 __all__ = ["apply", "copy_held", "copy_needed", "load_own", "own_images"]
 
@@ -30,7 +32,7 @@ _BY_HAND = "import it, or let the node reach a registry"
 _CONTROL_PLANE = re.compile(r"/(etcd|kube-apiserver|kube-controller-manager|kube-scheduler)[:@]")
 
 
-def apply(work: Work, step: Step) -> Iterator[Part]:
+def apply(work: Work, step: Step[ImageCopyArgs]) -> Iterator[Part]:
     """Copy the damaged and missing images, then restart the kubelet, which would wait up to five minutes to retry."""
     replaced = (
         part
@@ -47,7 +49,7 @@ def apply(work: Work, step: Step) -> Iterator[Part]:
         raise StepRefused("no_image", f"no other node has a pause image: {_BY_HAND}")
 
 
-def copy_needed(work: Work, step: Step) -> Iterator[Part]:
+def copy_needed(work: Work, step: Step[NeededArgs]) -> Iterator[Part]:
     """Copy the images of the node's static pods (argument "also") and of a peer's kube-system, if a peer has them.
 
     End with the proof that the runtime can run a container.
@@ -75,7 +77,7 @@ def copy_needed(work: Work, step: Step) -> Iterator[Part]:
 
 
 @contextmanager
-def own_images(work: Work, step: Step) -> Iterator[dict[str, str]]:
+def own_images(work: Work, step: Step[DatabaseArgs]) -> Iterator[dict[str, str]]:
     """Export the images of the node's containers if the step keeps them, yield image -> file, then remove the files.
 
     Refuse if an image would be lost, unless another node may have it or the operator accepts the loss.
@@ -98,14 +100,14 @@ def own_images(work: Work, step: Step) -> Iterator[dict[str, str]]:
                 work.pipe(_SCRIPT, {**_store(step), "do": "drop", "file": file}, 30)
 
 
-def load_own(work: Work, step: Step, files: dict[str, str]) -> Iterator[Part]:
+def load_own(work: Work, step: Step[ImageArgs], files: dict[str, str]) -> Iterator[Part]:
     """Import the images that own_images has exported."""
     for image, file in files.items():
         args = {**_store(step), "do": "load", "image": image, "file": file, "peer": "its old store"}
         yield work.outcome(work.pipe(_SCRIPT, {**args, "own": "/pause" not in image}), step.title)
 
 
-def copy_held(work: Work, step: Step) -> Iterator[Part]:
+def copy_held(work: Work, step: Step[ImageArgs]) -> Iterator[Part]:
     """Copy the missing or damaged images of a held etcd member and its API server, for which no log shows a fault.
 
     A damaged image of etcd must be replaced. Other failures are only noted: the kubelet may still pull a missing image.
@@ -127,7 +129,7 @@ def copy_held(work: Work, step: Step) -> Iterator[Part]:
         yield Part(lines=(part.failed,)) if part.failed else part
 
 
-def _of_kube_system(work: Work, step: Step) -> tuple[list[str], bool]:
+def _of_kube_system(work: Work, step: Step[ImageArgs]) -> tuple[list[str], bool]:
     """Return the kube-system images of the first peer that has more than one, and whether no peer could know more."""
     system, is_certain = list[str](), True
     for peer in step.args["peers"]:
@@ -140,19 +142,19 @@ def _of_kube_system(work: Work, step: Step) -> tuple[list[str], bool]:
     return system, is_certain
 
 
-def _clear_interrupted_pulls(work: Work, step: Step, images: list[str]) -> Iterator[Part]:
+def _clear_interrupted_pulls(work: Work, step: Step[NeededArgs], images: list[str]) -> Iterator[Part]:
     """Move away the kubelet's records of interrupted pulls of these images."""
     if images and (root := step.args.get("kubelet_root")):
         args = {**_store(step), "images": images, "kubelet_root": root}
         yield work.outcome(work.pipe("kubelet_lib.sh image_pulls.sh", args), step.title)
 
 
-def _test_pause(work: Work, step: Step, image: str) -> Answer:
+def _test_pause(work: Work, step: Step[ImageArgs], image: str) -> Answer:
     """Test whether a container of this pause image runs on the node."""
     return work.pipe(_SCRIPT, {**_store(step), "do": "trial", "image": image}, 240)
 
 
-def _replace_pause(work: Work, step: Step) -> Iterator[Part]:
+def _replace_pause(work: Work, step: Step[ImageArgs]) -> Iterator[Part]:
     """Replace the pause images that do not run. Refuse only if none was replaced: no peer may have an old one."""
     broken = [image for image in _listed(work, step, "pause") if not _test_pause(work, step, image).values.get("runs")]
     refusals = []
@@ -165,17 +167,17 @@ def _replace_pause(work: Work, step: Step) -> Iterator[Part]:
         raise refusals[-1] if refusals else StepRefused("no_pause", "no pause image was found that does not run")
 
 
-def _store(step: Step) -> dict[str, Any]:
+def _store(step: Step[ImageArgs]) -> dict[str, Any]:
     """Return the arguments of image.sh that select the runtime."""
     return {"runtime": step.args["runtime"], "socket": step.args["socket"]}
 
 
-def _listed(work: Work, step: Step, which: str, host: str = "") -> list[str]:
+def _listed(work: Work, step: Step[ImageArgs], which: str, host: str = "") -> list[str]:
     """Return the images that image.sh lists for `which`, on this node or on `host`."""
     return work.pipe(_SCRIPT, {**_store(step), "do": which}, 60, at=host).values.get("images", "").split()
 
 
-def _copy(work: Work, step: Step, image: str, is_damaged: bool = False, is_only: bool = False) -> Part:
+def _copy(work: Work, step: Step[ImageArgs], image: str, is_damaged: bool = False, is_only: bool = False) -> Part:
     """Copy a missing or damaged image from the first peer that has the image and the same processor.
 
     A damaged image is only removed once its replacement is on the node. `is_only` means that the images of kube-system
@@ -204,7 +206,7 @@ def _copy(work: Work, step: Step, image: str, is_damaged: bool = False, is_only:
     return work.outcome(loaded, step.title)
 
 
-def _export_on_peer(work: Work, step: Step, args: dict[str, Any]) -> tuple[str, str]:
+def _export_on_peer(work: Work, step: Step[ImageArgs], args: dict[str, Any]) -> tuple[str, str]:
     """Export the image on the first peer that has it, and return that peer and the file. Refuse if no peer can."""
     reasons, code = [], "no_image"
     for host in step.args["peers"]:

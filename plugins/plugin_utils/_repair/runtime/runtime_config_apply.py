@@ -8,11 +8,12 @@ from ...model import Step
 from ..step_report import Part
 from ..transfer.named import need_named
 from ..work import Work
+from .runtime_plan import ConfigArgs
 
 __all__ = ["apply"]
 
 
-def apply(work: Work, step: Step) -> Iterator[Part]:
+def apply(work: Work, step: Step[ConfigArgs]) -> Iterator[Part]:
     """Write the configuration. Refuse if it names a program or file that only the peer has: no pod would start."""
     if step.args["peer"]:
         need_named(work, step.args["path"], step.args["content"], step.args["peer"])

@@ -12,13 +12,14 @@ from ...model import Step
 from ..step_report import Part
 from ..work import Work
 from .image_copy_apply import copy_needed, load_own, own_images
+from .runtime_plan import DatabaseArgs
 
 __all__ = ["apply"]
 
 _SCRIPTS = "runtime.sh runtime_lib.sh kubelet_lib.sh runtime_database.sh"
 
 
-def apply(work: Work, step: Step) -> Iterator[Part]:
+def apply(work: Work, step: Step[DatabaseArgs]) -> Iterator[Part]:
     """Start the runtime without the corrupted data, and restore its images.
 
     The kubelet is started later in the run. It pulls what else is missing, if the node reaches a registry.
@@ -29,9 +30,9 @@ def apply(work: Work, step: Step) -> Iterator[Part]:
     yield from copy_needed(work, step)
 
 
-def _move_databases_away(work: Work, step: Step) -> Iterator[Part]:
+def _move_databases_away(work: Work, step: Step[DatabaseArgs]) -> Iterator[Part]:
     """Move corrupted databases away, one after the other, until the runtime starts."""
-    args = {key: value for key, value in step.args.items() if key not in ("also", "peers", "keeps", "kubelet_root")}
+    args = step.args
     moved = {args["part"]}
     answer = work.pipe(_SCRIPTS, args)
     # Docker reads its databases one after the other, so that a second corrupted one only shows now.
@@ -42,7 +43,7 @@ def _move_databases_away(work: Work, step: Step) -> Iterator[Part]:
     yield work.outcome(answer, step.title)
 
 
-def _next_corruption(answer: Answer, step: Step) -> Corruption | None:
+def _next_corruption(answer: Answer, step: Step[DatabaseArgs]) -> Corruption | None:
     """Return Docker's next corrupted database, or None. As in the plan, its image list needs a peer or consent."""
     found = (
         corruption_in(Crash("docker", answer.values.get("crash", "").strip()))

@@ -5,7 +5,7 @@ from __future__ import annotations
 import re
 from collections.abc import Mapping
 from dataclasses import replace
-from typing import Any
+from typing import Any, NotRequired, TypedDict
 
 from ..._diagnose.edits.named import values_of
 from ..._diagnose.host.file_systems import FSCK, stopped_by_corruption
@@ -21,18 +21,9 @@ from ...model import Cluster, Finding, Node, facts_of
 from ..edits.hand_written import is_hand_written, need_consent
 from ..etcd.etcd_start import unheld
 from ..host.host_plan import with_running_runtime
-from ..registry import (
-    Case,
-    Planned,
-    Refuse,
-    Restarts,
-    StepKind,
-    Undoing,
-    Visits,
-    critical,
-)
+from ..registry import Case, Conditions, Planned, Refuse, Restarts, StepKind, Undoing, Visits, critical
 
-__all__ = ["plan_database"]
+__all__ = ["ConfigArgs", "DatabaseArgs", "ImageArgs", "NeededArgs", "plan_database"]
 
 _DATABASE = "runtime.database_corrupted"  # a consent
 _RUNTIMES = "default_runtime_name default_runtime default-runtime BinaryName"
@@ -42,16 +33,36 @@ _DEFAULTS = {"/var/lib/containerd", "/var/lib/docker", "overlayfs", "overlay2"}
 _CRI_ITEM = r"""["'](io\.containerd\.grpc\.v1\.)?cri["']\s*,?"""
 
 
-def _plan_config(node: Node, cluster: Cluster, findings: tuple[Finding, ...]) -> Planned:
+class ImageArgs(TypedDict):
+    """The runtime of a node, and the hosts from which it can get images."""
+
+    runtime: str
+    socket: str
+    peers: list[str]
+
+
+class NeededArgs(ImageArgs):
+    # The images of the static pods.
+    also: list[str]
+    kubelet_root: str
+    images: NotRequired[list[str]]
+
+
+class ConfigArgs(TypedDict):
+    path: str
+    content: str
+    mode: str
+    peer: str
+
+
+def _plan_config(node: Node, cluster: Cluster, findings: tuple[Finding, ...]) -> Planned[ConfigArgs]:
     mine = facts_of(node, RuntimeFacts)
     path = mine.config.path if mine.config else ""
     donors = config_donors(node, cluster)
+    sh = {"unit": mine.unit, "runtime": mine.kind, "unheld": unheld(node, cluster)}
     if mine.config and mine.config_fault == "cri_off" and (not donors or is_hand_written(mine.config, ())):
-        args = {"path": path, "content": _with_cri(mine.config.content), "mode": mine.config.mode or "644", "peer": ""}
-        return Planned(
-            f"turn on the CRI plugin in {path}",
-            {**args, "unit": mine.unit, "runtime": mine.kind, "unheld": unheld(node, cluster)},
-        )
+        args = ConfigArgs(path=path, content=_with_cri(mine.config.content), mode=mine.config.mode or "644", peer="")
+        return Planned(f"turn on the CRI plugin in {path}", args, sh=sh)
     if not donors:
         raise Refuse(f"no other reachable node has a valid {path} for {mine.kind}: restore it manually")
     name, config = _agreed(node, path, donors)
@@ -65,18 +76,9 @@ def _plan_config(node: Node, cluster: Cluster, findings: tuple[Finding, ...]) ->
         raise Refuse(
             f"{path} of {name} uses {', '.join(special)}, which this node may not have: copy it manually if it has"
         )
-    args = {
-        "path": path,
-        "content": config.content,
-        "mode": config.mode or "644",
-        "unit": mine.unit,
-        "runtime": mine.kind,
-        "peer": name,
-        "unheld": unheld(node, cluster),
-    }
-    return Planned(
-        f"restore {path} from {name}", args, need_consent(cluster, mine.config, config.content, f"that of {name}")
-    )
+    args = ConfigArgs(path=path, content=config.content, mode=config.mode or "644", peer=name)
+    consent = need_consent(cluster, mine.config, config.content, f"that of {name}")
+    return Planned(f"restore {path} from {name}", args, consent, sh=sh)
 
 
 def _agreed(node: Node, path: str, donors: tuple[Node, ...]) -> tuple[str, FileFact]:
@@ -114,11 +116,9 @@ def _with_cri(content: str) -> str:
     return names.sub(lambda m: f"{m[1]}{re.sub(_CRI_ITEM, '', m[2]).strip(', ')}]", content)
 
 
-def _effect_config(node: Node, args: Mapping[str, Any]) -> Node:
-    content = str(args.get("content", ""))
-    config = FileFact(
-        str(args.get("path", "")), "ok", len(content.encode()), str(args.get("mode", "")), content=content
-    )
+def _effect_config(node: Node, args: ConfigArgs) -> Node:
+    content = args["content"]
+    config = FileFact(args["path"], "ok", len(content.encode()), args["mode"], content=content)
     return with_running_runtime(
         replace(node, runtime=replace(facts_of(node, RuntimeFacts), config=config, config_problem="", config_fault=""))
     )
@@ -129,7 +129,7 @@ def _by_its_configuration(finding: Finding, node: Node, cluster: Cluster) -> boo
     return not _lacks_shim(node) and not is_masked(node) and is_restorable(node, cluster)
 
 
-StepKind(
+StepKind[ConfigArgs](
     "runtime_config",
     "runtime",
     10,
@@ -156,7 +156,19 @@ A configuration with credentials is never copied to other nodes; the step is ref
 ).register()
 
 
-def plan_database(node: Node, cluster: Cluster, findings: tuple[Finding, ...]) -> Planned:
+class DatabaseArgs(NeededArgs):
+    daemon: str
+    root: str
+    part: str
+    docker_root: str
+    addresses: str
+    unit: str
+    shared: bool
+    supplied: bool
+    keeps: bool
+
+
+def plan_database(node: Node, cluster: Cluster, findings: tuple[Finding, ...]) -> Planned[DatabaseArgs]:
     """Plan runtime_database. Ask for consent if images would be lost that no other node can supply."""
     facts, found = facts_of(node, RuntimeFacts), corruption(node)
     if found is None:
@@ -175,7 +187,7 @@ def plan_database(node: Node, cluster: Cluster, findings: tuple[Finding, ...]) -
             _DATABASE,
         )
     needs = node.kubelet.needs if node.kubelet is not None else PodNeeds()
-    args = {
+    args: DatabaseArgs = {
         "daemon": found.crash.unit,
         "root": facts.roots[found.crash.unit],
         "part": found.part,
@@ -203,7 +215,7 @@ def _effect_database(node: Node, args: Mapping[str, Any]) -> Node:
     return with_running_runtime(replace(node, runtime=replace(facts_of(node, RuntimeFacts), crashes=())))
 
 
-StepKind(
+StepKind[DatabaseArgs](
     "runtime_database",
     "runtime",
     5,
@@ -261,7 +273,11 @@ exited are removed, as the garbage collection of the kubelet would do. Their log
 ).register()
 
 
-def _plan_start(node: Node, cluster: Cluster, findings: tuple[Finding, ...]) -> Planned:
+class _ShimArgs(Conditions):
+    shim: str
+
+
+def _plan_start(node: Node, cluster: Cluster, findings: tuple[Finding, ...]) -> Planned[_ShimArgs]:
     facts = facts_of(node, RuntimeFacts)
     if "runtime" in stopped_by_corruption(node):
         raise Refuse(f"{facts.unit} exits because a file system is corrupted: {FSCK}")
@@ -279,19 +295,18 @@ def _plan_start(node: Node, cluster: Cluster, findings: tuple[Finding, ...]) -> 
         says.append(f"restart {facts.unit}")
     if named and not (facts.shim_runs and facts.socket_there):
         says.append(f"{'restart' if facts.shim_unit and facts.shim_unit.active == 'active' else 'start'} {named}")
-    args = {
+    args: _ShimArgs = {"shim": named, "unheld": unheld(node, cluster)}
+    sh = {
         "unit": facts.unit,
         "runtime": facts.kind,
         "socket": "" if facts.shim else facts.socket,
         "keeps": facts.keeps_containers,
-        "shim": named,
         "shim_socket": facts.socket,
-        "unheld": unheld(node, cluster),
     }
-    return Planned(" and ".join(says), args)
+    return Planned(" and ".join(says), args, sh=sh)
 
 
-def _effect_start(node: Node, args: Mapping[str, Any]) -> Node:
+def _effect_start(node: Node, args: _ShimArgs) -> Node:
     facts = facts_of(node, RuntimeFacts)
     shim = replace(facts.shim_unit, active="active", result="success") if facts.shim_unit else None
     runs = facts.shim_runs or bool(args.get("shim"))
@@ -316,7 +331,7 @@ def _lacks_shim(node: Node) -> bool:
     return bool(facts.shim) and facts.active in ("active", "")
 
 
-StepKind(
+StepKind[_ShimArgs](
     "runtime_start",
     "runtime",
     20,

@@ -7,12 +7,12 @@ from __future__ import annotations
 
 from contextlib import suppress
 
+from ..._diagnose.encryption.aes_cbc import decrypt_cbc
+
 with suppress(ImportError):  # ansible-core depends on cryptography; only ansible-test imports this file without it
     from cryptography.hazmat.primitives import hashes
     from cryptography.hazmat.primitives.asymmetric.padding import MGF1, OAEP
     from cryptography.hazmat.primitives.asymmetric.rsa import RSAPrivateKey
-    from cryptography.hazmat.primitives.ciphers import Cipher, algorithms, modes
-    from cryptography.hazmat.primitives.padding import PKCS7
 
 __all__ = ["open_envelope"]
 
@@ -29,8 +29,7 @@ def open_envelope(der: bytes, key: RSAPrivateKey) -> bytes:
     _algorithm, vector = _elements(cipher)
 
     secret = key.decrypt(wrapped_key, OAEP(MGF1(hashes.SHA256()), hashes.SHA256(), None))
-    decryptor, unpadder = Cipher(algorithms.AES(secret), modes.CBC(vector)).decryptor(), PKCS7(128).unpadder()
-    return unpadder.update(decryptor.update(ciphertext) + decryptor.finalize()) + unpadder.finalize()
+    return decrypt_cbc(secret, vector + ciphertext)
 
 
 def _elements(der: bytes) -> list[bytes]:

@@ -12,14 +12,12 @@ from itertools import chain
 
 from ansible.errors import AnsibleConnectionFailure, AnsibleError
 
+from ..._diagnose.encryption.aes_cbc import decrypt_cbc
 from ..._inspect.backup import BACKUP
 from ..._transport.answer import Answer
 from ..step_report import Part
 from ..work import StepRefused, Work
 from .archived import archived, archived_entry
-
-with suppress(ImportError):  # ansible-core depends on it; only ansible-test imports this file without
-    from cryptography.hazmat.primitives.ciphers import Cipher, algorithms, modes
 
 __all__ = [
     "Source",
@@ -176,9 +174,10 @@ def _decrypted(data: bytes, password: str) -> bytes:
     """Decrypt the output of openssl enc -aes-256-cbc -md sha256. Key and IV are hashes of the password and salt."""
     seed = password.encode() + data[8:16]
     key = hashlib.sha256(seed).digest()
-    cipher = Cipher(algorithms.AES(key), modes.CBC(hashlib.sha256(key + seed).digest()[:16])).decryptor()
-    padded = cipher.update(data[16:])
-    return padded[: -padded[-1]] if padded else b""
+    try:
+        return decrypt_cbc(key, hashlib.sha256(key + seed).digest()[:16] + data[16:])
+    except ValueError:
+        raise AnsibleError("a file was cut off in its encrypted transfer: run again") from None
 
 
 def written(

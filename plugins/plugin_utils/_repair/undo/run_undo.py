@@ -7,7 +7,7 @@ import re
 from collections.abc import Collection, Iterator, Mapping
 from contextlib import suppress
 from dataclasses import replace
-from typing import Any
+from typing import Any, TypedDict, cast
 
 from ..._diagnose.node_gates import exclusion
 from ..._inspect.etcd.etcd_gateway import coded
@@ -15,7 +15,7 @@ from ...model import Cluster, Node, Step
 from .. import registry
 from ..pki import certs_renew_apply as certs_renew
 from ..pki.trust.etcd_restart_apply import keeps_quorum
-from ..pki.trust.keys_reload_plan import quorum_args
+from ..pki.trust.keys_reload_plan import Quorum, quorum_args
 from ..rbac.rbac_plan import admin_args
 from ..step_report import Part
 from ..work import StepRefused, Work
@@ -43,16 +43,14 @@ _STAYS = {  # what remains although that object is restored
     ),
     "/daemonsets/kube-proxy": "not undone: the rules that kube-proxy has made stay on each node until it reboots",
 }
-_NOTHING = {
-    "back": "",
-    "away": "",
-    "switches": "",
-    "settings": "",
-    "host_name": "",
-    "addresses": "",
-    "kubelet": "",
-    "healthz": "",
-}
+# The fields of Undo that run_undo.sh gets.
+_FIELDS = ("back", "away", "switches", "settings", "host_name", "addresses", "kubelet")
+_NOTHING = dict.fromkeys((*_FIELDS, "healthz"), "")
+
+
+class UndoArgs(TypedDict):
+    run: str
+    named: list[str]
 
 
 def read(work: Work, run: str, named: Collection[str], cluster: Cluster) -> Undo:
@@ -85,23 +83,24 @@ def _has_member(node: Node) -> bool:
     return (node.is_master or "etcd" in node.groups) and (node.etcd is None or node.etcd.here)
 
 
-def _quorum(node: Node, cluster: Cluster) -> dict[str, Any]:
-    """Return the "quorum" of quorum_args, or {} unless etcd is known to have a quorum without this node's member."""
+def _quorum(node: Node, cluster: Cluster) -> Quorum | None:
+    """Return the "quorum" of quorum_args, or None unless etcd is known to have a quorum without this node's member."""
     if node.etcd is not None and node.etcd.here:
         with suppress(registry.Refuse):
-            quorum: dict[str, Any] = quorum_args(node, cluster)["quorum"]
-            return quorum if len(quorum["others"]) >= quorum["needed"] else {}
-    return {}
+            quorum = quorum_args(node, cluster)["quorum"]
+            return quorum if len(quorum["others"]) >= quorum["needed"] else None
+    return None
 
 
-def _prove_quorum(work: Work, quorum: dict[str, Any]) -> Part:
+def _prove_quorum(work: Work, quorum: Quorum | None) -> Part:
     """Prove that the other members have a quorum, or refuse.
 
     A member that this run may have stopped does not count: it may still answer for some seconds.
     """
     stopped = {step.host for step in work.store.steps() if _MAY_STOP in step.lines}
     with suppress(StepRefused):
-        if keeps_quorum(work, {**quorum, "others": [each for each in quorum["others"] if each["peer"] not in stopped]}):
+        others = [each for each in quorum["others"] if each["peer"] not in stopped] if quorum else []
+        if quorum and keeps_quorum(work, {**quorum, "others": others}):
             return Part(lines=(_MAY_STOP,))
     raise StepRefused("no_quorum", f"{_NO_QUORUM}: run it again when all other members are healthy")
 
@@ -143,13 +142,13 @@ def undo_in(
     return undo_of(changes_of(journal), files, named, object_changes(_text(values, "objects"), now or {}), needed)
 
 
-def apply(work: Work, step: Step, cluster: Cluster) -> Iterator[Part]:
+def apply(work: Work, step: Step[UndoArgs], cluster: Cluster) -> Iterator[Part]:
     """Undo the run on this node.
 
     Certificates come first, because the state of the cluster may refuse them. The data of etcd comes last, because etcd
     may have no quorum afterwards.
     """
-    run = str(step.args["run"])
+    run = step.args["run"]
     undo = read(work, run, step.args["named"], cluster)
     if undo.certificates:
         yield from _certificates(work, step, cluster)
@@ -161,8 +160,7 @@ def apply(work: Work, step: Step, cluster: Cluster) -> Iterator[Part]:
         node = _node(work)
         if undo.may_stop_etcd and _has_member(node):
             yield _prove_quorum(work, _quorum(node, cluster))
-        names = ("back", "away", "switches", "settings", "host_name", "addresses", "kubelet")
-        args = {name: getattr(undo, name) for name in names}
+        args = {name: getattr(undo, name) for name in _FIELDS}
         args["healthz"] = node.kubelet.healthz_at if node.kubelet else ""
         yield work.outcome(work.pipe(SCRIPTS, {"do": "undo", "id": run, **args}), step.title)
     if undo.modes:
@@ -172,7 +170,7 @@ def apply(work: Work, step: Step, cluster: Cluster) -> Iterator[Part]:
     yield Part(lines=kept(undo))
 
 
-def _certificates(work: Work, step: Step, cluster: Cluster) -> Iterator[Part]:
+def _certificates(work: Work, step: Step[UndoArgs], cluster: Cluster) -> Iterator[Part]:
     """Restore the earlier certificates through certs_renew, which verifies them."""
     everything = replace(cluster, renew_all=frozenset({step.host}))
     try:
@@ -182,7 +180,7 @@ def _certificates(work: Work, step: Step, cluster: Cluster) -> Iterator[Part]:
     args = {**planned.args, "earlier": step.args["run"], "requests": {}}
     own, work.KIND = work.KIND, CERTIFICATES  # the journal names who changed them, for a later undo
     try:
-        yield from certs_renew.apply(work, replace(step, args=args))
+        yield from certs_renew.apply(work, replace(cast(Step[Any], step), args=args))
     finally:
         work.KIND = own
 

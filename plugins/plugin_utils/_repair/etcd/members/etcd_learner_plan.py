@@ -2,24 +2,22 @@
 
 from __future__ import annotations
 
-from collections.abc import Mapping
 from dataclasses import replace
-from typing import Any
 
 from ...._diagnose.etcd import etcd_membership as view
 from ...._diagnose.etcd.etcd_access import no_reference
 from ....model import Cluster, Finding, Node
 from ...registry import Case, Planned, Refuse, StepKind, Undoing
-from ..etcd_args import member_of, own_args, peer_args
+from ..etcd_args import MemberArgs, member_args, member_of
 
 __all__: list[str] = []
 
 
-def _plan_promote(node: Node, cluster: Cluster, findings: tuple[Finding, ...]) -> Planned:
+def _plan_promote(node: Node, cluster: Cluster, findings: tuple[Finding, ...]) -> Planned[MemberArgs]:
     peer = view.reference(cluster, without=node.name) or view.reference(cluster)
     if peer is None:
         raise Refuse(no_reference(cluster))
-    return Planned(f"promote the etcd learner of {node.name} to a voting member", {**own_args(node), **peer_args(peer)})
+    return Planned(f"promote the etcd learner of {node.name} to a voting member", member_args(node, peer))
 
 
 def _runs_as_learner(finding: Finding, node: Node, cluster: Cluster) -> bool:
@@ -29,7 +27,7 @@ def _runs_as_learner(finding: Finding, node: Node, cluster: Cluster) -> bool:
     return status is not None and entry is not None and status.member_id == entry.id
 
 
-def _promoted(node: Node, args: Mapping[str, Any]) -> Node:
+def _promoted(node: Node, args: MemberArgs) -> Node:
     """Predict the node's facts after its learner has become a voting member."""
     wanted = set(args["peer_urls"])
     facts = member_of(node)
@@ -37,7 +35,7 @@ def _promoted(node: Node, args: Mapping[str, Any]) -> Node:
     return replace(node, etcd=replace(facts, members=members))
 
 
-StepKind(
+StepKind[MemberArgs](
     "etcd_learner_promote",
     "etcd",
     30,

@@ -7,11 +7,12 @@ from collections.abc import Iterator
 from ....model import Step
 from ...step_report import Part
 from ...work import Work
+from ..etcd_args import MemberArgs
 from .etcd_members import EtcdMembers
 
 __all__ = ["apply"]
 
 
-def apply(work: Work, step: Step) -> Iterator[Part]:
+def apply(work: Work, step: Step[MemberArgs]) -> Iterator[Part]:
     """Promote the learner through the step's peer."""
     yield EtcdMembers(work, step.args).promote()

@@ -10,13 +10,14 @@ from ...step_report import Part
 from ...work import StepRefused, Work
 from ..etcd_args import MEMBER_SCRIPTS
 from ..etcd_client import snapshot
+from ..etcd_plan import ReplaceMemberArgs
 from ..restore.etcd_history import same_history
 from .etcd_members import EtcdMembers
 
 __all__ = ["apply"]
 
 
-def apply(work: Work, step: Step) -> Iterator[Part]:
+def apply(work: Work, step: Step[ReplaceMemberArgs]) -> Iterator[Part]:
     """Replace the member. Each part checks the current state, so that a run continues after an interrupted one."""
     if why := step.args.get("cannot_join"):  # its learner would keep every other member from being replaced
         raise StepRefused("certificate", f"a new member could not join, because {why}: repair that first")

@@ -3,8 +3,7 @@
 from __future__ import annotations
 
 import json
-from collections.abc import Iterator, Mapping, Sequence
-from typing import Any
+from collections.abc import Iterator, Sequence
 
 from ...._diagnose.etcd import etcd_replacement as decide
 from ...._diagnose.etcd.etcd_membership import entry_of, namesake
@@ -12,19 +11,27 @@ from ...._inspect.etcd import etcd_gateway as gateway
 from ...._transport.waiting import scaled, wait
 from ...step_report import Part
 from ...work import StepRefused, Work
+from ..etcd_args import MemberArgs
 from ..etcd_client import CANARY, EtcdClient, PartFailed, did, snapshot
 from ..etcd_progress import EtcdProgress
 
-__all__ = ["EtcdMembers"]
+__all__ = ["EtcdMembers", "refuse_if_cloned"]
+
+
+def refuse_if_cloned(etcd: EtcdClient, args: MemberArgs) -> None:
+    """Refuse to move a member while a process answers at its old address."""
+    if there := ", ".join(etcd.answering([url for url in args["old_urls"] if url not in args["peer_urls"]])):
+        raise StepRefused("alive", f"a process still answers at {there}: this machine may be a clone of that one")
 
 
 class EtcdMembers(EtcdClient):
-    """Changes the member list through the step's peer. args also has the member's name, peer_urls and client_urls."""
+    """Changes the member list through the step's peer."""
 
+    args: MemberArgs
     # what the last comparison of the members has shown
     _proven = ""
 
-    def __init__(self, work: Work, args: Mapping[str, Any]) -> None:
+    def __init__(self, work: Work, args: MemberArgs) -> None:
         """Refuse a play without serial: 1, because members must be changed one at a time (T13)."""
         super().__init__(work, args)
         if len(work.batch) > 1:
@@ -55,9 +62,9 @@ class EtcdMembers(EtcdClient):
         without has the peer URLs of that member; the default is the step's own.
         """
         gone = without or self.args["peer_urls"]
-        first = self.reads([str(self.args["peer_endpoint"])])[0]
+        first = self.reads([self.args["peer_endpoint"]])[0]
         if not first.ok:
-            return f"a linearizable read failed: {first.error or first.http}"
+            return f"a linearizable read failed: {first.why}"
         listed = self.members()
         why = decide.gate(listed, gone, self.healthy(listed, gone))
         if why:
@@ -67,11 +74,7 @@ class EtcdMembers(EtcdClient):
         if corrupt:
             which = f"etcd has raised the CORRUPT alarm for member {', '.join(corrupt)}"
             raise StepRefused("corrupt", f"{which}: an operator must decide which data is right")
-        return (
-            ""
-            if alarms.ok or alarms.http == 404
-            else f"the etcd alarms could not be read: {alarms.error or alarms.http}"
-        )
+        return "" if alarms.ok or alarms.http == 404 else f"the etcd alarms could not be read: {alarms.why}"
 
     def readd(self) -> Iterator[Part]:
         """Remove the lost member and add it again as a learner, so that the quorum is never at risk."""
@@ -96,7 +99,7 @@ class EtcdMembers(EtcdClient):
             )
         listed = self.members()
         entry = entry_of(self.args["peer_urls"], listed)
-        other = namesake(str(self.args["name"]), self.args["client_urls"], listed) if entry is None else None
+        other = namesake(self.args["name"], self.args["client_urls"], listed) if entry is None else None
         if other is not None:
             where = ", ".join(other.peer_urls)
             raise StepRefused(
@@ -142,7 +145,7 @@ class EtcdMembers(EtcdClient):
         entry = entry_of(self.args["peer_urls"], listed)
         if entry is None:
             raise PartFailed(f"the new member is not in the etcd member list of {self.peer}")
-        cluster = decide.initial_cluster(listed, str(self.args["name"]), self.args["peer_urls"])
+        cluster = decide.initial_cluster(listed, self.args["name"], self.args["peer_urls"])
         return {"member_id": entry.id, "initial_cluster": cluster}
 
     def _remove(self, member: str) -> str:
@@ -150,7 +153,7 @@ class EtcdMembers(EtcdClient):
         # removed.
         answer = self.ask_peer("/v3/cluster/member/remove", json.dumps({"ID": member}), 20)
         if any(m.id == member for m in self.members()):
-            raise StepRefused("remove", f"etcd member {member} could not be removed: {answer.error or answer.http}")
+            raise StepRefused("remove", f"etcd member {member} could not be removed: {answer.why}")
         return f"removed the lost etcd member {member}"
 
     def _add(self) -> str:
@@ -160,7 +163,7 @@ class EtcdMembers(EtcdClient):
             if entry_of(self.args["peer_urls"], self.members()) is not None:
                 return ""
             answer = self.ask_peer("/v3/cluster/member/add", body, 15)
-            return "" if answer.ok else answer.error or str(answer.http)
+            return "" if answer.ok else answer.why
 
         why = wait(60, attempt)
         if why:
@@ -178,10 +181,7 @@ class EtcdMembers(EtcdClient):
             raise StepRefused(
                 "no_entry", f"{self.args['name']} is not the only, voting etcd member at {' and '.join(urls)}"
             )
-        if there := self.answering([url for url in self.args["old_urls"] if url not in self.args["peer_urls"]]):
-            raise StepRefused(
-                "alive", f"a process still answers at {', '.join(there)}: this machine may be a clone of that one"
-            )
+        refuse_if_cloned(self, self.args)
         return entries[0]
 
     def move(self) -> Part:
@@ -193,12 +193,14 @@ class EtcdMembers(EtcdClient):
                 return did(False, f"etcd member {entry.name} already has its new peer URL")
             if why := self._why_unsafe(entry.peer_urls):
                 raise StepRefused("quorum", why)
-            answer = self.ask_peer("/v3/cluster/member/update", json.dumps({"ID": entry.id, "peerURLs": wanted}), 20)
-            if not any(m.id == entry.id and set(m.peer_urls) == set(wanted) for m in self.members()):
-                raise PartFailed(
-                    f"the peer URL of etcd member {entry.name} could not be changed: {answer.error or answer.http}"
-                )
+            if why := self.set_peer_urls(entry.id, wanted):
+                raise PartFailed(f"the peer URL of etcd member {entry.name} could not be changed: {why}")
         return did(True, f"changed the peer URL of etcd member {entry.name} to {', '.join(wanted)}")
+
+    def set_peer_urls(self, member: str, urls: list[str]) -> str:
+        """Set the member's peer URLs; the caller has locked the list. Return "" on success, else the error."""
+        answer = self.ask_peer("/v3/cluster/member/update", json.dumps({"ID": member, "peerURLs": urls}), 20)
+        return "" if any(m.id == member and set(m.peer_urls) == set(urls) for m in self.members()) else answer.why
 
     def promote(self) -> Part:
         """Promote the learner to a voting member, once it is in sync with the leader."""
@@ -230,7 +232,7 @@ class EtcdMembers(EtcdClient):
         if "in sync" not in answer.error and leader is not None:
             again = self.ask([leader.client_urls[0]], "/v3/cluster/member/promote", body, 10)[0]
             return "" if again.ok else again.error
-        return answer.error or str(answer.http)
+        return answer.why
 
     def prove(self) -> Part:
         """Verify that all members vote and have the same data, and that the new member can write and read."""
@@ -286,11 +288,11 @@ class EtcdMembers(EtcdClient):
         url = [entry.client_urls[0]]
         value = gateway.coded(self.work.store.run_id)
         put = self.ask(url, "/v3/kv/put", json.dumps({"key": gateway.coded(CANARY), "value": value}), 8)[0]
-        got = self.reads([str(self.args["peer_endpoint"])])[0]
+        got = self.reads([self.args["peer_endpoint"]])[0]
         own = self.reads(url)[0]
         self.ask(url, "/v3/kv/deleterange", json.dumps({"key": gateway.coded(CANARY)}), 8)
         if not put.ok:
-            return put.error or str(put.http)
+            return put.why
         # any member may answer behind a load balancer
         shared = any(set(url) & set(m.client_urls) for m in listed if m.id != entry.id)
         if own.ok and not shared and gateway.answered_by(own) != entry.id:

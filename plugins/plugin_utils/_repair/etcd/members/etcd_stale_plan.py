@@ -2,9 +2,7 @@
 
 from __future__ import annotations
 
-from collections.abc import Mapping
 from dataclasses import replace
-from typing import Any
 
 from ...._diagnose.etcd import etcd_membership as view
 from ...._diagnose.etcd.etcd_stale_members import gone_hosts, nodes_at, stale_entries
@@ -12,12 +10,12 @@ from ...._inspect.etcd.etcd import EtcdFacts
 from ....model import Cluster, Finding, Node, facts_of
 from ...lists import need_lists
 from ...registry import Case, Planned, Refuse, StepKind, Undoing
-from ..etcd_args import own_args, peer_args
+from ..etcd_args import MemberArgs, member_args
 
 __all__: list[str] = []
 
 
-def _plan_stale(node: Node, cluster: Cluster, findings: tuple[Finding, ...]) -> Planned:
+def _plan_stale(node: Node, cluster: Cluster, findings: tuple[Finding, ...]) -> Planned[MemberArgs]:
     entries = stale_entries(cluster)
     count = view.quorum(cluster)
     if not entries:
@@ -35,13 +33,9 @@ def _plan_stale(node: Node, cluster: Cluster, findings: tuple[Finding, ...]) -> 
             "which is no quorum"
         )
     urls = [url for m in entries for url in (*m.client_urls, *m.peer_urls)]
-    args = {
-        **own_args(node),
-        **peer_args(node),
-        "ids": [m.id for m in entries],
-        "urls": urls,
-    }
-    return Planned(f"remove {', '.join(m.name or m.id for m in entries)} from the etcd member list", args)
+    args: MemberArgs = {**member_args(node, node), "ids": [m.id for m in entries]}
+    sh = {"urls": urls}
+    return Planned(f"remove {', '.join(m.name or m.id for m in entries)} from the etcd member list", args, sh=sh)
 
 
 def _is_unexpected(finding: Finding, node: Node, cluster: Cluster) -> bool:
@@ -55,14 +49,14 @@ def _gone(cluster: Cluster) -> dict[str, str]:
     return gone_hosts(peer.etcd.members, cluster) if peer is not None and peer.etcd is not None else {}
 
 
-def _removed(node: Node, args: Mapping[str, Any]) -> Node:
+def _removed(node: Node, args: MemberArgs) -> Node:
     """Predict the node's facts after the stale entries have left the member list."""
     facts = facts_of(node, EtcdFacts)
     return replace(node, etcd=replace(facts, members=tuple(m for m in facts.members if m.id not in args["ids"])))
 
 
 # Before a replacement: etcd accepts no new member while its list has an unhealthy voter.
-StepKind(
+StepKind[MemberArgs](
     "etcd_stale_remove",
     "etcd",
     15,

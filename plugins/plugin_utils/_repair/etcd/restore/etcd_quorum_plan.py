@@ -2,6 +2,8 @@
 
 from __future__ import annotations
 
+from typing import Any
+
 from ...._diagnose.etcd import etcd_membership as view
 from ...._diagnose.etcd.etcd_corruption import agreement
 from ...._diagnose.etcd.etcd_servers import hosts_of, users_of
@@ -21,10 +23,10 @@ from ...._inspect.text.flags import initial_members
 from ....codec import to_plain
 from ....model import Cluster, Finding, Node, facts_of
 from ...registry import Case, Planned, Refuse, Restarts, StepKind, Undoing, Visits
-from ..etcd_args import api_args, peer_args
-from ..etcd_plan import plan_hold, unusable_certificate, with_new_data
+from ..etcd_args import PeerArgs, api_args, peer_args
+from ..etcd_plan import HoldArgs, plan_hold, unusable_certificate, with_new_data
 
-__all__: list[str] = []
+__all__ = ["RestoreArgs"]
 
 
 _OF_SNAPSHOT = "etcd.snapshot_restore=HOST:PATH"  # much more may be lost, with another file again
@@ -68,7 +70,30 @@ _OFFERS = {
 }
 
 
-def _plan(node: Node, cluster: Cluster, findings: tuple[Finding, ...]) -> Planned:
+class RestoreArgs(HoldArgs, PeerArgs):
+    has_quorum: bool
+    source: str
+    database: str
+    archived: bool
+    running: bool
+    # A Salvage as plain values.
+    salvaged: Any
+    unprotected: bool
+    empty: bool
+    source_revision: int
+    authorities: list[str]
+    foreign: bool
+    moves: dict[str, str]
+    bump: int
+    unfenced: bool
+    peers: list[str]
+    certificates: str
+    others: dict[str, HoldArgs]
+    other_urls: list[str]
+    restart: list[str]
+
+
+def _plan(node: Node, cluster: Cluster, findings: tuple[Finding, ...]) -> Planned[RestoreArgs]:
     count, codes = view.quorum(cluster), {f.code for f in findings}
     is_split = "etcd.members_disagree" in codes
     apart = {name for names in clusters(cluster) for name in names} if is_split else set()
@@ -94,7 +119,7 @@ def _plan(node: Node, cluster: Cluster, findings: tuple[Finding, ...]) -> Planne
         raise Refuse(f"the etcd member of {', '.join(silent)} does not answer, and may have newer data", later=True)
     consent = _consent(best, cluster, findings)
     others = [n for n in cluster.etcd_hosts if n.name != node.name and n.etcd is not None and n.etcd.here]
-    held = {n.name: {**plan_hold(n, cluster, ()).args, **api_args(n)} for n in others}
+    held: dict[str, HoldArgs] = {n.name: {**plan_hold(n, cluster, ()).args, **api_args(n)} for n in others}
     elsewhere = [n.name for n in cluster.masters if n.etcd is not None and not n.etcd.here and n.apiserver is not None]
     own = {*facts.client_urls, *facts.peer_urls}  # the others may have the same URL of a load balancer
     urls = [
@@ -105,10 +130,10 @@ def _plan(node: Node, cluster: Cluster, findings: tuple[Finding, ...]) -> Planne
     ]
     is_foreign = "etcd.snapshot_foreign" in cluster.allow
     is_earlier = facts.status is not None and best.revision <= facts.status.revision
-    args = {
-        # Of a cluster with a quorum nothing is stopped before the snapshot is proven, and its members start again if it
-        # fails.
-        "has_quorum": is_split or (view.reference(cluster) is not None and codes == {"etcd.restore_asked"}),
+    # Of a cluster with a quorum nothing is stopped before the snapshot is proven. If that fails, its members start.
+    has_quorum = is_split or (view.reference(cluster) is not None and codes == {"etcd.restore_asked"})
+    args: RestoreArgs = {
+        "has_quorum": has_quorum,
         **plan_hold(node, cluster, ()).args,
         **api_args(node),
         **peer_args(node),
@@ -125,10 +150,13 @@ def _plan(node: Node, cluster: Cluster, findings: tuple[Finding, ...]) -> Planne
         "moves": moves(cluster),
         "bump": _bump(best, cluster),
         "unfenced": not all(each.reachable for each in cluster.control_plane),
+        "peers": image_donors(node, cluster),
+        # Not refused here, because an earlier phase usually repairs them.
+        "certificates": _unusable(node, others if has_quorum else [], cluster),
+        "others": held,
+        "other_urls": urls,
+        "restart": elsewhere,
     }
-    args["peers"] = image_donors(node, cluster)
-    # Not refused here, because an earlier phase usually repairs them.
-    args["certificates"] = _unusable(node, others if args["has_quorum"] else [], cluster)
     title = f"restore the etcd quorum from the {best.kind} on {node.name} alone"
     if best.is_archived:
         title = f"restore etcd on {node.name} from {describe_backup(cluster)}"
@@ -136,9 +164,9 @@ def _plan(node: Node, cluster: Cluster, findings: tuple[Finding, ...]) -> Planne
         title = f"start etcd on {node.name} as a new, empty cluster"
     elif is_split:
         title = f"continue with the etcd cluster of {node.name}, and add the other members to it"
-    elif args["has_quorum"]:
+    elif has_quorum:
         title = f"restore etcd from the snapshot on {node.name}, and add the other members again"
-    return Planned(title, {**args, "others": held, "other_urls": urls, "restart": elsewhere}, consent)
+    return Planned(title, args, consent)
 
 
 def _unusable(source: Node, must_join: list[Node], cluster: Cluster) -> str:
@@ -287,7 +315,7 @@ def _strangers(facts: EtcdFacts, cluster: Cluster) -> list[str]:
     return [", ".join(m.peer_urls) for m in listed if not known & set(m.peer_urls) and m.id not in gone]
 
 
-StepKind(
+StepKind[RestoreArgs](
     "etcd_quorum_restore",
     "etcd",
     12,

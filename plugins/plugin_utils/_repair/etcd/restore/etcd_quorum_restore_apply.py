@@ -2,10 +2,10 @@
 
 from __future__ import annotations
 
-from collections.abc import Iterator, Mapping
+from collections.abc import Iterator
 from contextlib import contextmanager, suppress
 from dataclasses import replace
-from typing import Any
+from typing import Any, cast
 
 from ansible.errors import AnsibleError
 
@@ -20,10 +20,11 @@ from ...runtime.image_copy_apply import copy_held
 from ...step_report import Part
 from ...transfer.archived import stage, unpacked, workplace
 from ...work import StepRefused, Work
-from ..etcd_args import MEMBER_SCRIPTS
+from ..etcd_args import MEMBER_SCRIPTS, PeerArgs
 from ..etcd_client import EtcdClient, PartFailed, did, snapshot_into
 from .etcd_history import later_changes
 from .etcd_keep import keep
+from .etcd_quorum_plan import RestoreArgs
 from .etcd_source import stored_members
 from .salvage import files_on, sender
 from .salvage_keys import keys_of
@@ -41,7 +42,7 @@ RESTART_CLIENTS = (
 _LIMIT = 1800  # seconds: the data is copied
 
 
-def apply(work: Work, step: Step) -> Iterator[Part]:
+def apply(work: Work, step: Step[RestoreArgs]) -> Iterator[Part]:
     """Prepare the source file if necessary, and restore etcd from the source.
 
     An interrupted run is repeated from the beginning: the data of the member is only replaced at the end.
@@ -55,16 +56,15 @@ def apply(work: Work, step: Step) -> Iterator[Part]:
     with workplace(work, "", "restore") as place:
         file, told = make(work, step, place)
         yield did(False, *told)
-        yield from _restore(
-            work, replace(step, args={**step.args, **file}), step.args if "origin" in file else {**step.args, **file}
-        )
+        made = cast(RestoreArgs, {**step.args, **file})
+        yield from _restore(work, replace(step, args=made), step.args if "origin" in file else made)
 
 
 # The arguments that name a file which was made in the workplace, and lines for the operator.
 _Made = tuple[dict[str, Any], list[str]]
 
 
-def _of_backup(work: Work, step: Step, place: str) -> _Made:
+def _of_backup(work: Work, step: Step[RestoreArgs], place: str) -> _Made:
     """Copy the snapshot in the run's backup to the node."""
     path = f"{place}/{step.args['database'].removesuffix('.tar.age').replace(' ', '?')}.db"
     with unpacked(work) as unpacker:
@@ -72,12 +72,12 @@ def _of_backup(work: Work, step: Step, place: str) -> _Made:
     return {"database": path}, []
 
 
-def _of_running(work: Work, step: Step, place: str) -> _Made:
+def _of_running(work: Work, step: Step[RestoreArgs], place: str) -> _Made:
     """Save a snapshot of the running member. A copy of its data would keep a member list with any name and address."""
     return {"database": snapshot_into(work, step.args, place), "source": "snapshot", "foreign": True}, []
 
 
-def _salvaged(work: Work, step: Step, place: str) -> _Made:
+def _salvaged(work: Work, step: Step[RestoreArgs], place: str) -> _Made:
     """Write a fresh database from the damaged files. Refuse if less is left than the operator has agreed to."""
     origin, path = step.args["database"], f"{place}/salvaged.db"
     try:
@@ -94,7 +94,7 @@ def _salvaged(work: Work, step: Step, place: str) -> _Made:
     return {"database": path, "origin": origin}, [f"of {origin}, {saved(found)}", *losses(found)]
 
 
-def _of_nothing(work: Work, step: Step, place: str) -> _Made:
+def _of_nothing(work: Work, step: Step[RestoreArgs], place: str) -> _Made:
     """Write an empty database to the node."""
     path = f"{place}/empty.db"
     blank(step.args["bump"], sender(work, path))
@@ -104,14 +104,14 @@ def _of_nothing(work: Work, step: Step, place: str) -> _Made:
 _MAKERS = {"archived": _of_backup, "running": _of_running, "salvaged": _salvaged, "empty": _of_nothing}
 
 
-def _restore(work: Work, step: Step, searched: Mapping[str, Any]) -> Iterator[Part]:
+def _restore(work: Work, step: Step[RestoreArgs], searched: RestoreArgs) -> Iterator[Part]:
     """Hold the other members, copy their data, restore this member, and verify it.
 
     searched has the arguments with the file that still contains the member list.
     """
     yield from copy_held(work, step)
     etcd = EtcdClient(work, step.args)
-    own = [str(step.args["peer_endpoint"])]
+    own = [step.args["peer_endpoint"]]
     revision = "0"
     if step.args["source"] == "member":
         seconds = _election(step)
@@ -158,15 +158,15 @@ def _restore(work: Work, step: Step, searched: Mapping[str, Any]) -> Iterator[Pa
     yield from _prove(etcd, step, is_bumped=bool(answer.values.get("bumped")))
 
 
-def _election(step: Step) -> int:
+def _election(step: Step[RestoreArgs]) -> int:
     """Return the seconds to wait for a leader election: 0 if all other members have lost their data."""
     others = step.args["others"].values()
     return 0 if others and all(args["why"] for args in others) else 15
 
 
-def _prove(etcd: EtcdClient, step: Step, is_bumped: bool) -> Iterator[Part]:
+def _prove(etcd: EtcdClient, step: Step[RestoreArgs], is_bumped: bool) -> Iterator[Part]:
     """Wait until the restored member reads and writes, and say which clients need a restart."""
-    own = [str(step.args["peer_endpoint"])]
+    own = [step.args["peer_endpoint"]]
     if why := wait(180, lambda: etcd.why_unread(own), etcd.progress()):
         raise PartFailed(f"etcd on {etcd.peer} does not answer after its start as a cluster of one member: {why}")
     if why := wait(30, etcd.writes):
@@ -178,10 +178,10 @@ def _prove(etcd: EtcdClient, step: Step, is_bumped: bool) -> Iterator[Part]:
         yield did(False, RESTART_CLIENTS)
 
 
-def _heard_elsewhere(work: Work, step: Step, urls: list[str]) -> list[str]:
+def _heard_elsewhere(work: Work, step: Step[RestoreArgs], urls: list[str]) -> list[str]:
     """Return the URLs that answer another control plane node: a firewall may hide a process from the step's host."""
     for host, args in step.args["others"].items():
-        peer = {"peer": host, **{f"peer_{name}": args[name] for name in ("ca", "cert", "key")}}
+        peer = cast(PeerArgs, {"peer": host, "peer_ca": args["ca"], "peer_cert": args["cert"], "peer_key": args["key"]})
         with suppress(AnsibleError, StepRefused):  # this one cannot ask, for example without curl
             answers = EtcdClient(work, peer).ask(urls, "/health", limit=4)
             if found := [url for url, answer in zip(urls, answers, strict=True) if heard(answer)]:
@@ -190,7 +190,7 @@ def _heard_elsewhere(work: Work, step: Step, urls: list[str]) -> list[str]:
 
 
 @contextmanager
-def _released(work: Work, step: Step) -> Iterator[list[str]]:
+def _released(work: Work, step: Step[RestoreArgs]) -> Iterator[list[str]]:
     """Yield a list of held hosts, and release them on exit if the cluster had a quorum.
 
     The caller empties the list once the data may have been replaced. A failed part ends the step at its yield.

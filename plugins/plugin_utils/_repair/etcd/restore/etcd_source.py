@@ -2,14 +2,12 @@
 
 from __future__ import annotations
 
-from collections.abc import Mapping
-from typing import Any
-
 from ...._diagnose.network.lost_addresses import moved_url
 from ...._inspect.pki.certificates import load_pems, public_sha256
 from ...._inspect.text.flags import initial_members
 from ...._transport.answer import Answer
 from ...work import StepRefused, Work
+from .etcd_quorum_plan import RestoreArgs
 
 __all__ = ["scanned", "stored_members"]
 
@@ -23,7 +21,7 @@ def scanned(database: str, answer: Answer) -> dict[str, str]:
     return answer.values
 
 
-def stored_members(work: Work, args: Mapping[str, Any]) -> list[str]:
+def stored_members(work: Work, args: RestoreArgs) -> list[str]:
     """Return the peer URLs of the other members in the file, also of removed ones: the inventory may lack nodes.
 
     Refuses the snapshot of another cluster, and a file that could not be searched.
@@ -42,7 +40,7 @@ def stored_members(work: Work, args: Mapping[str, Any]) -> list[str]:
     return [url for url in urls if url not in args["peer_urls"]]
 
 
-def _foreign(work: Work, args: Mapping[str, Any], urls: list[str]) -> str:
+def _foreign(work: Work, args: RestoreArgs, urls: list[str]) -> str:
     """Return how the file's CA or members show that it is from another cluster, or "".
 
     The cluster ID is of no use: a snapshot has none, and etcd derives it from the members' addresses.

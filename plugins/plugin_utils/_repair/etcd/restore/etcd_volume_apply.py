@@ -11,11 +11,12 @@ from ...transfer.node_files import read, written
 from ...work import StepRefused, Work
 from ..etcd_args import MEMBER_SCRIPTS
 from ..etcd_client import snapshot
+from .etcd_volume_plan import VolumeArgs
 
 __all__ = ["apply"]
 
 
-def apply(work: Work, step: Step) -> Iterator[Part]:
+def apply(work: Work, step: Step[VolumeArgs]) -> Iterator[Part]:
     """Save a snapshot, hold etcd, and correct --data-dir in the held manifest.
 
     If the run is killed before the manifest is written, the next one releases etcd and finds the same fault.

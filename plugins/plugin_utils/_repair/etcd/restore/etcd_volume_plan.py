@@ -8,15 +8,20 @@ from ...._inspect.etcd.etcd import EtcdFacts
 from ....model import Cluster, Finding, Node, facts_of
 from ...predict import uninspected
 from ...registry import Case, Planned, Refuse, Restarts, StepKind, Undoing, Visits
-from ..etcd_args import peer_args
-from ..etcd_plan import plan_hold
+from ..etcd_args import PeerArgs, peer_args
+from ..etcd_plan import HoldArgs, plan_hold
 
-__all__: list[str] = []
+__all__ = ["VolumeArgs"]
 
 _CONSENT = "etcd.data_not_kept"
 
 
-def _plan(node: Node, cluster: Cluster, findings: tuple[Finding, ...]) -> Planned:
+class VolumeArgs(HoldArgs, PeerArgs):
+    old: str
+    new: str
+
+
+def _plan(node: Node, cluster: Cluster, findings: tuple[Finding, ...]) -> Planned[VolumeArgs]:
     found, facts = unmounted(node), facts_of(node, EtcdFacts)
     if found is None or facts.status is None or len(found.places) != 1:
         raise Refuse("its pod does not have exactly one volume for its data: correct the manifest manually")
@@ -42,11 +47,11 @@ def _plan(node: Node, cluster: Cluster, findings: tuple[Finding, ...]) -> Planne
             f"etcd can return to {outside}, which has {has}. Afterwards, restore-etcd.yml can restore any other copy",
             _CONSENT,
         )
-    args = {**plan_hold(node, cluster, ()).args, **peer_args(node), "old": facts.data_flag, "new": inside}
+    args: VolumeArgs = {**plan_hold(node, cluster, ()).args, **peer_args(node), "old": facts.data_flag, "new": inside}
     return Planned(f"stop etcd on {node.name}, and set its --data-dir to {inside}", args, _CONSENT)
 
 
-StepKind(
+StepKind[VolumeArgs](
     "etcd_volume",
     "etcd_hold",
     5,

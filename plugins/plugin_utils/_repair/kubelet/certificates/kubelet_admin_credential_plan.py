@@ -9,13 +9,12 @@ from typing import Any
 from ...._diagnose.file_owners import leaked
 from ...._inspect.kubelet.kubelet import KubeletFacts
 from ....model import Cluster, Finding, Node, facts_of
-from ...registry import Planned, StepKind, Undoing
-from ..kubelet_start_plan import moved
+from ...registry import PathsArgs, Planned, StepKind, Undoing
 
 __all__: list[str] = []
 
 
-def plan_admin(node: Node, cluster: Cluster, findings: tuple[Finding, ...]) -> Planned:
+def plan_admin(node: Node, cluster: Cluster, findings: tuple[Finding, ...]) -> Planned[PathsArgs]:
     """Plan to move cluster-admin credentials away. They cannot be revoked, so they are reported as leaked."""
     kubelet = facts_of(node, KubeletFacts)
     paths = [a.path for a in leaked(node) if a.path.startswith(kubelet.cert_dir + "/")]
@@ -27,7 +26,7 @@ def effect_admin(node: Node, args: Mapping[str, Any]) -> Node:
     return replace(node, kubelet=replace(facts_of(node, KubeletFacts), admin_credentials=()))
 
 
-StepKind(
+StepKind[PathsArgs](
     "kubelet_admin_credential",
     "kubelet",
     40,
@@ -35,7 +34,7 @@ StepKind(
     effect_admin,
     answers=("kubelet.embedded_admin_credential",),
     scripts="kubelet_lib.sh kubelet_admin_credential.sh",
-    moves=moved("paths"),
+    moves=lambda node, args: args["paths"],
     undo=Undoing("never", "it removed an administrator's key from the files of a kubelet"),
     doc="""Move cluster-admin credentials out of the kubelet's files.
 

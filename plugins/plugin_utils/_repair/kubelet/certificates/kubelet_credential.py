@@ -2,10 +2,9 @@
 
 from __future__ import annotations
 
-from collections.abc import Mapping
 from dataclasses import replace
 from datetime import timedelta
-from typing import Any
+from typing import TypedDict
 
 from ...._diagnose.file_owners import leaked, named_below
 from ...._diagnose.node_gates import clock_problem
@@ -17,19 +16,31 @@ from ...._inspect.pki.certificates import Cert
 from ....model import Cluster, Finding, Node, facts_of
 from ...registry import Planned, Refuse
 
-__all__ = ["effect_credential", "plan_credential"]
+__all__ = ["CredentialArgs", "effect_credential", "plan_credential"]
 
 _HOUR = 3600  # seconds
 _DAYS = 365
 
 
-def plan_credential(node: Node, cluster: Cluster, findings: tuple[Finding, ...]) -> Planned:
+class CredentialArgs(TypedDict):
+    node_name: str
+    cert_dir: str
+    kubeconfig: str
+    ca_file: str
+    relink: str
+    admin_paths: list[str]
+    named: list[str]
+    signer: str
+    embed: bool
+
+
+def plan_credential(node: Node, cluster: Cluster, findings: tuple[Finding, ...]) -> Planned[CredentialArgs]:
     """Plan to use an older client certificate that is still valid, else to let a master sign a new one."""
     kubelet = facts_of(node, KubeletFacts)
     name, why = name_to_sign(node, cluster)
     if why:
         raise Refuse(why)
-    args: dict[str, Any] = {
+    args: CredentialArgs = {
         "node_name": name,
         "cert_dir": kubelet.cert_dir,
         "kubeconfig": kubelet.kubeconfig.path if kubelet.kubeconfig else node.layout.kubelet_conf,
@@ -53,9 +64,10 @@ def plan_credential(node: Node, cluster: Cluster, findings: tuple[Finding, ...])
     whose = "the kubelet" if name == node.name else f"the kubelet of {name}"
     where = "the same node" if master.name == node.name else master.name
     title = f"issue a new client certificate for {whose}, signed by the cluster CA on {where}"
-    signing = {"signer": master.name, "signer_ca": authority.path, "signer_key": authority.key_path}
+    signing = {"signer_ca": authority.path, "signer_key": authority.key_path}
     days = _days(authority, kubelet, cluster)
-    return Planned(title, {**args, **signing, "days": days, "outlasts": _outlasts(kubelet, findings, days, cluster)})
+    sh = {**signing, "days": days, "outlasts": _outlasts(kubelet, findings, days, cluster)}
+    return Planned(title, {**args, "signer": master.name}, sh=sh)
 
 
 def _outlasts(kubelet: KubeletFacts, findings: tuple[Finding, ...], days: int, cluster: Cluster) -> int:
@@ -131,7 +143,7 @@ def _days(authority: Cert, kubelet: KubeletFacts, cluster: Cluster) -> int:
     return days if authority.not_after is None else max(1, min(days, (authority.not_after - cluster.now).days))
 
 
-def effect_credential(node: Node, args: Mapping[str, Any]) -> Node:
+def effect_credential(node: Node, args: CredentialArgs) -> Node:
     """Predict the node with a valid client certificate of its own."""
     kubelet = facts_of(node, KubeletFacts)
     fresh = Cert(

@@ -7,6 +7,7 @@ from collections.abc import Iterator
 from ....model import Step
 from ...step_report import Part
 from ...work import Work
+from .kubelet_credential import CredentialArgs
 
 __all__ = ["PARTS", "apply"]
 
@@ -17,14 +18,14 @@ PARTS = {
 }
 
 
-def apply(work: Work, step: Step) -> Iterator[Part]:
+def apply(work: Work, step: Step[CredentialArgs]) -> Iterator[Part]:
     """Request, sign and install the certificate. Only the CSR and the certificate, both public, leave a node."""
     args = {"cert": "", **step.args}
-    if not args["relink"]:
+    if not step.args["relink"]:
         requested = work.pipe(PARTS["request"], args)
         yield work.outcome(requested, step.title)
         if requested.values.get("csr"):
-            signed = work.pipe(PARTS["sign"], {**args, **requested.values}, at=args["signer"])
+            signed = work.pipe(PARTS["sign"], {**args, **requested.values}, at=step.args["signer"])
             yield work.outcome(signed, step.title)
             args["cert"] = signed.values["cert"]
     yield work.outcome(work.pipe(PARTS["install"], args), step.title)

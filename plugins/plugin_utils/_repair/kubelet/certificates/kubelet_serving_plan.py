@@ -2,9 +2,8 @@
 
 from __future__ import annotations
 
-from collections.abc import Mapping
 from datetime import timedelta
-from typing import Any
+from typing import TypedDict
 
 from ...._diagnose.kubelet.serving_csr import expected, newest_approvable, pending_csrs_of
 from ...._diagnose.pki.certificates import renew_within
@@ -24,18 +23,22 @@ _HALF = timedelta(days=182)  # half of the year for which the kubelet's self-sig
 # kubelet_serving
 
 
-def _plan_own(node: Node, cluster: Cluster, findings: tuple[Finding, ...]) -> Planned:
+class _ServingArgs(TypedDict):
+    cert_dir: str
+
+
+def _plan_own(node: Node, cluster: Cluster, findings: tuple[Finding, ...]) -> Planned[_ServingArgs]:
     """Plan to move the self-signed pair away and restart the kubelet. kubelet_start starts a stopped one."""
     kubelet = facts_of(node, KubeletFacts)
     if kubelet.healthy:
         _check_start(node, cluster, NO_RESTART)
-    args = {
-        "cert_dir": kubelet.cert_dir,
+    args: _ServingArgs = {"cert_dir": kubelet.cert_dir}
+    sh = {
         "at": kubelet.serving_at,
         "healthz": kubelet.healthz_at,
         "lives": int(min(renew_within(cluster), _HALF).total_seconds()),
     }
-    return Planned("let the kubelet create a new self-signed serving certificate", args)
+    return Planned("let the kubelet create a new self-signed serving certificate", args, sh=sh)
 
 
 def _check_start(node: Node, cluster: Cluster, reason: str) -> None:
@@ -46,7 +49,7 @@ def _check_start(node: Node, cluster: Cluster, reason: str) -> None:
         raise Refuse(f"{reason}: {no.reason}", later=no.later) from None
 
 
-def _own_pair(node: Node, args: Mapping[str, Any]) -> list[str]:
+def _own_pair(node: Node, args: _ServingArgs) -> list[str]:
     """Return the paths of the kubelet's serving certificate and key."""
     return [f"{args['cert_dir']}/kubelet.{end}" for end in ("crt", "key")]
 
@@ -54,7 +57,17 @@ def _own_pair(node: Node, args: Mapping[str, Any]) -> list[str]:
 # kubelet_serving_approve
 
 
-def _plan_approve(node: Node, cluster: Cluster, findings: tuple[Finding, ...]) -> Planned:
+class ApproveArgs(TypedDict):
+    node_name: str
+    request: str
+    names: list[str]
+    addresses: list[str]
+    began: int
+    asker: str
+    api: dict[str, object]
+
+
+def _plan_approve(node: Node, cluster: Cluster, findings: tuple[Finding, ...]) -> Planned[ApproveArgs]:
     """Plan to approve the newest CSR that has only the node's own names, or to restart the kubelet for a new one."""
     kubelet, expects, master = facts_of(node, KubeletFacts), expected(node, cluster), _reading_master(node, cluster)
     need_lists(cluster, "requests", "nodes")  # an address of another node must not be approved
@@ -66,20 +79,22 @@ def _plan_approve(node: Node, cluster: Cluster, findings: tuple[Finding, ...]) -
         raise Refuse("the kubelet is not healthy, so it does not request a certificate", later=True)
     _check_start(node, cluster, "the kubelet may have to be restarted to create a new CSR, but could not start again")
     newest = newest_approvable(pending_csrs_of(expects.node, cluster), expects, None, cluster.now, ())
-    args = {
+    args: ApproveArgs = {
         "node_name": expects.node,
         "request": newest.name if newest is not None else "",
         "names": list(expects.names),
         "addresses": list(expects.addresses),
         "began": node.controllers.kubelet_started if node.controllers else 0,
+        "asker": master.name,
+        "api": {**asking_args(master), "ca_key": ""},
+    }
+    sh = {
         "at": kubelet.serving_at,
         "healthz": kubelet.healthz_at,
         "current": f"{kubelet.cert_dir}/kubelet-server-current.pem",
         "ca_file": kubelet.ca.path if kubelet.ca else "",
-        "asker": master.name,
-        "api": {**asking_args(master), "ca_key": ""},
     }
-    return Planned(f"approve the kubelet's CSR for a serving certificate through {master.name}", args)
+    return Planned(f"approve the kubelet's CSR for a serving certificate through {master.name}", args, sh=sh)
 
 
 def _reading_master(node: Node, cluster: Cluster) -> Node | None:
@@ -89,7 +104,7 @@ def _reading_master(node: Node, cluster: Cluster) -> Node | None:
 
 
 # Before the start: the kubelet does not start if only the certificate or only the key exists.
-StepKind(
+StepKind[_ServingArgs](
     "kubelet_serving",
     "kubelet",
     60,
@@ -113,7 +128,7 @@ If the kubelet is not running, the files are only moved away; M(kuberevive.clust
 not affected.
 """,
 ).register()
-StepKind(
+StepKind[ApproveArgs](
     "kubelet_serving_approve",
     "kubelet_serving",
     10,

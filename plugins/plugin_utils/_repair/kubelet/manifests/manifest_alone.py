@@ -5,7 +5,6 @@ from __future__ import annotations
 import base64
 import json
 import re
-from collections.abc import Mapping
 from contextlib import suppress
 from typing import Any
 
@@ -15,10 +14,12 @@ from ...._inspect.text.manifests import ManifestUnreadable, address_pattern, ima
 from ...._inspect.text.yaml_text import dump_yaml, load_yaml
 from ....codec import for_yaml
 from ...encryption.encryption_client import EncryptionClient, NotRead
+from ...etcd.etcd_args import PeerArgs
 from ...etcd.etcd_client import EtcdClient
 from ...transfer.archived import archived
 from ...transfer.node_files import read
 from ...work import StepRefused, Work
+from .manifests_plan import LostManifest
 
 __all__ = ["recovered"]
 
@@ -27,12 +28,8 @@ _CONFIG = "/registry/configmaps/kube-system/kubeadm-config"
 _ENTRY = re.compile(rb"\x0a\x14ClusterConfiguration\x12([\x80-\xff]*[\x00-\x7f])")
 
 
-def recovered(work: Work, of: Mapping[str, Any]) -> tuple[str, str]:
-    """Return the text of the recovered manifest and its source. Raises StepRefused.
-
-    of: component, path; address, port, name and conf_dir of the node; etcd (peer_args), or for etcd itself runtime,
-    socket, and the version (v1.36.3) and repository of the other components.
-    """
+def recovered(work: Work, of: LostManifest) -> tuple[str, str]:
+    """Return the text of the recovered manifest and its source. Raises StepRefused."""
     if of.get("archived"):
         text, source = archived(work, work.host, of["path"]).decode(), BACKUP
     elif of["component"] == "etcd":
@@ -50,7 +47,7 @@ def recovered(work: Work, of: Mapping[str, Any]) -> tuple[str, str]:
     return text, source
 
 
-def _recover_etcd(work: Work, of: Mapping[str, Any]) -> tuple[str, str]:
+def _recover_etcd(work: Work, of: LostManifest) -> tuple[str, str]:
     """Return etcd's manifest and its source, without kubeadm-config, which is in the etcd that is down.
 
     Refuse unless its image is the newest on the node: another version of etcd could convert the data.
@@ -85,7 +82,7 @@ def _image(text: str, component: str = "etcd") -> str:
     return image_of(pod_of(text), component)
 
 
-def _backup(work: Work, of: Mapping[str, Any], tag: str) -> tuple[str, str] | None:
+def _backup(work: Work, of: LostManifest, tag: str) -> tuple[str, str] | None:
     """Return text and path of the newest readable backup with this image tag and the node's address, or None."""
     answer = work.pipe("manifest_backups.sh", {"path": of["path"], "conf_dir": of["conf_dir"]}, 60)
     own = address_pattern(of["address"])
@@ -98,12 +95,12 @@ def _backup(work: Work, of: Mapping[str, Any], tag: str) -> tuple[str, str] | No
     return None
 
 
-def _stored_configuration(work: Work, of: Mapping[str, Any]) -> dict[str, Any]:
+def _stored_configuration(work: Work, of: LostManifest) -> dict[str, Any]:
     """Read kubeadm's ClusterConfiguration directly from etcd."""
-    return _configuration(_values(EtcdClient(work, dict(of["etcd"])), {"key": coded(_CONFIG)}))
+    return _configuration(_values(EtcdClient(work, of["etcd"]), {"key": coded(_CONFIG)}))
 
 
-def _generated(work: Work, of: Mapping[str, Any], config: dict[str, Any]) -> str:
+def _generated(work: Work, of: LostManifest, config: dict[str, Any]) -> str:
     """Return the manifest that the node's kubeadm generates from the ClusterConfiguration."""
     node = {
         "apiVersion": config["apiVersion"],
@@ -125,7 +122,7 @@ def _values(etcd: EtcdClient, request: dict[str, Any]) -> list[bytes]:
     """Return the decoded values that etcd has for a range request. Raises StepRefused."""
     reply = etcd.ask_peer("/v3/kv/range", json.dumps(request))
     if not reply.ok:
-        raise StepRefused("no_etcd", f"etcd could not be read: {reply.error or reply.http}")
+        raise StepRefused("no_etcd", f"etcd could not be read: {reply.why}")
     return [base64.b64decode(each.get("value") or "") for each in reply.data.get("kvs") or ()]
 
 
@@ -141,7 +138,7 @@ def _configuration(records: list[bytes]) -> dict[str, Any]:
     )
 
 
-def _is_encrypted(work: Work, etcd: Mapping[str, Any]) -> bool:
+def _is_encrypted(work: Work, etcd: PeerArgs) -> bool:
     """Return whether any Secret in etcd is encrypted. Only the first bytes of a record leave the node."""
     try:
         pages = EncryptionClient(work).records(etcd, {"secrets": ("/registry/secrets/",)})

@@ -2,9 +2,8 @@
 
 from __future__ import annotations
 
-from collections.abc import Mapping
 from dataclasses import replace
-from typing import Any
+from typing import Any, NotRequired, TypedDict
 
 from ...._diagnose.apiserver.working_apiservers import is_serving
 from ...._diagnose.kubelet.static_pods import Shadow, own_manifests, running, shadows, upgraded
@@ -12,27 +11,32 @@ from ...._inspect.kubelet.kubelet import KubeletFacts
 from ....model import Cluster, Finding, Node, facts_of
 from ...apiserver.apiserver_plan import asking_args, kubelet_reset_args, refuse_if_last_keys
 from ...etcd.etcd_args import member_of
-from ...pki.trust.keys_reload_plan import quorum_args
-from ...registry import (
-    Case,
-    Planned,
-    Refuse,
-    Restarts,
-    StepKind,
-    Undoing,
-    critical,
-)
+from ...pki.trust.keys_reload_plan import Quorum, quorum_args
+from ...registry import Case, Conditions, Planned, Refuse, Restarts, StepKind, Undoing, critical, with_sh
 
-__all__: list[str] = []
+__all__ = ["ShadowArgs"]
 
 _SHADOWED = "kubelet.manifest_shadowed"  # the finding, and its consent
 
 
-def _plan(node: Node, cluster: Cluster, findings: tuple[Finding, ...]) -> Planned:
+class _ShadowedPod(TypedDict):
+    component: str
+    manifest: str
+    copies: list[str]
+    quorum: NotRequired[Quorum]
+
+
+class ShadowArgs(Conditions):
+    pods: list[_ShadowedPod]
+
+
+def _plan(node: Node, cluster: Cluster, findings: tuple[Finding, ...]) -> Planned[ShadowArgs]:
     found = shadows(node)
     pods = [
-        {"component": each.component, "manifest": each.manifest.path, "copies": [copy.path for copy in each.copies]}
-        | (_etcd_args(each, node, cluster) if each.component == "etcd" else {})
+        with_sh(
+            _ShadowedPod(component=each.component, manifest=each.manifest.path, copies=[c.path for c in each.copies]),
+            _etcd_args(each, node, cluster) if each.component == "etcd" else {},
+        )
         for each in found
     ]
     names = {each.component for each in found}
@@ -51,7 +55,7 @@ def _plan(node: Node, cluster: Cluster, findings: tuple[Finding, ...]) -> Planne
     title = f"move {', '.join(copy.path for each in found for copy in each.copies)} out of the manifests directory"
     is_working = is_serving(node, cluster)
     return Planned(
-        title, {"pods": pods, "working": is_working, **asking_args(node), **kubelet_reset_args(node, cluster)}
+        title, {"pods": pods, "working": is_working}, sh={**asking_args(node), **kubelet_reset_args(node, cluster)}
     )
 
 
@@ -77,12 +81,12 @@ def _etcd_args(shadow: Shadow, node: Node, cluster: Cluster) -> dict[str, Any]:
     return {**voter, **quorum_args(node, cluster)}
 
 
-def _effect(node: Node, args: Mapping[str, Any]) -> Node:
+def _effect(node: Node, args: ShadowArgs) -> Node:
     kubelet, gone = facts_of(node, KubeletFacts), {path for each in args["pods"] for path in each["copies"]}
     return replace(node, kubelet=replace(kubelet, pods=tuple(pod for pod in kubelet.pods if pod.path not in gone)))
 
 
-StepKind(
+StepKind[ShadowArgs](
     "manifest_copy_remove",
     "apiserver",
     4,
@@ -108,7 +112,11 @@ ago take effect.
 ).register()
 
 
-def _plan_undo(node: Node, cluster: Cluster, findings: tuple[Finding, ...]) -> Planned:
+class _UpgradeArgs(TypedDict):
+    rows: list[str]
+
+
+def _plan_undo(node: Node, cluster: Cluster, findings: tuple[Finding, ...]) -> Planned[_UpgradeArgs]:
     own, found = own_manifests(node), upgraded(node, cluster)
     rows = [
         f"{own[name].image}|{own[name].image.rpartition(f':{new}')[0]}:{old}|{own[name].path}"
@@ -121,18 +129,19 @@ def _plan_undo(node: Node, cluster: Cluster, findings: tuple[Finding, ...]) -> P
         )
     return Planned(
         title,
-        {"rows": rows, "conf_dir": node.layout.conf_dir, **kubelet_reset_args(node, cluster)},
+        {"rows": rows},
         "kubelet.upgrade_undo",
+        sh={"conf_dir": node.layout.conf_dir, **kubelet_reset_args(node, cluster)},
     )
 
 
-def _effect_undo(node: Node, args: Mapping[str, Any]) -> Node:
+def _effect_undo(node: Node, args: _UpgradeArgs) -> Node:
     kubelet, images = facts_of(node, KubeletFacts), dict(row.split("|")[:2] for row in args["rows"])
     pods = tuple(replace(pod, image=images.get(pod.image, pod.image)) for pod in kubelet.pods)
     return replace(node, kubelet=replace(kubelet, pods=pods, needs=replace(kubelet.needs, errors=())))
 
 
-StepKind(
+StepKind[_UpgradeArgs](
     "upgrade_undo",
     "kubelet",
     3,

@@ -8,15 +8,15 @@ from ....model import Step
 from ...pki.trust.etcd_restart_apply import keeps_quorum
 from ...step_report import Part
 from ...work import Work
+from .manifest_copy_plan import ShadowArgs
 
 __all__ = ["apply"]
 
 
-def apply(work: Work, step: Step) -> Iterator[Part]:
+def apply(work: Work, step: Step[ShadowArgs]) -> Iterator[Part]:
     """Move the copies away for one component after the other, etcd first."""
-    common = {key: value for key, value in step.args.items() if key != "pods"}
     for each in step.args["pods"]:
-        args = {**common, **each}
-        if each["component"] == "etcd" and not keeps_quorum(work, args.pop("quorum")):
+        args = {**step.args, **each}
+        if each["component"] == "etcd" and not keeps_quorum(work, each["quorum"]):
             args["voter"] = ""
         yield work.outcome(work.pipe("api.sh certs_health.sh manifest_copy_remove.sh", args), step.title)

@@ -3,8 +3,7 @@
 from __future__ import annotations
 
 import re
-from collections.abc import Iterator, Mapping
-from typing import Any
+from collections.abc import Iterator
 from urllib.parse import urlsplit
 
 from ...._inspect.etcd.etcd import wal_of
@@ -16,7 +15,7 @@ from ...transfer.named import need_named
 from ...transfer.node_files import read
 from ...work import StepRefused, Work
 from .manifest_alone import recovered
-from .manifests_plan import for_this_node
+from .manifests_plan import LostManifest, ManifestsArgs, for_this_node
 
 __all__ = ["adapted", "apply"]
 
@@ -24,7 +23,7 @@ _OPEN = re.compile(r"(https?|no|all)_proxy|GO[A-Z]+|TZ", re.IGNORECASE)  # varia
 _LISTENS = re.compile(r"""--(?:[a-z-]*(?:advertise|listen)[a-z-]*|bind-address)=([^\s"']*)""")
 
 
-def apply(work: Work, step: Step) -> Iterator[Part]:
+def apply(work: Work, step: Step[ManifestsArgs]) -> Iterator[Part]:
     """Recreate each manifest. etcd's comes last, so that its refusal does not block the others."""
     for each in sorted(step.args["manifests"], key=lambda m: m["component"] == "etcd"):
         content, source = (_of_peers(work, each), f"that of {each['peer']}") if each["peer"] else recovered(work, each)
@@ -41,7 +40,7 @@ def apply(work: Work, step: Step) -> Iterator[Part]:
         yield work.outcome(work.pipe("manifest_restore.sh", args), step.title)
 
 
-def _of_peers(work: Work, of: Mapping[str, Any]) -> str:
+def _of_peers(work: Work, of: LostManifest) -> str:
     """Return the first peer's manifest, adapted. Refuse if peers differ: it is unknown which this node was like."""
     content = _of_peer(work, of)
     for other in of["others"]:
@@ -70,7 +69,7 @@ def _foreign_hosts(content: str, address: str) -> list[str]:
     return sorted(hosts - {address, "localhost", "127.0.0.1", "::1", "0.0.0.0", "::", ""})
 
 
-def _of_peer(work: Work, of: Mapping[str, Any]) -> str:
+def _of_peer(work: Work, of: LostManifest) -> str:
     """Read the peer's manifest and return it adapted to this node. Raises StepRefused."""
     try:
         return adapted(read(work, of["source"], of["peer"], secret=True), of)
@@ -79,11 +78,8 @@ def _of_peer(work: Work, of: Mapping[str, Any]) -> str:
         raise StepRefused("no_source", reason) from None
 
 
-def adapted(text: str, of: Mapping[str, Any]) -> str:
-    """Adapt a peer's manifest to this node's address and etcd name. Raises ManifestUnreadable if that is unsafe.
-
-    of: peer_address, address, name, members (of etcd: NAME=URL of all); see the plan.
-    """
+def adapted(text: str, of: LostManifest) -> str:
+    """Adapt a peer's manifest to this node's address and etcd name. Raises ManifestUnreadable if that is unsafe."""
     for container in pod_of(text)["spec"]["containers"]:
         for entry in container.get("env") or ():
             if "value" in entry and not _OPEN.fullmatch(str(entry.get("name"))):
@@ -93,7 +89,7 @@ def adapted(text: str, of: Mapping[str, Any]) -> str:
     content = for_this_node(text, of)
     if of["members"] and "--initial-cluster-state=existing" not in content:
         raise ManifestUnreadable("its --initial-cluster is not on a line of its own")
-    if foreign := _foreign_hosts(content, str(of["address"])):
+    if foreign := _foreign_hosts(content, of["address"]):
         raise ManifestUnreadable(f"it is unknown what this node has in the place of {', '.join(foreign)}")
     pod_of(content)
     return content

@@ -4,9 +4,8 @@ from __future__ import annotations
 
 import ipaddress
 import re
-from collections.abc import Mapping
 from dataclasses import replace
-from typing import Any
+from typing import TypedDict, cast
 from urllib.parse import urlsplit
 
 from ...._diagnose.controllers.controllers import lost_manifests
@@ -21,17 +20,44 @@ from ...._inspect.records import FileFact
 from ...._inspect.text.manifests import address_pattern
 from ....model import Cluster, Finding, Node
 from ...edits.hand_written import main_file, need_consent
-from ...etcd.etcd_args import peer_args
+from ...etcd.etcd_args import PeerArgs, peer_args
 from ...predict import uninspected
 from ...registry import Case, Planned, Refuse, StepKind, Undoing, critical
 
-__all__ = ["for_this_node"]
+__all__ = ["LostManifest", "ManifestsArgs", "for_this_node"]
 
 _CONSENT = "kubelet.manifest_missing"
 _GENERATED = "kubelet.manifest_generated"  # a consent, too
 
 
-def _plan(node: Node, cluster: Cluster, findings: tuple[Finding, ...]) -> Planned:
+class LostManifest(TypedDict, total=False):
+    component: str
+    path: str
+    size: int
+    address: str
+    name: str
+    # From a peer. members has NAME=URL of all etcd members.
+    peer: str
+    source: str
+    peer_address: str
+    others: list[LostManifest]
+    members: list[str]
+    # From the backup or kubeadm. version (v1.36.3) and repository are those of the other components.
+    archived: bool
+    etcd: PeerArgs
+    port: int
+    conf_dir: str
+    version: str
+    repository: str
+    runtime: str
+    socket: str
+
+
+class ManifestsArgs(TypedDict):
+    manifests: list[LostManifest]
+
+
+def _plan(node: Node, cluster: Cluster, findings: tuple[Finding, ...]) -> Planned[ManifestsArgs]:
     lost = _lost(node, {finding.code for finding in findings})
     moved = [path for path, there in lost.values() if not there]
     if _CONSENT not in cluster.allow:
@@ -54,17 +80,17 @@ def _plan(node: Node, cluster: Cluster, findings: tuple[Finding, ...]) -> Planne
         return planned
     if len(cluster.masters) == 1 and "etcd" in lost:
         lost = {"etcd": lost["etcd"]}  # the others need it running, and are planned then
-    manifests, consent = [], ""
+    manifests, consent = list[LostManifest](), ""
     for component, (path, __) in lost.items():
-        place = {"component": component, "path": path, "size": _size(node, path)}
+        place: LostManifest = {"component": component, "path": path, "size": _size(node, path)}
         if len(cluster.masters) == 1:
             manifests.append({**place, **_sole_master_args(node, cluster, component, address)})
             continue
         sources = _sources(node, cluster, component)
         first, *others = (
-            {"peer": peer.name, "source": file.path, "peer_address": _own_address(peer)} for peer, file in sources
+            LostManifest(peer=peer.name, source=file.path, peer_address=_own_address(peer)) for peer, file in sources
         )
-        of: dict[str, Any] = {**place, **first, "others": others, "address": address, "name": "", "members": []}
+        of: LostManifest = {**place, **first, "others": others, "address": address, "name": "", "members": []}
         of |= _member_args(node, address, cluster) if component == "etcd" else {}
         theirs = for_this_node((main_file(sources[0][0], component) or sources[0][1]).content, of)
         consent = need_consent(cluster, main_file(node, component), theirs, f"that of {first['peer']}") or consent
@@ -74,7 +100,7 @@ def _plan(node: Node, cluster: Cluster, findings: tuple[Finding, ...]) -> Planne
     return Planned(f"recreate {names} {how}", {"manifests": manifests}, consent)
 
 
-def for_this_node(text: str, of: Mapping[str, Any]) -> str:
+def for_this_node(text: str, of: LostManifest) -> str:
     """Return a peer's manifest with this node's address and etcd name, for both the consent and the repair."""
     theirs = address_pattern(of["peer_address"])
     lines = []
@@ -93,7 +119,9 @@ def for_this_node(text: str, of: Mapping[str, Any]) -> str:
     return "\n".join(lines) + "\n"
 
 
-def _saved(node: Node, cluster: Cluster, lost: dict[str, tuple[str, bool]], address: str) -> Planned | None:
+def _saved(
+    node: Node, cluster: Cluster, lost: dict[str, tuple[str, bool]], address: str
+) -> Planned[ManifestsArgs] | None:
     """Plan to restore the manifests from the backup, or return None.
 
     The backup is used if no peer has one of them, and the node has neither moved nor been upgraded since.
@@ -112,8 +140,8 @@ def _saved(node: Node, cluster: Cluster, lost: dict[str, tuple[str, bool]], addr
     names = briefly([path.rpartition("/")[2] for path, __ in lost.values()])
     if _GENERATED not in cluster.allow:
         raise Refuse(f"{names} can only come from {describe_backup(cluster)}, without later changes", _GENERATED)
-    etcd = peer_args(node) if node.etcd is not None and node.etcd.linearizable else {}
-    manifests = [
+    etcd = peer_args(node) if node.etcd is not None and node.etcd.linearizable else cast(PeerArgs, {})
+    manifests: list[LostManifest] = [
         {"component": component, "path": path, "size": _size(node, path), "peer": "", "archived": True, "etcd": etcd}
         for component, (path, __) in lost.items()
     ]
@@ -140,7 +168,7 @@ def _sources(node: Node, cluster: Cluster, component: str) -> list[tuple[Node, F
     )
 
 
-def _sole_master_args(node: Node, cluster: Cluster, component: str, address: str) -> dict[str, Any]:
+def _sole_master_args(node: Node, cluster: Cluster, component: str, address: str) -> LostManifest:
     """Return the arguments for recovering a manifest on the only control plane node, or refuse.
 
     kubeadm-config is read from etcd, because the API server may be the component that is lost.
@@ -167,7 +195,7 @@ def _sole_master_args(node: Node, cluster: Cluster, component: str, address: str
             "the version of Kubernetes or the name of the etcd member is unknown: restore its manifest manually"
         )
     servers = (urlsplit(c.server) for c in node.pki.certs if c.name in ("scheduler.conf", "controller-manager.conf"))
-    return {
+    of: LostManifest = {
         "peer": "",
         "address": address,
         "port": next((url.port for url in servers if url.hostname == address and url.port), 6443),
@@ -175,12 +203,10 @@ def _sole_master_args(node: Node, cluster: Cluster, component: str, address: str
         "conf_dir": node.pki.conf_dir,
         "version": version,
         "repository": next((own_manifests(node)[name].image.rpartition("/")[0] for name in found), ""),
-        **(
-            {"runtime": node.runtime.kind, "socket": node.runtime.socket}
-            if component == "etcd"
-            else {"etcd": peer_args(node)}
-        ),
     }
+    if component == "etcd":
+        return {**of, "runtime": node.runtime.kind, "socket": node.runtime.socket}
+    return {**of, "etcd": peer_args(node)}
 
 
 def _lost(node: Node, codes: set[str]) -> dict[str, tuple[str, bool]]:
@@ -233,7 +259,7 @@ def _own_address(node: Node) -> str:
     return next((a for a in names if not ipaddress.ip_address(a).is_loopback and owns_address(node, a)), "")
 
 
-def _member_args(node: Node, address: str, cluster: Cluster) -> dict[str, Any]:
+def _member_args(node: Node, address: str, cluster: Cluster) -> LostManifest:
     """Return the member name and member list for etcd's manifest. Refuse if the member cannot safely rejoin.
 
     kubeadm gives the member the name in its certificate.
@@ -257,7 +283,7 @@ def _member_args(node: Node, address: str, cluster: Cluster) -> dict[str, Any]:
     return {"name": cert.common_name, "members": [f"{name}={at}" for name, at in members.items()]}
 
 
-def _effect(node: Node, args: Mapping[str, Any]) -> Node:
+def _effect(node: Node, args: ManifestsArgs) -> Node:
     """Predict the node with its manifests restored. Later phases inspect whether the components run."""
     for each in args["manifests"]:
         path = each["path"]
@@ -273,7 +299,7 @@ def _effect(node: Node, args: Mapping[str, Any]) -> Node:
     return node
 
 
-StepKind(
+StepKind[ManifestsArgs](
     "manifest_restore",
     "kubelet",
     0,

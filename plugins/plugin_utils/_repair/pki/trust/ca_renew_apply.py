@@ -11,6 +11,7 @@ from ...._inspect.pki.certificates import load_pems
 from ....model import Step
 from ...step_report import Part
 from ...work import StepRefused, Work
+from .ca_renew_plan import CaRenewArgs
 from .shared_keys import NewFile, fetched, put
 
 with suppress(ImportError):  # ansible-core depends on it; only ansible-test imports this file without
@@ -23,12 +24,12 @@ with suppress(ImportError):  # ansible-core depends on it; only ansible-test imp
 __all__ = ["apply", "renewed"]
 
 
-def apply(work: Work, step: Step) -> Iterator[Part]:
+def apply(work: Work, step: Step[CaRenewArgs]) -> Iterator[Part]:
     """Renew the CA certificates on the controller, and write them to the node.
 
     Before 3.4, openssl on a node cannot keep the start of validity, which nodes with a slow clock need.
     """
-    args = {key: value for key, value in step.args.items() if key != "cas"}
+    args = step.args
     cas, ends = step.args["cas"], datetime.fromisoformat(args["not_after"])
     keys = fetched(work, step.host, (ca["key"] for ca in cas))
     try:

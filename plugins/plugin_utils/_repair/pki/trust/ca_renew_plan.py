@@ -2,10 +2,9 @@
 
 from __future__ import annotations
 
-from collections.abc import Mapping
 from dataclasses import replace
 from datetime import datetime, timedelta
-from typing import Any
+from typing import Any, NotRequired, TypedDict
 
 from ...._diagnose.apiserver.working_apiservers import is_serving
 from ...._diagnose.node_gates import briefly
@@ -22,13 +21,27 @@ from ...rbac.rbac_plan import admin_args
 from ...registry import AFTER_KEYS, Case, Planned, Refuse, StepKind, Undoing, Visits
 from .keys_reload_plan import READERS, with_unloaded
 
-__all__: list[str] = []
+__all__ = ["CaRenewArgs", "CaUpdateArgs"]
 
 _CONSENT = "pki.ca_renew_same_key"
 _LIFE = timedelta(days=3650)  # as kubeadm makes it
 
 
 # ca_renew
+
+
+class _Authority(TypedDict):
+    name: str
+    path: str
+    key: str
+    pem: str
+    readers: list[str]
+
+
+class CaRenewArgs(TypedDict):
+    cas: list[_Authority]
+    not_after: str
+    mark: NotRequired[str]
 
 
 def _to_renew(node: Node, cluster: Cluster) -> list[Cert]:
@@ -55,7 +68,7 @@ def _is_first(finding: Finding, node: Node, cluster: Cluster) -> bool:
     return bool(_to_renew(node, cluster))
 
 
-def _plan_renew(node: Node, cluster: Cluster, findings: tuple[Finding, ...]) -> Planned:
+def _plan_renew(node: Node, cluster: Cluster, findings: tuple[Finding, ...]) -> Planned[CaRenewArgs]:
     cas = _to_renew(node, cluster)
     for ca in cas:
         if ca.subject != ca.issuer or len(ca_keys(node, ca.name)) > 1:
@@ -82,15 +95,17 @@ def _plan_renew(node: Node, cluster: Cluster, findings: tuple[Finding, ...]) -> 
             f"a CA is only renewed early while all API servers are ready, and that of {briefly(unwell)} is not"
         )
     rows = [
-        {"name": ca.name, "path": ca.path, "key": ca.key_path, "pem": ca.pem, "readers": READERS[ca.name]} for ca in cas
+        _Authority(name=ca.name, path=ca.path, key=ca.key_path, pem=ca.pem, readers=[*READERS[ca.name]]) for ca in cas
     ]
-    args = {"cas": to_plain(rows), "not_after": (cluster.now + _LIFE).isoformat()}
+    args: CaRenewArgs = {"cas": rows, "not_after": (cluster.now + _LIFE).isoformat()}
     # After the expiry nobody can log in, so the objects of the API follow later.
-    args |= {"mark": CA_RENEWED} if has_expired else admin_args(node)
-    return Planned(f"renew {names} for ten years, with the same key and subject", args, _CONSENT)
+    if has_expired:
+        args["mark"] = CA_RENEWED
+    sh = {} if has_expired else admin_args(node)
+    return Planned(f"renew {names} for ten years, with the same key and subject", args, _CONSENT, sh=sh)
 
 
-def _renewed(node: Node, args: Mapping[str, Any]) -> Node:
+def _renewed(node: Node, args: CaRenewArgs) -> Node:
     """Predict the node's facts after its CAs have been renewed, before their readers restart."""
     for each in args["cas"]:
         old = ca_of(node, each["name"])
@@ -99,7 +114,7 @@ def _renewed(node: Node, args: Mapping[str, Any]) -> Node:
     return with_mark(node, args.get("mark", ""))
 
 
-StepKind(
+StepKind[CaRenewArgs](
     "ca_renew",
     "pki_identity",
     20,
@@ -128,7 +143,19 @@ expires.
 # ca_update
 
 
-def _plan_update(node: Node, cluster: Cluster, findings: tuple[Finding, ...]) -> Planned:
+class _CaCopy(TypedDict):
+    path: str
+    embedded: str
+    # A Cert as plain values.
+    ca: dict[str, Any]
+    readers: list[str]
+
+
+class CaUpdateArgs(TypedDict):
+    copies: list[_CaCopy]
+
+
+def _plan_update(node: Node, cluster: Cluster, findings: tuple[Finding, ...]) -> Planned[CaUpdateArgs]:
     master = cluster_ca(cluster)
     wanted = [(copy, ca_of(master, "ca")) for copy in foreign_copies(node, cluster) if master is not None]
     if wanted and master is not None and node.is_master and (why := ca_unproven(master, cluster, "ca")):
@@ -137,7 +164,7 @@ def _plan_update(node: Node, cluster: Cluster, findings: tuple[Finding, ...]) ->
         wanted += [(copy, newest(cluster, copy.held.public_sha256)) for copy in outdated_copies(node, cluster)]
     if not wanted:
         raise Refuse("the components that use the renewed CA must be restarted for it", _CONSENT)
-    rows = [
+    rows: list[_CaCopy] = [
         {"path": copy.path, "embedded": copy.embedded, "ca": to_plain(ca), "readers": _readers(node, copy)}
         for copy, ca in wanted
     ]
@@ -177,14 +204,14 @@ def _with_copy(node: Node, path: str, ca: Cert) -> Node:
     )
 
 
-def _updated(node: Node, args: Mapping[str, Any]) -> Node:
+def _updated(node: Node, args: CaUpdateArgs) -> Node:
     """Predict the node's facts after its copies of the CAs have been replaced, before their readers restart."""
     for each in args["copies"]:
         node = with_unloaded(_with_copy(node, each["path"], from_plain(Cert, each["ca"])), each["readers"])
     return node
 
 
-StepKind(
+StepKind[CaUpdateArgs](
     "ca_update",
     "pki_trust",
     10,

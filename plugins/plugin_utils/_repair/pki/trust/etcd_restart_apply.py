@@ -2,35 +2,35 @@
 
 from __future__ import annotations
 
-from collections.abc import Iterator, Mapping
-from typing import Any
+from collections.abc import Iterator
 
 from ...._inspect.etcd import etcd_gateway as gateway
 from ...._transport.waiting import scaled, wait
 from ....model import Step
+from ...etcd.etcd_args import PeerArgs
 from ...etcd.etcd_client import EtcdClient, PartFailed
 from ...step_report import Part
 from ...work import StepRefused, Work
+from .keys_reload_plan import Quorum, QuorumArgs
 
 __all__ = ["apply", "keeps_quorum"]
 
 
-def apply(work: Work, step: Step) -> Iterator[Part]:
+def apply(work: Work, step: Step[QuorumArgs]) -> Iterator[Part]:
     """Restart the etcd member and, if there was a quorum before, wait until it serves again."""
-    args = dict(step.args)
-    quorum = args.pop("quorum")
+    quorum = step.args["quorum"]
     is_awaited = keeps_quorum(work, quorum)
-    yield work.outcome(work.pipe("api.sh component_restart.sh", args), step.title)
-    progress = EtcdClient(work, dict(quorum["own"])).progress()
+    yield work.outcome(work.pipe("api.sh component_restart.sh", step.args), step.title)
+    progress = EtcdClient(work, quorum["own"]).progress()
     if is_awaited and wait(120, lambda: "" if _member(work, quorum["own"]) else "no answer", progress):
         stalled = f"has made no progress for {scaled(120)} s{progress.restarts}"
         raise PartFailed(f"etcd was restarted, but does not answer a linearizable read, and {stalled}")
 
 
-def keeps_quorum(work: Work, quorum: Mapping[str, Any]) -> bool:
+def keeps_quorum(work: Work, quorum: Quorum) -> bool:
     """Refuse if stopping the member could lose the quorum; return whether etcd has a quorum now.
 
-    For `quorum`, see quorum_args. A member that cannot be asked, for example with the wrong CA, may still vote.
+    A member that cannot be asked, for example with the wrong CA, may still vote.
     """
     serving = {_member(work, each) for each in quorum["others"]} - {""}
     has_quorum = bool(serving or _member(work, quorum["own"]))
@@ -41,7 +41,7 @@ def keeps_quorum(work: Work, quorum: Mapping[str, Any]) -> bool:
     return has_quorum
 
 
-def _member(work: Work, peer: Mapping[str, Any]) -> str:
+def _member(work: Work, peer: PeerArgs) -> str:
     """Return the ID of the peer's etcd member if it answers a linearizable read, else ""."""
-    (answer,) = EtcdClient(work, dict(peer)).reads([str(peer["peer_endpoint"])])
+    (answer,) = EtcdClient(work, peer).reads([peer["peer_endpoint"]])
     return gateway.answered_by(answer) if answer.ok else ""

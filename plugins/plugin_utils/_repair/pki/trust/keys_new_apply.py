@@ -9,6 +9,7 @@ from datetime import datetime, timedelta, timezone
 from ....model import Step
 from ...step_report import Part
 from ...work import Work
+from .keys_new_plan import NewKeysArgs
 from .shared_keys import NewFile, put
 
 with suppress(ImportError):  # ansible-core depends on it; only ansible-test imports this file without
@@ -20,7 +21,7 @@ with suppress(ImportError):  # ansible-core depends on it; only ansible-test imp
 __all__ = ["apply", "generated"]
 
 
-def apply(work: Work, step: Step) -> Iterator[Part]:
+def apply(work: Work, step: Step[NewKeysArgs]) -> Iterator[Part]:
     """Mark the move to new keys, then generate the lost keys and write them to all masters.
 
     Without the mark, the next run would take the new keys for wrong ones.

@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 from collections.abc import Mapping
-from typing import Any
+from typing import Any, TypedDict
 
 from ...._diagnose.node_gates import briefly
 from ...._diagnose.pki.certificates import authority_of, managed
@@ -14,11 +14,11 @@ from ...._diagnose.unfinished import NEW_KEYS, with_mark
 from ....codec import to_plain
 from ....model import Cluster, Finding, Node
 from ...etcd.etcd_start import unheld, unheld_of_etcd
-from ...registry import AFTER_KEYS, Case, Planned, Refuse, StepKind, Undoing, Visits
+from ...registry import AFTER_KEYS, Case, Conditions, Planned, Refuse, StepKind, Undoing, Visits
 from .keys_reload_plan import READERS
 from .keys_restore_plan import beyond_restore
 
-__all__: list[str] = []
+__all__ = ["NewKeysArgs"]
 
 # The subjects that kubeadm gives to its CAs.
 _SUBJECTS = {
@@ -28,7 +28,18 @@ _SUBJECTS = {
 }
 
 
-def _plan(node: Node, cluster: Cluster, findings: tuple[Finding, ...]) -> Planned:
+class _NewKey(TypedDict):
+    subject: str
+    readers: list[str]
+    # By host, each SharedFile as plain values.
+    files: dict[str, list[dict[str, str]]]
+
+
+class NewKeysArgs(Conditions):
+    made: dict[str, _NewKey]
+
+
+def _plan(node: Node, cluster: Cluster, findings: tuple[Finding, ...]) -> Planned[NewKeysArgs]:
     if TO_OLD in cluster.allow:
         raise Refuse(f"kuberevive_allow has both {TO_OLD} and {TO_NEW}: remove one of them")
     if any(each.outside for each in cluster.nodes):
@@ -45,7 +56,7 @@ def _plan(node: Node, cluster: Cluster, findings: tuple[Finding, ...]) -> Planne
         raise Refuse(
             "the control plane nodes have different new CAs: copy ca.crt and ca.key of one to the others first"
         )
-    made = {
+    made: dict[str, _NewKey] = {
         name: {
             "subject": _subject(node, cluster, name),
             "readers": list(READERS[name]),
@@ -59,14 +70,10 @@ def _plan(node: Node, cluster: Cluster, findings: tuple[Finding, ...]) -> Planne
         for file in files_of(node, name)[:1]
         for component in (*components, *["kube-scheduler"] * (name == "ca"))
     ]
-    args = {
-        "made": made,
-        "mark": NEW_KEYS,
-        "loaded": loaded,
-        "unheld": unheld_of_etcd(node, cluster) or unheld(node, cluster),
-    }
+    args: NewKeysArgs = {"made": made, "unheld": unheld_of_etcd(node, cluster) or unheld(node, cluster)}
+    sh = {"mark": NEW_KEYS, "loaded": loaded}
     new = f"make a new {' and '.join(names)}, and " if names else ""
-    return Planned(f"{new}move all nodes to the keys of {node.name}", args, TO_NEW)
+    return Planned(f"{new}move all nodes to the keys of {node.name}", args, TO_NEW, sh=sh)
 
 
 def _subject(node: Node, cluster: Cluster, name: str) -> str:
@@ -92,7 +99,7 @@ def _effect(node: Node, args: Mapping[str, Any]) -> Node:
     return with_mark(node, NEW_KEYS)
 
 
-StepKind(
+StepKind[NewKeysArgs](
     "keys_new",
     "pki_identity",
     5,

@@ -2,9 +2,8 @@
 
 from __future__ import annotations
 
-from collections.abc import Mapping
 from dataclasses import replace
-from typing import Any
+from typing import TypedDict
 
 from ...._diagnose.etcd import etcd_membership
 from ...._diagnose.kubelet.static_pods import running
@@ -15,12 +14,12 @@ from ...._inspect.kubelet.kubelet import KubeletFacts
 from ...._inspect.pki.pki import PkiFacts
 from ....model import Cluster, Finding, Node, facts_of
 from ...apiserver.apiserver_plan import restart_args
-from ...etcd.etcd_args import member_of, peer_args
+from ...etcd.etcd_args import PeerArgs, member_of, peer_args
 from ...etcd.etcd_start import unheld, unheld_of_etcd
 from ...kubelet.kubelet_start_plan import plan_own_start
-from ...registry import Case, Planned, Refuse, Restarts, StepKind, Undoing
+from ...registry import Case, Conditions, Planned, Refuse, Restarts, StepKind, Undoing
 
-__all__ = ["READERS", "quorum_args", "with_unloaded"]
+__all__ = ["READERS", "Quorum", "QuorumArgs", "quorum_args", "with_unloaded"]
 
 # For each CA and the service account keys, the components that in some version need a restart to reload it.
 READERS = {
@@ -31,6 +30,16 @@ READERS = {
 }
 
 
+class Quorum(TypedDict):
+    own: PeerArgs
+    others: list[PeerArgs]
+    needed: int
+
+
+class QuorumArgs(TypedDict):
+    quorum: Quorum
+
+
 def with_unloaded(node: Node, components: list[str]) -> Node:
     """Predict the node's facts with these components, if they run, still using replaced keys."""
     facts = facts_of(node, PkiFacts)
@@ -38,7 +47,7 @@ def with_unloaded(node: Node, components: list[str]) -> Node:
     return replace(node, pki=replace(facts, not_loaded=tuple(names)))
 
 
-def quorum_args(node: Node, cluster: Cluster, may_pause: bool = False) -> dict[str, Any]:
+def quorum_args(node: Node, cluster: Cluster, may_pause: bool = False) -> QuorumArgs:
     """Return the arguments for the quorum check before a restart of this node's etcd member.
 
     Raises Refuse if the restart would lose the quorum. With `may_pause`, a cluster of one or two members, which cannot
@@ -54,17 +63,13 @@ def quorum_args(node: Node, cluster: Cluster, may_pause: bool = False) -> dict[s
     return {"quorum": {"own": peer_args(node), "others": others, "needed": needed}}
 
 
-def _plan_etcd(node: Node, cluster: Cluster, findings: tuple[Finding, ...]) -> Planned:
-    args = {
-        **quorum_args(node, cluster, bool(cluster.allow & {"pki.ca_renew_same_key", TO_NEW})),
-        **restart_args(node, cluster, ("etcd",)),
-    }
-    return Planned(
-        "restart etcd, so that it loads its CA", {**args, "may_reset": "", "unheld": unheld_of_etcd(node, cluster)}
-    )
+def _plan_etcd(node: Node, cluster: Cluster, findings: tuple[Finding, ...]) -> Planned[QuorumArgs]:
+    args = quorum_args(node, cluster, bool(cluster.allow & {"pki.ca_renew_same_key", TO_NEW}))
+    sh = {**restart_args(node, cluster, ("etcd",)), "may_reset": "", "unheld": unheld_of_etcd(node, cluster)}
+    return Planned("restart etcd, so that it loads its CA", args, sh=sh)
 
 
-StepKind(
+StepKind[QuorumArgs](
     "etcd_restart",
     "etcd",
     1,
@@ -72,7 +77,7 @@ StepKind(
     lambda node, args: with_loaded(node, ("etcd",)),
     answers=(Case("pki.keys_not_loaded", when=has_not_loaded("etcd")),),
     alone=True,
-    restarts=Restarts(lambda args: args["components"]),
+    restarts=Restarts("etcd"),
     undo=Undoing("needless"),
     doc="""Restart an etcd member whose CA was replaced.
 
@@ -85,17 +90,14 @@ C(pki.new_keys).
 ).register()
 
 
-def _plan_kubelet(node: Node, cluster: Cluster, findings: tuple[Finding, ...]) -> Planned:
+def _plan_kubelet(node: Node, cluster: Cluster, findings: tuple[Finding, ...]) -> Planned[Conditions]:
     plan_own_start(node, cluster, ())
-    args = {
-        "healthz": facts_of(node, KubeletFacts).healthz_at,
-        "why": ", so that it loads the CA",
-        "unheld": unheld(node, cluster),
-    }
-    return Planned("restart the kubelet, so that it loads the CA", args)
+    args: Conditions = {"unheld": unheld(node, cluster)}
+    sh = {"healthz": facts_of(node, KubeletFacts).healthz_at, "why": ", so that it loads the CA"}
+    return Planned("restart the kubelet, so that it loads the CA", args, sh=sh)
 
 
-StepKind(
+StepKind[Conditions](
     "kubelet_reload",
     "kubelet",
     95,
@@ -114,17 +116,20 @@ The kubelet reads the CA in its kubeconfig only at its start. Containers keep ru
 ).register()
 
 
-def _plan_tokens(node: Node, cluster: Cluster, findings: tuple[Finding, ...]) -> Planned:
+class _TokenArgs(Conditions):
+    files: list[str]
+
+
+def _plan_tokens(node: Node, cluster: Cluster, findings: tuple[Finding, ...]) -> Planned[_TokenArgs]:
     if dispute(cluster, ACCOUNTS) or any(
         m.pki is not None and "kube-apiserver" in m.pki.not_loaded for m in cluster.masters
     ):
         raise Refuse("an API server would sign new tokens with the wrong key again", later=True)
     plan_own_start(node, cluster, ())
     tokens = [token for token in rejected_tokens(node, cluster) if not token.stored]
-    args = {"healthz": facts_of(node, KubeletFacts).healthz_at, "files": [token.path for token in tokens]}
-    return Planned(
-        "restart the kubelet, so that it requests new tokens for its pods", {**args, "unheld": unheld(node, cluster)}
-    )
+    args: _TokenArgs = {"files": [token.path for token in tokens], "unheld": unheld(node, cluster)}
+    sh = {"healthz": facts_of(node, KubeletFacts).healthz_at}
+    return Planned("restart the kubelet, so that it requests new tokens for its pods", args, sh=sh)
 
 
 def _has_projected(finding: Finding, node: Node, cluster: Cluster) -> bool:
@@ -132,13 +137,13 @@ def _has_projected(finding: Finding, node: Node, cluster: Cluster) -> bool:
     return any(not token.stored for token in rejected_tokens(node, cluster))
 
 
-def _renewed(node: Node, args: Mapping[str, Any]) -> Node:
+def _renewed(node: Node, args: _TokenArgs) -> Node:
     """Predict the node's facts after the kubelet has replaced the rejected tokens."""
     facts = facts_of(node, PkiFacts)
     return replace(node, pki=replace(facts, tokens=tuple(t for t in facts.tokens if t.path not in args["files"])))
 
 
-StepKind(
+StepKind[_TokenArgs](
     "pod_tokens",
     "controllers",
     26,

@@ -3,14 +3,14 @@
 from __future__ import annotations
 
 import hashlib
-from collections.abc import Iterator, Mapping
+from collections.abc import Iterator
 from contextlib import suppress
-from typing import Any
 
 from ...._inspect.pki.certificates import load_pems
 from ....model import Step
 from ...step_report import Part
 from ...work import StepRefused, Work
+from .keys_restore_plan import KeysArgs, RestoredFile
 from .shared_keys import NewFile, fetched, put
 
 with suppress(ImportError):  # ansible-core depends on it; only ansible-test imports this file without
@@ -25,7 +25,7 @@ with suppress(ImportError):  # ansible-core depends on it; only ansible-test imp
 __all__ = ["apply"]
 
 
-def apply(work: Work, step: Step) -> Iterator[Part]:
+def apply(work: Work, step: Step[KeysArgs]) -> Iterator[Part]:
     """Fetch and verify all source files, and only then write them to the node."""
     files = step.args["files"]
     hosts = dict.fromkeys(each["host"] for each in files if each["source"])
@@ -43,7 +43,7 @@ def apply(work: Work, step: Step) -> Iterator[Part]:
     yield put(work, new, "restored", step.title)
 
 
-def _verified(file: Mapping[str, Any], content: bytes) -> bytes:
+def _verified(file: RestoredFile, content: bytes) -> bytes:
     """Return the content to write, without private keys unless the target is a key file.
 
     Refuses unless the content has the public key that was judged to be right.

@@ -2,9 +2,9 @@
 
 from __future__ import annotations
 
-from collections.abc import Iterator, Mapping
+from collections.abc import Iterator
 from dataclasses import replace
-from typing import Any
+from typing import Any, NotRequired, TypedDict
 
 from ...._diagnose.node_gates import briefly
 from ...._diagnose.nodes.backups import backup_hint, saved_file
@@ -21,15 +21,39 @@ from ...._inspect.records import FileFact
 from ....codec import from_plain, to_plain
 from ....model import Cluster, Finding, Node, facts_of
 from ...etcd.etcd_start import unheld, unheld_of_etcd
-from ...registry import AFTER_KEYS, Case, Planned, Refuse, StepKind, Undoing, Visits
+from ...registry import AFTER_KEYS, Case, Conditions, Planned, Refuse, StepKind, Undoing, Visits
 from .keys_reload_plan import READERS, with_unloaded
 
-__all__ = ["beyond_restore"]
+__all__ = ["KeysArgs", "RestoredFile", "beyond_restore"]
 
 
-def _plan(node: Node, cluster: Cluster, findings: tuple[Finding, ...]) -> Planned:
+class _Source(TypedDict):
+    """The file to read, its public key, and for a certificate the Cert as plain values."""
+
+    host: str
+    source: str
+    key: str
+    ca: Any
+
+
+class RestoredFile(_Source):
+    name: str
+    role: str
+    path: str
+    state: str
+    readers: list[str]
+    retired: str
+    is_replaced: bool
+
+
+class KeysArgs(Conditions):
+    files: list[RestoredFile]
+    mark: NotRequired[str]
+
+
+def _plan(node: Node, cluster: Cluster, findings: tuple[Finding, ...]) -> Planned[KeysArgs]:
     """Plan the restore of each CA and key separately, so that one refusal does not block the others."""
-    files: list[dict[str, Any]] = []
+    files: list[RestoredFile] = []
     refusals: list[Refuse] = []
     for name in (*CAS, ACCOUNTS):
         try:
@@ -46,7 +70,7 @@ def _plan(node: Node, cluster: Cluster, findings: tuple[Finding, ...]) -> Planne
     held = (
         unheld_of_etcd(node, cluster) or unheld(node, cluster) if any(f["role"] == "certificate" for f in files) else ""
     )
-    args = {"files": files, "unheld": held}
+    args: KeysArgs = {"files": files, "unheld": held}
     replaced = [each["path"] for each in files if each["is_replaced"]]
     if replaced and TO_OLD not in cluster.allow:
         sources = briefly(list(dict.fromkeys(f"{f['source']} on {f['host']}" for f in files if f["source"])))
@@ -70,7 +94,7 @@ def beyond_restore(node: Node, cluster: Cluster) -> list[str]:
     return found
 
 
-def _files_to_restore(node: Node, cluster: Cluster, name: str) -> Iterator[dict[str, Any]]:
+def _files_to_restore(node: Node, cluster: Cluster, name: str) -> Iterator[RestoredFile]:
     """Yield each file of that CA or key that must be replaced, with its source. Raises Refuse."""
     key = _proven(node, cluster, name)
     unusable, own = damaged(node), ca_of(node, name)
@@ -86,7 +110,10 @@ def _files_to_restore(node: Node, cluster: Cluster, name: str) -> Iterator[dict[
             is_loaded = is_wrong and file.key and (name == ACCOUNTS or file.role == "certificate")
             retired = file.key if name == ACCOUNTS else own.sha256 if own is not None else ""
             yield {
-                **to_plain(file),
+                "name": file.name,
+                "role": file.role,
+                "path": file.path,
+                "state": file.state,
                 **_source(node, cluster, file, key),
                 "readers": list(READERS[name]) if is_loaded else _started_without(node, name, file.role),
                 "retired": retired if is_loaded else "",
@@ -157,11 +184,8 @@ def _has_joined(node: Node, right: Node) -> bool:
     return client is not None and ca is not None and is_signed_by(client, ca) and not is_apart
 
 
-def _source(node: Node, cluster: Cluster, file: SharedFile, key: str) -> dict[str, Any]:
-    """Choose from where to restore a file. `key` is the proven public key, or "". Raises Refuse.
-
-    The result has "host" and "source" (the file to read), "key" (its public key) and "ca" (a certificate's facts).
-    """
+def _source(node: Node, cluster: Cluster, file: SharedFile, key: str) -> _Source:
+    """Choose from where to restore a file. `key` is the proven public key, or "". Raises Refuse."""
     found = [(m, each) for m in cluster.masters if m is not node for each in _alike(m, file) if key in ("", each.key)]
     if len({each.key for __, each in found}) > 1:
         raise Refuse(f"{file.path} differs between the other control plane nodes: copy the right one manually")
@@ -195,7 +219,7 @@ def _source(node: Node, cluster: Cluster, file: SharedFile, key: str) -> dict[st
     )
 
 
-def _from_copy(node: Node, cluster: Cluster, file: SharedFile, key: str) -> dict[str, Any] | None:
+def _from_copy(node: Node, cluster: Cluster, file: SharedFile, key: str) -> _Source | None:
     """Return a source for the file from a key copy found on a node, else from the backup, else None.
 
     The certificate for a found key is the one that the kubelets trust.
@@ -209,7 +233,7 @@ def _from_copy(node: Node, cluster: Cluster, file: SharedFile, key: str) -> dict
     return _saved(node, cluster, file, key)
 
 
-def _saved(node: Node, cluster: Cluster, file: SharedFile, key: str) -> dict[str, Any] | None:
+def _saved(node: Node, cluster: Cluster, file: SharedFile, key: str) -> _Source | None:
     """Return the backup as the file's source, or None if it lacks the file or the key has been replaced since."""
     entry = saved_file(node, cluster, file.path)
     left = {each.key for m in cluster.masters for each in files_of(m, file.name) if each.key and each.state == "ok"}
@@ -240,7 +264,7 @@ def _alike(peer: Node, file: SharedFile) -> list[SharedFile]:
     return [f for f in files if f.state == "ok" and f.key and (len(files) == 1 or f.path == file.path)]
 
 
-def _effect(node: Node, args: Mapping[str, Any]) -> Node:
+def _effect(node: Node, args: KeysArgs) -> Node:
     for each in args["files"]:
         facts = facts_of(node, PkiFacts)
         accounts = (
@@ -259,7 +283,7 @@ def _effect(node: Node, args: Mapping[str, Any]) -> Node:
     return with_mark(node, args.get("mark", ""))
 
 
-def _after(cert: Cert, file: Mapping[str, Any], ca: Cert | None) -> Cert:
+def _after(cert: Cert, file: RestoredFile, ca: Cert | None) -> Cert:
     """Predict a Cert after `file` is restored. `ca` is the file's new content, if that is a certificate."""
     if ca is not None and cert.path == file["path"]:
         return replace(ca, name=cert.name, path=cert.path, key_path=cert.key_path, key_state=_fits(cert, ca))
@@ -284,7 +308,7 @@ def _has_earlier_key(finding: Finding, node: Node, cluster: Cluster) -> bool:
     return node.is_master and bool(_earlier_account_key(node, cluster))
 
 
-StepKind(
+StepKind[KeysArgs](
     "keys_restore",
     "pki_identity",
     10,
