@@ -6,6 +6,9 @@ nodes: [w1]
 steps:
   - sh: |
       ctr -n k8s.io images export /run/needed.tar $(ctr -n k8s.io images ls -q | grep -E '/(pause|web):')
+      # The usual five minutes would end before a slow machine has diagnosed the node.
+      sed -i 's/^\(evictionPressureTransitionPeriod:\).*/\1 1h/' /var/lib/kubelet/config.yaml
+      systemctl restart kubelet
       log=/var/log/fluentd.log
       seq -f '[warn]: could not flush the buffer, attempt %g' 2000 >$log
       # leave PERCENT: let the log take all but that share of the disk.

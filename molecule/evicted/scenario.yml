@@ -6,7 +6,6 @@ profile: v1.31
 topology: 1+1
 breaks:
   - {fault: host.log_overgrown}
-settle: 1 # the kubelet drops the condition after five minutes
 finds:
   host.disk_full: [w1]
 evidence:

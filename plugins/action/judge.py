@@ -273,7 +273,7 @@ def _small(judgement: Judgement, cluster: Cluster, steps: list[Step]) -> dict[st
         **_counts(judgement),
         "refused": [to_plain(r) for r in judgement.refusals],
         "unknown": _unknown(judgement),
-        "settling": sum(f.settling for f in judgement.findings),
+        "settling": sum(f.settling for f in judgement.findings) + settling.is_unproven_yet(judgement, cluster),
         "keep_logs_of": _log_sources(judgement, cluster),
         "not_reached": [f.host for f in judgement.findings if f.code == "host.unreachable"],
     }
@@ -283,10 +283,11 @@ def _waiting(judgement: Judgement, cluster: Cluster, done: list[StepReport], pha
     """Return the result fields that tell the playbooks whether waiting can still help, and what is awaited."""
     findings = settling.expected(judgement.findings, cluster)
     cannot_settle = report.cannot_settle(replace(judgement, findings=findings))
+    is_moving = any(f.settling for f in findings) or settling.is_unproven_yet(judgement, cluster)
     return {
         "stuck": settling.stuck(findings, settling.repaired(cluster, done), phases),
         "cannot_settle": cannot_settle,
-        "may_change": not cannot_settle and (settling.has_repaired(cluster) or any(f.settling for f in findings)),
+        "may_change": not cannot_settle and (settling.has_repaired(cluster) or is_moving),
         "awaits_restore": settling.awaits_restore(judgement),
         "awaits_api": settling.awaits_api(judgement, cluster),
     }

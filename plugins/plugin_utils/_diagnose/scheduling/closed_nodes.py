@@ -7,12 +7,12 @@ from dataclasses import dataclass, replace
 
 from ..._inspect.controllers.controllers import NodeObject
 from ..._inspect.pods.scheduling import PendingPod, Placement, Taint
-from ...model import Cluster, Finding, once
+from ...model import Cluster, Finding, Node, once
 from ..controllers.leases import heartbeats
 from ..object_edits import Field, ObjectEdit
 from ..rbac.rbac import reporting_master
 
-__all__ = ["Admission", "has_open_node", "is_owned", "opening_edits", "pending_pods", "wrongly_closed"]
+__all__ = ["Admission", "is_needed", "is_owned", "opening_edits", "pending_pods", "wrongly_closed"]
 
 _CORDON = "node.kubernetes.io/unschedulable"
 _OF_A_ROLE = re.compile(r"node-role\.kubernetes\.io/(control-plane|master|etcd)|CriticalAddonsOnly")
@@ -99,10 +99,19 @@ def _with_purpose(node: Admission, tolerated: set[str]) -> Admission:
 
 
 @once
-def has_open_node(cluster: Cluster) -> bool:
+def _has_open_node(cluster: Cluster) -> bool:
     """Tell whether a node takes pods without tolerations, or may do so for all that is known."""
     nodes = _admissions(cluster)
     return not nodes or any(not each.is_cordoned and not each.barriers for each in nodes)
+
+
+def is_needed(node: Node, cluster: Cluster) -> bool:
+    """Tell whether no node takes ordinary pods, and only its conditions keep applications off this node."""
+    beats = heartbeats(cluster)
+    there = beats.object(node) if beats is not None else None
+    if there is None or there.is_cordoned or _has_open_node(cluster):
+        return False
+    return any(each.name == there.name and not each.is_reserved and not each.stray for each in _admissions(cluster))
 
 
 @once
@@ -113,7 +122,7 @@ def wrongly_closed(cluster: Cluster) -> tuple[Admission, ...]:
     """
     nodes = _admissions(cluster)
     closed = tuple(each for each in nodes if each.is_cordoned or each.stray)
-    if has_open_node(cluster) or (len(closed) < len(nodes) and all(each.is_reserved for each in closed)):
+    if _has_open_node(cluster) or (len(closed) < len(nodes) and all(each.is_reserved for each in closed)):
         return ()
     if not any(each.is_dedicated and not each.is_cordoned and not each.stray for each in nodes):
         return closed

@@ -19,7 +19,7 @@ from ..node_gates import briefly
 from ..pki.certificates import age
 from ..rbac.rbac import SHOWN, reporting_master
 from ..sizes import counted
-from .closed_nodes import Admission, has_open_node, is_owned, pending_pods, wrongly_closed
+from .closed_nodes import Admission, is_needed, is_owned, pending_pods, wrongly_closed
 from .pressure import only_lingers
 
 __all__: list[str] = []
@@ -97,7 +97,7 @@ def _lingers(node: Node, cluster: Cluster) -> Verdict:
 
     Repair: `kubelet_relist`: restarts the kubelet, which ends that wait; containers keep running.
     """
-    if not only_lingers(node) or has_open_node(cluster):
+    if not only_lingers(node) or not is_needed(node, cluster):
         return Ok()
     return Found(
         "critical",

@@ -120,6 +120,7 @@ def test_pressure_that_lingers_counts_only_if_no_other_node_takes_pods():
     assert found(pressed(0.7)) == [("node.pressure_lingers", "critical")]
     assert [each.id for each in judged(pressed(0.7)).steps] == ["kubelet_relist@w1"]
     assert found(pressed(0.7, m3=pods())) == []
+    assert found(pressed(0.7, cordoned="w1")) == [("node.none_schedulable", "critical")]
 
 
 @pytest.mark.parametrize(
