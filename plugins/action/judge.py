@@ -281,7 +281,7 @@ def _small(judgement: Judgement, cluster: Cluster, steps: list[Step]) -> dict[st
 
 def _waiting(judgement: Judgement, cluster: Cluster, done: list[StepReport], phases: list[str]) -> dict[str, Any]:
     """Return the result fields that tell the playbooks whether waiting can still help, and what is awaited."""
-    findings = settling.expected(judgement.findings, cluster)
+    findings = settling.expected(judgement.findings, cluster, done)
     cannot_settle = report.cannot_settle(replace(judgement, findings=findings))
     is_moving = any(f.settling for f in findings) or settling.is_unproven_yet(judgement, cluster)
     return {

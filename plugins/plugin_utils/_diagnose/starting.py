@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+from datetime import datetime
 from itertools import takewhile
 
 from .._inspect.host.units import Unit
@@ -14,7 +15,7 @@ from .edits.failure import COMPONENTS, RUNTIME, Failure, broken, failure_of
 from .pods.pods import obstacles
 from .runtime.runtime_programs import broken_program
 
-__all__ = ["exits", "is_restarted_in_vain", "is_starting", "makes_progress"]
+__all__ = ["exits", "has_recurred_since", "is_restarted_in_vain", "is_starting", "makes_progress"]
 
 _API = "kube-apiserver"
 _BETWEEN = 60  # seconds for which a component that has stopped may be between two containers
@@ -44,6 +45,17 @@ def makes_progress(finding: Finding, cluster: Cluster) -> bool:
     except KeyError:  # outside --limit
         return _control_plane_has_started(cluster)
     return is_starting(cluster, node) and not _repeats(finding, node, cluster)
+
+
+def has_recurred_since(finding: Finding, cluster: Cluster, moment: datetime) -> bool:
+    """Tell whether the finding's component has been started twice since then, and ended with the same fatal error."""
+    for name in COMPONENTS_OF.get(finding.code, ()):
+        node = cluster.node(finding.host)
+        failure, seen = failure_of(cluster, node, name), failed_component(cluster, node, name)
+        since = moment.timestamp() + (node.clock_skew or 0)
+        if failure and failure.recurs and seen and sum(since < run.began <= run.ended for run in seen.ending.runs) > 1:
+            return True
+    return False
 
 
 def _repeats(finding: Finding, node: Node, cluster: Cluster) -> bool:

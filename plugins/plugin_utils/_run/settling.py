@@ -11,7 +11,7 @@ from .._diagnose.addons.addons import awaited, unserved
 from .._diagnose.causes import causes_of
 from .._diagnose.controllers.leases import names_of, unelected
 from .._diagnose.edits.failure import RUNTIME
-from .._diagnose.starting import exits, is_starting, makes_progress
+from .._diagnose.starting import exits, has_recurred_since, is_starting, makes_progress
 from .._inspect.apiserver.apiserver import ApiserverFacts
 from .._inspect.text.manifests import ManifestUnreadable, component_of, pod_of
 from .._repair.apiserver.apiserver_plan import asking_args, peer_url
@@ -36,17 +36,19 @@ __all__ = [
 NO_OBSTACLE = ("host.unreachable", "addon.not_ready")
 
 
-def expected(findings: Iterable[Finding], cluster: Cluster) -> tuple[Finding, ...]:
+def expected(findings: Iterable[Finding], cluster: Cluster, done: Iterable[StepReport] = ()) -> tuple[Finding, ...]:
     """Clear `settling` on each finding that has no reason to resolve by itself.
 
-    That is so if its repair failed, or if nothing was repaired and nothing makes progress. After a repair, an error may
-    be older than the repair, however often it came. A check cannot tell this from its own symptom.
+    That is so if its repair failed, or if nothing was repaired and nothing makes progress. After a repair, an error
+    counts only if it has come twice since the last step in `done`. A check cannot tell this from its own symptom.
     """
     has_changed = has_repaired(cluster)
+    last = max((step.ended for step in done if step.ended), default=None)
 
     def may_pass(finding: Finding) -> bool:
         """Return whether the finding may still go away by itself."""
         has_failed = cluster.attempts.get((finding.repair, finding.host)) == "failed"
+        has_failed = has_failed or (last is not None and has_recurred_since(finding, cluster, last))
         return not has_failed and (has_changed or makes_progress(finding, cluster))
 
     return tuple(replace(each, settling=False) if each.settling and not may_pass(each) else each for each in findings)

@@ -195,6 +195,16 @@ def test_the_same_fatal_error_twice_is_no_start(errors: list[str], attempts: dic
     assert expected([down], replace(cluster, attempts=attempts))[0].settling is is_awaited
 
 
+@pytest.mark.parametrize(("repaired_ago", "is_awaited"), [(5, True), (25, True), (60, False)])
+def test_after_a_repair_only_errors_since_then_end_the_wait(repaired_ago: int, is_awaited: bool) -> None:
+    now = quiet().node("m1").apiserver.now
+    ending = Ending(tuple(Run(("panic: nil map",), now - ago, now - ago, 2) for ago in (15, 40)))
+    cluster = changed(quiet(), "m1", "apiserver", started=0, listening=False, ending=ending)
+    step = StepReport("swap_off", "m1", "", (), "done", ended=datetime.fromtimestamp(now - repaired_ago, timezone.utc))
+    down = Finding("apiserver.down", "m1", "critical", "down", settling=True)
+    assert expected([down], replace(cluster, attempts={("swap_off", "m1"): "done"}), [step])[0].settling is is_awaited
+
+
 def test_a_restarted_kubelet_that_stays_cut_off_is_not_starting() -> None:
     needs = replace(quiet().node("w1").kubelet.needs, api_error="proxyconnect tcp: i/o timeout")
     assert not expected([NOT_READY], changed(quiet(), "w1", "kubelet", active_for=50, needs=needs))[0].settling
