@@ -35,7 +35,7 @@ as_one() {
   (cd "$plugin_utils/$1" && shift && printf '. ./%s\n' "$@" | shellcheck --norc -e "$excluded" -s sh -x -a -P . -)
 }
 probe() { as_one _inspect probe_lib.sh discover.sh "${sections[@]}" main.sh; }
-step() { as_one _sh lib.sh waiting.sh "$1"; }
+step() { as_one _sh base.sh lib.sh waiting.sh "$1"; }
 steps() {
   local script rc=0
   for script in "${of_steps[@]}"; do step "../${script#"$plugin_utils"/}" || rc=1; done
@@ -55,7 +55,7 @@ narrow() { # what is wider than 120 columns, with its file and line
 
 shopt -s globstar
 of_nodes=("$plugin_utils"/**/*.sh)
-sections=(../_sh/{redact,process,kubeconfig,configs,unit_log,api,reclaimable,list,rows,etcd_files}.sh) of_steps=()
+sections=(../_sh/{base,redact,process,kubeconfig,configs,unit_log,api,reclaimable,list,rows,etcd_files}.sh) of_steps=()
 for script in "$plugin_utils"/{_sh,_repair,_actions}/**/*.sh; do
   [[ " ${sections[*]} " == *" ../${script#"$plugin_utils"/} "* ]] || of_steps+=("$script")
 done

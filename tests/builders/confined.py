@@ -8,6 +8,7 @@ import subprocess
 from pathlib import Path
 
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._sh.files import read_script
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._sh.step_text import SHARED
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._transport.answer import Answer
 from builders.sh_files import sh_file
 
@@ -33,8 +34,7 @@ def abroad(text: str) -> str:
 def step(shell: list[str], home: Path, scripts: str, run: str = "run2", kind: str = "run_undo", **args: str) -> Answer:
     """What these scripts of a repair answer, without their guard."""
     head = [f"KR_RUN={run} KR_STEP={kind}@here", *(f"KR_ARG_{key.upper()}={shlex.quote(v)}" for key, v in args.items())]
-    shared = ("lib.sh", "waiting.sh", "redact.sh", "process.sh", "kubeconfig.sh", "configs.sh", "unit_log.sh")
-    text = "\n".join([*head, *(read_script(sh_file(name)) for name in (*shared, *scripts.split()))])
+    text = "\n".join([*head, *(read_script(sh_file(name)) for name in (*SHARED, *scripts.split()))])
     done = subprocess.run(
         [*shell, "-s"], input=confined(text, home), capture_output=True, text=True, check=False, timeout=60
     )

@@ -12,7 +12,7 @@ __all__ = ["OF_PROBE", "OF_RUNTIMES", "OF_STEPS", "PROBE", "sh_file", "sh_text"]
 
 PROBE = Path(probe_script.__file__).parent
 _SHARED = sorted((PROBE.parent / "_sh").glob("*.sh"))
-_BOTH = {"redact", "process", "kubeconfig", "configs", "unit_log", "api", "reclaimable", "list", "rows", "etcd_files"}
+_BOTH = {Path(name).stem for name in probe_script._FIRST} | {"etcd_files"}
 OF_PROBE = [*sorted(PROBE.rglob("*.sh")), *(path for path in _SHARED if path.stem in _BOTH)]
 _OF_REPAIRS = [path for folder in ("_repair", "_actions") for path in sorted((PROBE.parent / folder).rglob("*.sh"))]
 OF_STEPS = [*_OF_REPAIRS, *(path for path in _SHARED if path.stem not in _BOTH)]
@@ -22,7 +22,7 @@ OF_RUNTIMES = sorted((PROBE.parent / "_sh" / "runtime").glob("*.sh"))
 def sh_text(name: str, runtime: str = "") -> str:
     """Its text; lib.sh with the files that repairs get along with it, for that container runtime."""
     names = (
-        (name, "waiting.sh", "redact.sh", "configs.sh", "unit_log.sh", *runtime_files(runtime))
+        ("base.sh", name, "waiting.sh", "redact.sh", "configs.sh", "unit_log.sh", *runtime_files(runtime))
         if name == "lib.sh"
         else (name,)
     )

@@ -10,8 +10,6 @@
 # Requires: do
 # Optional: address file last name peer_ca peer_cert peer_key peer_urls place
 KR_NO_JOURNAL=1 KR_TRIAL=${KR_ARG_PLACE:-}/trial
-ETCDCTL_API=3 # dash before 0.5.11 does not export assignments before a function
-export ETCDCTL_API
 
 kr_work_home() {
   mkdir -p /var/lib/kuberevive && chmod 700 /var/lib/kuberevive && kr_private /var/lib/kuberevive ||
@@ -62,10 +60,7 @@ kr_free_port() {
   echo "$1"
 }
 
-kr_trial_answers() {
-  kr_limit 12 curl -sf -m $((10 * KR_FACTOR)) --noproxy '*' --cacert "$KR_ARG_PEER_CA" --cert "$KR_ARG_PEER_CERT" \
-    --key "$KR_ARG_PEER_KEY" -d '{"key":"AA=="}' "$kr_url/v3/kv/range" >/dev/null </dev/null
-}
+kr_trial_answers() { kr_etcd_request 10 -f -d '{"key":"AA=="}' "$kr_url/v3/kv/range" >/dev/null 2>&1 </dev/null; }
 kr_trial_settled() { kr_trial_answers || ! kr_is_running "$KR_LIMITER"; }
 kr_work_loaded() { kr_loaded "$(cat "$KR_TRIAL/pid" 2>/dev/null)"; }
 

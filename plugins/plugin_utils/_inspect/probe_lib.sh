@@ -4,14 +4,7 @@
 # Nothing here writes: no temporary file, no here-document (bash would make one on the full disk).
 # Each function that filters what leaves the node has examples above it. A test runs "guard" on a FILE with each
 # example, in every shell; \n is a line break, and hunter2 is the secret.
-PATH=$PATH:/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin:/opt/bin
-LC_ALL=C
-export PATH LC_ALL
 TAB=$(printf '\t')
-NL='
-'
-
-kr_have() { command -v "$1" >/dev/null 2>&1; }
 
 # kr_val KEY VALUE: print a value record, if possible without starting a program. Starting programs is the main cost of
 # an inspection (tests/unit/plugins/inspection/budgets.yml), which is also why files and processes are read in bulk.
@@ -205,14 +198,4 @@ kr_log_tail() {
     kr_out "$1.tail" kr_redacted tail -n 40 "$KR_LOG"
     [ ! -e "$KR_LOG" ] || break
   done
-}
-
-# kr_s_client ARG…: make one TLS connection. It verifies nothing: the served certificate is inspected, not trusted. The
-# CA list is emptied, because loading the system's costs five times as much as the handshake.
-kr_s_client() {
-  (
-    SSL_CERT_FILE=/dev/null SSL_CERT_DIR=/dev/null
-    export SSL_CERT_FILE SSL_CERT_DIR
-    kr_limit 2 openssl s_client "$@" 2>/dev/null
-  )
 }

@@ -7,10 +7,12 @@ import shlex
 from collections.abc import Iterable, Mapping
 
 from .._sh.files import read_script, script_path
+from .etcd.etcd_content import SH_LIMITS
 
 __all__ = ["DISCOVERY", "LIMITS", "SECOND", "assemble"]
 
 _FIRST = (
+    "base",
     *("probe_lib", "redact", "process", "kubeconfig", "unit_log", "api", "reclaimable", "list", "rows", "encryption"),
     *("own_api", "configs", "connections", "units", "discover", "settings", "platform", "secrets", "pods", "pod_needs"),
     "ending",
@@ -59,7 +61,7 @@ def assemble(
     names = [s for s in limits if s in set(sections)]
     layers = [file for name in names for file in (*_MORE.get(name, ()), name)] + (["site"] if site else [])
     head = [f"KR_SET_{key}={shlex.quote(value)}" for key, value in sorted((overrides or {}).items()) if value]
-    head.append(f"KR_DISCOVERY={DISCOVERY * factor} KR_FACTOR={factor}")
+    head.append(f"KR_DISCOVERY={DISCOVERY * factor} KR_FACTOR={factor} {SH_LIMITS}")
     head.append(f"KR_EDGE={secrets.token_hex(8)}")  # begins every mark of the answer: see records.py
     for name, (call, seconds) in (site or {}).items():
         head.append(f"kr_section_{name}() {{ {call}; }}")

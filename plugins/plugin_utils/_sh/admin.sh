@@ -15,7 +15,7 @@ kr_with() {
 
 # kr_answered: print the last response as one short line for the operator.
 kr_answered() {
-  printf 'HTTP %s %s' "$KR_CODE" "$(printf '%s\n' "$KR_BODY" | grep -v '^@code=' | tr -s '\n\t ' ' ' | cut -c1-300)"
+  printf 'HTTP %s %s' "$KR_CODE" "$(printf '%s\n' "$KR_BODY" | grep -v '^@code=' | tr -s '\n\t ' ' ' | kr_redact 300)"
 }
 
 # kr_absent PATH: true only if the API server says 404 for that name, false if the object exists. Anything else fails
@@ -27,6 +27,13 @@ kr_absent() {
     200) return 1 ;;
     *) kr_fail "it is unknown whether ${1##*/v1/} exists, because it could not be read: $(kr_answered)" ;;
   esac
+}
+
+# kr_delete_seen PATH FILE: back up the object of the last response as FILE, and delete that very object (UID kr_uid).
+kr_delete_seen() {
+  kr_uid=$(printf '%s\n' "$KR_BODY" | tr ',' '\n' | sed -n 's/.*"uid":"\([^"]*\)".*/\1/p' | head -n 1)
+  kr_backup_text "$2" "${KR_BODY%@code=*}"
+  kr_with 8 DELETE "$1" -H 'Content-Type: application/json' --data "{\"preconditions\":{\"uid\":\"$kr_uid\"}}"
 }
 
 KR_EVERYTHING='"spec":{"resourceAttributes":{"group":"*","resource":"*","verb":"*"}}'

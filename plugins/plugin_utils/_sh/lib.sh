@@ -2,13 +2,7 @@
 # Helpers for every repair. The action prepends: KR_RUN (run id), KR_STEP (kind@host) and KR_ARG_<NAME> values.
 # Lines for the action: @changed | @did TEXT | @backup PATH | @refused CODE TEXT | @value KEY VALUE | @done
 # Optional: may_reset precheck
-PATH=$PATH:/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin:/opt/bin
-LC_ALL=C
-export PATH LC_ALL
 umask 077
-# shellcheck disable=SC2034 # also for the files that are shared with the probe
-NL='
-'
 # Backup locations, the best first. One per line, because some scripts split words only at newlines.
 KR_BACKUP_ROOTS='/var/lib/kuberevive
 /run/kuberevive
@@ -18,15 +12,17 @@ KR_FULL=
 # The format version of a run directory (docs/compatibility.md). Raise it if older code would misread a change.
 KR_FORMAT=1
 
-kr_have() { command -v "$1" >/dev/null 2>&1; }
 # kr_did TEXT: report a change. From then on kr_as_seen no longer refuses, so that the step finishes what it began.
 kr_did() { kr_ignore_changes; printf '@changed\n@did %s\n' "$1"; }
 kr_note() { printf '@did %s\n' "$1"; }
 kr_value() { printf '@value %s %s\n' "$1" "$2"; }
 
+# kr_safe TEXT: print a message without the secrets that a tool's error in it may repeat.
+kr_safe() { printf '%s\n' "$1" | kr_redact || echo "the reason is withheld, because awk could not redact it"; }
+
 # kr_refuse CODE TEXT: end a step that has changed nothing, and give the operator the reason.
 kr_refuse() {
-  printf '@refused %s %s\n' "$1" "$2"
+  printf '@refused %s %s\n' "$1" "$(kr_safe "$2")"
   kr_journal "refused: $1"
   exit 3
 }
@@ -36,6 +32,7 @@ kr_no_obstacle() { [ -z "${KR_ARG_PRECHECK:-}" ] || { echo @done; exit 0; }; }
 
 # kr_fail TEXT: end the step as failed.
 kr_fail() {
+  set -- "$(kr_safe "$1")"
   printf '@failed %s\n' "$1"
   kr_journal "failed: $1"
   exit 4
@@ -44,14 +41,16 @@ kr_fail() {
 # kr_x509 ARG…: run openssl x509 without loading the system's CAs, which would take nine tenths of its time.
 kr_x509() { SSL_CERT_FILE=/dev/null SSL_CERT_DIR=/dev/null openssl x509 "$@"; }
 
+# kr_chains CA [OPTION…] <PEM: succeed if CA verifies the certificate. Read the output: old openssl exits with 0 anyway.
+kr_chains() { openssl verify -partial_chain -CAfile "$@" 2>/dev/null | grep -q ': OK'; }
+
+# kr_ends <PEM: print the certificate's expiry date.
+kr_ends() { kr_x509 -noout -enddate 2>/dev/null | sed 's/^notAfter=//'; }
+
+kr_subject() { kr_x509 -noout -subject -nameopt RFC2253 2>/dev/null | sed 's/^subject= *//'; }
+
 # kr_served ADDRESS:PORT: print the certificate that the server presents.
-kr_served() {
-  (
-    SSL_CERT_FILE=/dev/null SSL_CERT_DIR=/dev/null
-    export SSL_CERT_FILE SSL_CERT_DIR
-    echo | kr_limit 5 openssl s_client -connect "$1" 2>/dev/null | openssl x509 2>/dev/null
-  )
-}
+kr_served() { echo | kr_s_client 5 -connect "$1" | kr_x509 2>/dev/null; }
 
 # kr_shows ADDRESS:PORT PATH: succeed if the server presents the certificate in PATH.
 kr_shows() {
@@ -249,10 +248,23 @@ kr_as_seen() {
   kr_refuse changed "$1 was changed after it was inspected: run again"
 }
 
+# kr_need_backups: set KR_BACKUP to the run's backup directory, or refuse.
+kr_need_backups() {
+  KR_BACKUP=$(kr_backup_dir) || kr_refuse no_room "there is no place on this node for a backup: free some space first"
+}
+
+# kr_backup_text NAME TEXT: back up a text as the run's file NAME, or refuse.
+kr_backup_text() {
+  kr_need_backups
+  printf %s "$2" >"$KR_BACKUP/$1" ||
+    kr_refuse no_room "there is no space on this node for the backup $1: free some space first"
+  kr_flush "$KR_BACKUP/$1"
+  printf '@backup %s\n' "$KR_BACKUP"
+}
+
 # kr_backup PATH…: back up files, and the targets of links, before they are overwritten; record their hashes.
 kr_backup() {
-  KR_BACKUP=$(kr_backup_dir) ||
-    kr_refuse no_room "there is no place on this node for a backup: free some space first"
+  kr_need_backups
   for kr_b in "$@"; do kr_as_seen "$kr_b"; done
   for kr_b in "$@"; do
     kr_keep "$kr_b"
@@ -272,9 +284,6 @@ kr_one_disk() {
   kr_disk=$(stat -L -c %d "$1" 2>/dev/null) && [ "$kr_disk" = "$(stat -L -c %d "$2" 2>/dev/null)" ] &&
     kr_disk=$(kr_df "$1" 6) && [ -n "$kr_disk" ] && [ "$kr_disk" = "$(kr_df "$2" 6)" ]
 }
-
-# kr_unescaped PATH: print a path from the kernel's tables with its octal escapes decoded.
-kr_unescaped() { printf '%b' "$(printf %s "$1" | sed 's/\\/\\0/g')"; }
 
 # kr_mib KIB: print the size in MiB, rounded up.
 kr_mib() { echo "$((($1 + 1023) / 1024)) MiB"; }
@@ -387,6 +396,28 @@ kr_unstage() {
   kr_wrote "$KR_STAGED_FOR"
 }
 
+# kr_unit_activity UNIT: print the unit's state, such as active or failed.
+kr_unit_activity() { kr_limit 10 systemctl is-active "$1.service" </dev/null 2>/dev/null; }
+
+# kr_unit_property UNIT PROPERTY: print the value that systemd shows.
+kr_unit_property() { kr_limit 10 systemctl show --no-pager -p "$2" "$1.service" </dev/null | cut -d= -f2-; }
+
+# kr_unit_start SECONDS UNIT start|restart [--no-block]: start a unit, even one that has reached its start limit.
+kr_unit_start() {
+  kr_limit 10 systemctl reset-failed "$2.service" </dev/null 2>/dev/null
+  kr_limit "$1" systemctl "$3" ${4:+"$4"} "$2.service" </dev/null
+}
+
+# kr_start_kubelet [start|restart [--no-block]]: start the kubelet. Containers keep running during a restart.
+kr_start_kubelet() { kr_unit_start 90 kubelet "${1:-start}" "${2:-}"; }
+
+# kr_kubelet_anew WHY: restart the kubelet and report that, or fail the step.
+kr_kubelet_anew() {
+  kr_start_kubelet restart || kr_fail "the kubelet could not be restarted: $(kr_unit_activity kubelet)"
+  kr_journal "restart kubelet"
+  kr_did "restarted the kubelet$1"
+}
+
 # kr_urge_kubelet SECONDS PURPOSE NAME COMMAND…: restart the kubelet unless COMMAND sees a new process of the static pod
 # in time. A kubelet that has reached no API server since its start does not replace a changed static pod.
 # Acts only with KR_ARG_MAY_RESET, which means that the kubelet can start again and starts no lost etcd member.
@@ -397,7 +428,7 @@ kr_urge_kubelet() {
   ! kr_wait "$kr_patience" "the kubelet to start a new $kr_urged" "$@" || return 0
   kr_journal "restart kubelet"
   KR_URGED=$kr_urged
-  kr_limit 60 systemctl restart kubelet </dev/null && kr_did "restarted the kubelet to $kr_purpose $kr_urged"
+  kr_start_kubelet restart && kr_did "restarted the kubelet to $kr_purpose $kr_urged"
 }
 
 # kr_urge_back: restart the kubelet after a manifest was rolled back, if the new manifest had needed a restart.
@@ -412,3 +443,8 @@ kr_reload_for() { case $1 in */systemd/*) kr_reload_units ;; esac; }
 
 # kr_images_in MANIFEST…: print the images that the manifests name.
 kr_images_in() { sed -n "s/^ *\(-  *\)\{0,1\}image: *[\"']\{0,1\}\([^\"' ]*\).*/\2/p" "$@" 2>/dev/null; }
+
+# kr_each LIST COMMAND: run the command, in one subshell, for each line of the list. Exit if the command does.
+kr_each() {
+  printf '%s\n' "$1" | while IFS= read -r kr_path; do [ -z "$kr_path" ] || "$2" "$kr_path" </dev/null; done || exit $?
+}

@@ -34,8 +34,7 @@ kr_unit_release() {
     kr_did "allowed $1.service to start again"
   fi
   kr_reload_units
-  kr_limit 10 systemctl reset-failed "$1.service" 2>/dev/null
-  kr_limit 30 systemctl start --no-block "$1.service" || kr_fail "systemctl start $1.service failed"
+  kr_unit_start 30 "$1" start --no-block || kr_fail "systemctl start $1.service failed"
 }
 
 # kr_unit_rejoin FILE LIST: print etcd's unit, drop-in, environment or config file with LIST as --initial-cluster and

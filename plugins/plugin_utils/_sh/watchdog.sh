@@ -98,13 +98,13 @@ kr_guard() {
   printf '\n@end\n' >&2
 }
 
-# kr_relay_errors: copy line by line, so that the controller sees progress at once. Goes on if the controller is gone.
+# kr_relay_errors: copy progress at once, and the errors of tools without secrets. Goes on if the controller is gone.
 kr_relay_errors() {
   trap '' PIPE
-  while IFS= read -r kr_l; do
-    printf '%s\n' "$kr_l"
-    [ "$kr_l" != @end ] || break
-  done
+  while IFS= read -r kr_l && [ "$kr_l" != @end ]; do
+    case $kr_l in '') ;; '@progress '*) printf '\n%s\n' "$kr_l" >&2 ;; *) printf '%s\n' "$kr_l" ;; esac
+  done | kr_redact
+  echo @end
 }
 
 # Both relays quit at the end mark. No child inherits the channel's stdout or stderr, so a stuck child cannot keep the

@@ -8,11 +8,11 @@ from typing import Any
 
 from ansible.errors import AnsibleError
 
+from .._inspect.etcd.etcd_content import SLOWEST
 from .time_factor import TIME_FACTOR, factor_of
 
 __all__ = ["adopt_factor", "for_size", "scaled", "wait"]
 
-_SLOWEST = 10 << 20  # bytes per second
 _factor = [1]  # of this process, which runs one task
 
 
@@ -32,7 +32,7 @@ def scaled(seconds: int) -> int:
 
 def for_size(seconds: int, size: int) -> int:
     """Extend a time limit for a request that shows no progress while etcd reads a database of `size` bytes."""
-    return seconds + size // _SLOWEST
+    return seconds + size // SLOWEST
 
 
 def wait(seconds: int, attempt: Callable[[], str], has_advanced: Callable[[], bool] = lambda: False) -> str:

@@ -21,10 +21,10 @@ kr_etcd_ask() {
   fi
   case $kr_said in *'--next: is unknown'*) ;; *) return 0 ;; esac
   kr_said=$(
-    kr_limit 4 curl "$@" -d '{}' "$kr_etcd_url/v3/maintenance/status" 2>&1
-    kr_limit 4 curl "$@" -d '{}' "$kr_etcd_url/v3/cluster/member/list" 2>&1
-    kr_limit 4 curl "$@" -d "$kr_etcd_read" "$kr_etcd_url/v3/kv/range" 2>&1
-    kr_limit 4 curl "$@" -d "$kr_etcd_count" "$kr_etcd_url/v3/kv/range" 2>&1)
+    kr_etcd_curl 3 '{}' "$kr_etcd_url/v3/maintenance/status"
+    kr_etcd_curl 3 '{}' "$kr_etcd_url/v3/cluster/member/list"
+    kr_etcd_curl 3 "$kr_etcd_read" "$kr_etcd_url/v3/kv/range"
+    kr_etcd_curl 3 "$kr_etcd_count" "$kr_etcd_url/v3/kv/range")
 }
 
 # kr_etcd_questions OPTION…: send all requests in one call of curl, each with these options.
@@ -82,8 +82,7 @@ kr_etcd_answers() {
   kr_text answers "$kr_said"
   case $kr_said in
     *@http=404*)
-      kr_out health kr_limit 4 curl -sS -m $((3 * KR_FACTOR)) --noproxy '*' --cacert "$kr_etcd_ca" \
-        --cert "$kr_etcd_cert" --key "$kr_etcd_key" -w '\n@http=%{http_code}' "$kr_etcd_url/health"
+      kr_out health kr_etcd_request 3 -w '\n@http=%{http_code}' "$kr_etcd_url/health"
       return 0 ;;
     *@http=[1-5]*) ;;
     *) kr_etcd_listens; return 0 ;;

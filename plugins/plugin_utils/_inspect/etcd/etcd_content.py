@@ -13,6 +13,8 @@ __all__ = [
     "LATELY",
     "NEARLY_FULL",
     "NO_HASH",
+    "SH_LIMITS",
+    "SLOWEST",
     "SMALL",
     "Newest",
     "Position",
@@ -29,6 +31,10 @@ __all__ = [
 SMALL = 256 << 20
 # Seconds after the start of a member in which larger data is compared, too.
 LATELY = 24 * 3600
+# Bytes that the slowest member reads in a second.
+SLOWEST = 10 << 20
+# The same limits for etcd_content.sh, which counts in MiB.
+SH_LIMITS = f"KR_ETCD_SMALL={SMALL >> 20} KR_ETCD_LATELY={LATELY} KR_ETCD_RATE={SLOWEST >> 20}"
 NO_HASH = "its version of etcd tells no hash"
 NEARLY_FULL = 0.8  # of the quota: the next alarm is near
 

@@ -1,5 +1,6 @@
 # shellcheck shell=sh
 # Section etcd: the members' data. Except in kr_etcd_own_hash, only the leader asks, once for the whole cluster.
+# For a hash, a member reads all of its data. The controller sets the limits KR_ETCD_… for that (etcd_content.py).
 
 # kr_etcd_leads: test whether this member is the leader by its own answer.
 kr_etcd_leads() {
@@ -9,20 +10,10 @@ kr_etcd_leads() {
 
 # kr_etcd_curl SECONDS BODY [OPTION…] URL: send a request with the member's certificate; print answer and HTTP code.
 kr_etcd_curl() {
-  kr_within=$1 kr_body=$2
-  shift 2
-  kr_limit $((kr_within + 1)) curl -sS -m $((kr_within * KR_FACTOR)) --noproxy '*' \
-    --cacert "$kr_etcd_ca" --cert "$kr_etcd_cert" --key "$kr_etcd_key" \
-    -w '\n@http=%{http_code}\n' -d "$kr_body" "$@" 2>&1
+  kr_within=$1
+  shift
+  kr_etcd_request "$kr_within" -w '\n@http=%{http_code}\n' -d "$@" 2>&1
 }
-
-# For a hash, a member reads all of its data.
-# MiB below which the members are always compared; as SMALL of etcd_content.py.
-KR_ETCD_SMALL=256
-# Seconds after the start of a member in which larger data is compared, too; as LATELY there.
-KR_ETCD_LATELY=86400
-# MiB that the slowest member reads in a second; as in waiting.py.
-KR_ETCD_RATE=10
 
 # kr_etcd_size: set kr_mib (MiB in use), kr_rev (the revision) and kr_allowed (seconds that a hash may take).
 kr_etcd_size() {

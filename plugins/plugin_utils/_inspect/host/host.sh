@@ -78,7 +78,7 @@ kr_host_own() {
     kr_w=${kr_w%% *}
     case $kr_line in
       *fstab_missing*) kr_host_elsewhere "$kr_w" && continue ;;
-      val"$TAB"swap"$TAB"*) [ -e "$(printf '%b' "$(echo "$kr_w" | sed 's/\\/\\0/g')")" ] || continue ;;
+      val"$TAB"swap"$TAB"*) [ -e "$(kr_unescaped "$kr_w")" ] || continue ;;
     esac
     printf '%s\n' "$kr_line"
   done

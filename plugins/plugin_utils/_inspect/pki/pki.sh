@@ -166,7 +166,7 @@ kr_pki_served() {
   kr_label="served|$1|$2|$3"
   kr_at=$2
   shift 3
-  kr_out "$kr_label" kr_s_client -connect "$kr_at" "$@"
+  kr_out "$kr_label" kr_s_client 2 -connect "$kr_at" "$@"
 }
 
 # kr_https_at URLS: set KR_AT to host:port of the first https URL that is not loopback, else of the first.

@@ -129,7 +129,7 @@ kr_key_page() {
   if [ -n "$3" ]; then kr_from=$({ printf %s "$3" | base64 -d; printf '\0'; } | base64 | tr -d '\n')
   else kr_from=$(printf %s "$kr_prefix/$4/" | base64 | tr -d '\n'); fi
   kr_to=$(printf %s "$kr_prefix/${4}0" | base64 | tr -d '\n') # 0 comes right after the slash
-  kr_curl "$1" --stderr - --cacert "$kr_etcd_ca" --cert "$kr_etcd_cert" --key "$kr_etcd_key" \
+  kr_etcd_request "$1" --connect-timeout $((2 * KR_FACTOR)) --stderr - -w '\n@code=%{http_code}\n' \
     "$kr_etcd_url/v3/kv/range" \
     -d "{\"key\":\"$kr_from\",\"range_end\":\"$kr_to\",\"limit\":\"$2\",\"keys_only\":true,\"serializable\":true}"
 }

@@ -8,7 +8,7 @@ kr_kubectl() { kr_limit 60 kubectl --kubeconfig "$KR_CONF" -n kube-system "$@" -
 
 # kr_addon_keep NAME WORD…: back up the objects that "kubectl get WORD…" finds to the file KR_KEPT_MAP.
 kr_addon_keep() {
-  KR_BACKUP=$(kr_backup_dir) || kr_refuse no_room "there is no place on this node for a backup: free some space first"
+  kr_need_backups
   KR_KEPT_MAP=$KR_BACKUP/addon-$1.json
   kr_map=$1
   shift

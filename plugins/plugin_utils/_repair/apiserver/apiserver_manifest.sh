@@ -7,11 +7,6 @@
 # Writes only: kube-apiserver's own manifest.
 # Optional: address authn authn_file authn_sha256 content file mode new_sha256 owner patch patch_file port sha256
 
-kr_sha() {
-  kr_hash=$(sha256sum <"$1" 2>/dev/null)
-  echo "${kr_hash%% *}"
-}
-
 # kr_write PATH BASE64 MODE OWNER: back up and write a file that goes with the manifest, unless PATH is empty.
 kr_write() {
   [ -n "$1" ] || return 0
@@ -40,13 +35,13 @@ kr_manifest_back() {
 }
 
 kr_alone control_plane 300
-kr_is=$(kr_sha "$KR_ARG_FILE")
+kr_is=$(kr_sha256 <"$KR_ARG_FILE")
 if [ "$kr_is" = "$KR_ARG_NEW_SHA256" ]; then
   kr_note "$KR_ARG_FILE is already correct"
 else
   [ "$kr_is" = "$KR_ARG_SHA256" ] || kr_refuse changed "$KR_ARG_FILE changed after it was inspected: run again"
   if [ -n "$KR_ARG_AUTHN_FILE" ] && [ -e "$KR_ARG_AUTHN_FILE" ] &&
-    [ "$(kr_sha "$KR_ARG_AUTHN_FILE")" != "$KR_ARG_AUTHN_SHA256" ] &&
+    [ "$(kr_sha256 <"$KR_ARG_AUTHN_FILE")" != "$KR_ARG_AUTHN_SHA256" ] &&
     [ "$(base64 <"$KR_ARG_AUTHN_FILE" | tr -d '\n')" != "$KR_ARG_AUTHN" ]; then
     kr_refuse changed "$KR_ARG_AUTHN_FILE changed after it was inspected: move it away or run again"
   fi

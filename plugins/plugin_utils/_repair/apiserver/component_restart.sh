@@ -29,8 +29,7 @@ kr_rs_end() {
 kr_said() {
   if [ "$2" != - ]; then kr_unit_log "$2" 10; return; fi
   kr_pod_log "$1"
-  kr_l=$KR_LOG
-  [ -z "$kr_l" ] || tail -n 10 "$kr_l" | kr_redact
+  [ -z "$KR_LOG" ] || tail -n 10 "$KR_LOG" | kr_redact
 }
 
 # kr_accepted NAME UNIT: succeed if the component has run for 8 s and its last log lines show no rejection.
@@ -57,20 +56,15 @@ kr_serves() {
   esac
 }
 
-kr_main_pid() { kr_limit 10 systemctl show --no-pager -p MainPID "$1.service" 2>/dev/null | cut -d= -f2; }
-kr_other_pid() { [ "$(kr_main_pid "$1")" != "$2" ]; }
+kr_other_pid() { [ "$(kr_unit_property "$1" MainPID)" != "$2" ]; }
 
 # kr_unit_begin UNIT: restart a unit, with KILL after 30 s; systemd alone would wait 90 s.
 kr_unit_begin() {
-  kr_state=$(kr_limit 10 systemctl show --no-pager -p LoadState "$1.service")
-  case $kr_state in
-    *=loaded) ;;
-    *) kr_refuse unit "$1.service is not loaded ($kr_state), so it is not started" ;;
-  esac
-  kr_pid=$(kr_main_pid "$1")
+  kr_state=$(kr_unit_property "$1" LoadState)
+  [ "$kr_state" = loaded ] || kr_refuse unit "$1.service is not loaded (LoadState=$kr_state), so it is not started"
+  kr_pid=$(kr_unit_property "$1" MainPID)
   kr_journal "restart $1.service, pid $kr_pid"
-  kr_limit 10 systemctl reset-failed "$1.service" 2>/dev/null
-  kr_limit 30 systemctl restart --no-block "$1.service" || kr_fail "systemctl restart $1.service failed"
+  kr_unit_start 30 "$1" restart --no-block || kr_fail "systemctl restart $1.service failed"
   [ "$kr_pid" = 0 ] || kr_wait 30 "$1.service to stop after TERM" kr_other_pid "$1" "$kr_pid" ||
     kr_limit 10 systemctl kill -s KILL "$1.service"
   [ "$kr_pid" = 0 ] || kr_wait 10 "$1.service to be gone" kr_other_pid "$1" "$kr_pid" ||

@@ -22,7 +22,7 @@ from ..._diagnose.encryption.encryption_records import Record
 from ..._inspect.encryption.encryption import Candidate, ConfigRefused, KeyRecords
 from ..._inspect.etcd import etcd_gateway
 from ...model import Step
-from ..etcd.etcd_client import did, snapshot
+from ..etcd.etcd_client import EtcdClient, did, snapshot
 from ..step_report import Part
 from ..transfer.keyring import KeyringError
 from ..work import StepRefused, Work
@@ -127,9 +127,11 @@ class _Rewrite(EncryptionClient):
                 return f"{record.name} was deleted in the meantime"
             now = found["kvs"][0]
             value = making.rewritten(record.name, base64.b64decode(now["value"]), key, keep, self.keep[1])
+            # A put without the lease would keep an Event for ever.
+            put = {"key": name, "value": etcd_gateway.coded(value), "lease": now.get("lease", "0")}
             body = {
                 "compare": [{"key": name, "target": "MOD", "result": "EQUAL", "mod_revision": now["mod_revision"]}],
-                "success": [{"request_put": {"key": name, "value": etcd_gateway.coded(value)}}],
+                "success": [{"request_put": put}],
             }
             if self._ask("/v3/kv/txn", body).get("succeeded"):
                 return f"rewrote {record.name} in etcd, because its padding is also valid with another key"
@@ -137,13 +139,7 @@ class _Rewrite(EncryptionClient):
 
     def _ask(self, path: str, body: dict[str, Any]) -> dict[str, Any]:
         """Send a request to the peer's etcd and return the data of the reply. Raises NotRead."""
-        peer = {k: v for k, v in self.args.items() if k.startswith("peer_")}
-        answer = self.work.pipe(
-            "etcd_record.sh", {**peer, "path": path, "body": json.dumps(body)}, at=self.args["peer"]
-        )
-        if "reply" not in answer.values:
-            raise NotRead(answer.why)
-        reply = etcd_gateway.reply(base64.b64decode(answer.values["reply"]).decode("utf-8", errors="replace"))
+        reply = EtcdClient(self.work, self.args).ask_peer(path, json.dumps(body), 10)
         if not reply.ok:
             raise NotRead(f"etcd on {self.args['peer']}: {reply.error}")
         return reply.data

@@ -4,13 +4,12 @@
 # first six bytes leave the node.
 # KR_ARG_START, KR_ARG_END: keys, base64; KR_ARG_REVISION: 0 for now; KR_ARG_COUNT: records at most;
 # KR_ARG_PEER_ENDPOINT, KR_ARG_PEER_CA, KR_ARG_PEER_CERT, KR_ARG_PEER_KEY
-# Optional: count end peer_ca peer_cert peer_endpoint peer_key revision start
+# Optional: count end peer_endpoint revision start
 KR_BYTES=4000000 # of base64 that one page should have
 
 # kr_page FROM LIMIT: print one page of records, then curl's message, and {@cut if the page is incomplete.
 kr_page() {
-  kr_limit 40 curl -sS -m $((30 * KR_FACTOR)) --noproxy '*' --cacert "$KR_ARG_PEER_CA" --cert "$KR_ARG_PEER_CERT" \
-    --key "$KR_ARG_PEER_KEY" -X POST \
+  kr_etcd_request 30 -X POST \
     -d "{\"key\":\"$1\",\"range_end\":\"$KR_ARG_END\",\"limit\":\"$2\",\"revision\":\"$KR_ARG_REVISION\"}" \
     "$KR_ARG_PEER_ENDPOINT/v3/kv/range" 2>&1 </dev/null || printf '{@cut'
 }

@@ -1,7 +1,7 @@
 # shellcheck shell=sh
 # Asks the JSON gateway of each client URL the same question; answers travel raw, to be read on the controller.
-# KR_ARG_URLS, KR_ARG_PATH, KR_ARG_BODY, KR_ARG_LIMIT, KR_ARG_PEER_CA, KR_ARG_PEER_CERT, KR_ARG_PEER_KEY
-# Optional: body limit path peer_ca peer_cert peer_key urls
+# The body goes through a pipe: it may be too long, or too private, for a command line.
+# Optional: body limit path urls
 kr_have curl || kr_refuse no_curl "there is no curl on this node to query etcd with: install it"
 set -- -X POST
 case $KR_ARG_PATH in /members/*) # of a peer URL, where HTTP/2 does not work
@@ -9,9 +9,8 @@ case $KR_ARG_PATH in /members/*) # of a peer URL, where HTTP/2 does not work
   ! kr_limit 5 curl --http1.1 --version >/dev/null 2>&1 || set -- "$@" --http1.1 ;;
 esac
 kr_call() {
-  kr_value "reply_$kr_n" "$({ kr_limit $((KR_ARG_LIMIT + 2)) curl -sS -m $((KR_ARG_LIMIT * KR_FACTOR)) --noproxy '*' \
-    --cacert "$KR_ARG_PEER_CA" --cert "$KR_ARG_PEER_CERT" --key "$KR_ARG_PEER_KEY" \
-    -w '\n@http=%{http_code}' "$@" -d "$KR_ARG_BODY" "$kr_u$KR_ARG_PATH" 2>&1; } </dev/null | base64 | tr -d '\n')"
+  kr_value "reply_$kr_n" "$(printf %s "$KR_ARG_BODY" | kr_etcd_request "$KR_ARG_LIMIT" -w '\n@http=%{http_code}' "$@" \
+    --data-binary @- "$kr_u$KR_ARG_PATH" 2>&1 | base64 | tr -d '\n')"
 }
 kr_n=0
 for kr_u in $KR_ARG_URLS; do

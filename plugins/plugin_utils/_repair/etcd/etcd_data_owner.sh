@@ -20,7 +20,7 @@ kr_alone control_plane 300
   kr_refuse no_data "$KR_ARG_DATA_DIR has no etcd data"
 ! kr_other=$(kr_not_of_etcd) ||
   kr_refuse shared "$KR_ARG_DATA_DIR also contains $kr_other: give the data of etcd to $KR_ARG_USER manually"
-KR_BACKUP=$(kr_backup_dir) || kr_refuse no_room "there is no place on this node for a backup: free some space first"
+kr_need_backups
 kr_all -exec stat -c '%u:%g %a %n' {} + >"$KR_BACKUP/etcd-owners" ||
   kr_fail "the owners of $KR_ARG_DATA_DIR could not be read"
 printf '@backup %s\n' "$KR_BACKUP"
@@ -31,6 +31,5 @@ if ! kr_all -exec chown -h "$KR_ARG_USER" {} + || ! kr_all -type d -exec chmod 7
 fi
 kr_did "gave $KR_ARG_DATA_DIR to user $KR_ARG_USER"
 if [ -n "$KR_ARG_UNIT" ]; then
-  kr_limit 10 systemctl reset-failed "$KR_ARG_UNIT.service" 2>/dev/null
-  kr_limit 30 systemctl restart --no-block "$KR_ARG_UNIT.service" || kr_fail "$KR_ARG_UNIT.service could not be started"
+  kr_unit_start 30 "$KR_ARG_UNIT" restart --no-block || kr_fail "$KR_ARG_UNIT.service could not be started"
 elif [ -n "$KR_ARG_RESTART" ]; then kr_new_kubelet ", so that it starts etcd at once" "$KR_ARG_HEALTHZ"; fi

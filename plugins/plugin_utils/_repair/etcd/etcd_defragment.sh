@@ -4,17 +4,11 @@
 # It answers no liveness probe meanwhile, and with kubeadm's settings the kubelet kills it after about two minutes. So
 # a defragmentation that lasts suspends the kubelet, which changes nothing for the pods that run.
 # Requires: bytes
-# Optional: peer_ca peer_cert peer_data_dir peer_endpoint peer_key
+# Optional: peer_data_dir peer_endpoint
 KR_UNPROBED=20 # seconds; not scaled, because the kubelet's are not
 KR_STALL=120 # the file only grows with each 10,000 keys
 
 kr_new_database() { kr_largest "$KR_ARG_PEER_DATA_DIR"/member/snap/db.tmp*; }
-
-# kr_defragment: send the request. curl may take a day, because kr_bulk_on ends it when it stalls.
-kr_defragment() {
-  curl -sS -m $((86400 * KR_FACTOR)) --noproxy '*' --cacert "$KR_ARG_PEER_CA" --cert "$KR_ARG_PEER_CERT" \
-    --key "$KR_ARG_PEER_KEY" -w '\n@http=%{http_code}' -d '{}' "$KR_ARG_PEER_ENDPOINT/v3/maintenance/defragment" 2>&1
-}
 
 # kr_suspend KUBELET_PID STEP_PID: suspend the kubelet after KR_UNPROBED seconds. Resume it when the step ends, or on a
 # signal.
@@ -36,7 +30,8 @@ if kr_find_own etcd static && kr_kubelet=$(kr_own_process kubelet); then
   # Not a descendant of the step, so that it wakes the kubelet even if the guard kills all of these.
   kr_keeper=$( (kr_suspend "$kr_kubelet" "$kr_self") </dev/null >/dev/null 2>&1 5<&- 8>&- & echo "$!")
 fi
-kr_said=$(kr_bulk_on kr_new_database "defragmentation of etcd" "$KR_ARG_BYTES" kr_defragment)
+kr_said=$(kr_bulk_on kr_new_database "defragmentation of etcd" "$KR_ARG_BYTES" \
+  kr_etcd_request 86400 -w '\n@http=%{http_code}' -d '{}' "$KR_ARG_PEER_ENDPOINT/v3/maintenance/defragment" 2>&1)
 kr_value stalled "$(kr_stalled "$?")"
 if [ -n "$kr_keeper" ]; then
   kr_state=$(sed 's/^.*) //' "/proc/$kr_kubelet/stat" 2>/dev/null)

@@ -4,7 +4,7 @@
 # KR_ARG_PEER_CERT, KR_ARG_PEER_KEY: of this member.
 # Writes only: etcd's own manifest.
 # Requires: manifest quota
-# Optional: peer_ca peer_cert peer_data_dir peer_endpoint peer_key
+# Optional: peer_data_dir peer_endpoint
 
 # kr_with_quota: print the manifest with the new quota. Every other line stays as it is, byte for byte.
 kr_with_quota() {
@@ -19,9 +19,8 @@ kr_with_quota() {
 
 # kr_quota_serves SECOND: test whether an etcd that started after that time answers. A new process may exit at once.
 kr_quota_serves() {
-  kr_newer etcd "$1" && [ "$(kr_limit 6 curl -s -m $((5 * KR_FACTOR)) --noproxy '*' --cacert "$KR_ARG_PEER_CA" \
-    --cert "$KR_ARG_PEER_CERT" --key "$KR_ARG_PEER_KEY" -o /dev/null -w '%{http_code}' -d '{}' \
-    "$KR_ARG_PEER_ENDPOINT/v3/maintenance/status" </dev/null)" = 200 ]
+  kr_newer etcd "$1" && [ "$(kr_etcd_request 5 -o /dev/null -w '%{http_code}' -d '{}' \
+    "$KR_ARG_PEER_ENDPOINT/v3/maintenance/status" 2>/dev/null </dev/null)" = 200 ]
 }
 
 kr_quota_loaded() { ! kr_newer etcd "$kr_before" || kr_loaded "${KR_PIDS##* }"; }

@@ -40,12 +40,10 @@ kr_by_etcdctl() {
 
 # kr_by_gateway: save the snapshot through the gateway, which sends a line of JSON for each 32 KiB. Some base64 programs
 # keep all their input in memory, so each gets only some lines; one that stops at the first padding gets a single line.
-# curl may take a day, because kr_bulk_on ends it when it stalls.
 kr_by_gateway() {
   kr_lines=512
   [ "$(printf 'YQ==\nYQ==\n' | base64 -d 2>/dev/null)" = aa ] || kr_lines=1
-  curl -sS -m $((86400 * KR_FACTOR)) --noproxy '*' --cacert "$KR_ARG_PEER_CA" --cert "$KR_ARG_PEER_CERT" \
-    --key "$KR_ARG_PEER_KEY" -X POST -d '{}' "$KR_ARG_PEER_ENDPOINT/v3/maintenance/snapshot" |
+  kr_etcd_request 86400 -X POST -d '{}' "$KR_ARG_PEER_ENDPOINT/v3/maintenance/snapshot" |
     awk -F'"' -v lines="$kr_lines" '
       { for (i = 2; i < NF; i += 2) if ($i == "blob") break }
       i >= NF { if (NF) print substr($0, 1, 300) >"/dev/stderr"; next }

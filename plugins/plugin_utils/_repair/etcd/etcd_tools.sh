@@ -3,6 +3,7 @@
 # The member is called KR_ARG_NAME, and is at KR_ARG_PEER_URLS. KR_ARG_BUMP: by how much the revision is raised.
 # Optional: bump name peer_urls
 
+export ETCDCTL_API=3 # dash before 0.5.11 does not export assignments before a function
 KR_BIN_PLACES='/run /usr/local/lib /opt'
 
 # kr_runs_in DIRECTORY: tests whether a program in the directory can be run.

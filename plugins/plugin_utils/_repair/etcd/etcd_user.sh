@@ -17,8 +17,7 @@ kr_not_of_etcd() {
 # kr_etcd_uid: print the UID that etcd runs as. Fail for root, and for a name that this node does not know.
 kr_etcd_uid() {
   kr_user=${KR_ARG_USER:-}
-  [ -n "$kr_user" ] || [ -z "${KR_ARG_UNIT:-}" ] ||
-    kr_user=$(kr_limit 10 systemctl show --no-pager -p User "$KR_ARG_UNIT.service" | sed -n 's/^User=//p')
+  [ -n "$kr_user" ] || [ -z "${KR_ARG_UNIT:-}" ] || kr_user=$(kr_unit_property "$KR_ARG_UNIT" User)
   case $kr_user in *[!0-9]*) kr_user=$(kr_limit 10 id -u "$kr_user" 2>/dev/null) ;; esac
   [ "${kr_user:-0}" != 0 ] && echo "$kr_user"
 }

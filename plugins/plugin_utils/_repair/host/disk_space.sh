@@ -37,14 +37,7 @@ kr_open_files() {
 }
 
 # kr_open_by PATH other|logger: succeed if such a process has the file open.
-kr_open_by() {
-  case "
-$KR_OPEN
-" in *"
-$(stat -c %d:%i "$1") $2
-"*) return 0 ;; esac
-  return 1
-}
+kr_open_by() { case $NL$KR_OPEN$NL in *"$NL$(stat -c %d:%i "$1") $2$NL"*) ;; *) return 1 ;; esac; }
 
 kr_note_freed() {
   [ -n "$KR_NOTES" ] &&

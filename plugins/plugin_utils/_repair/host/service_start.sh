@@ -7,7 +7,7 @@
 # Requires: enable lost start
 # Optional: attempt begin
 
-kr_unit_is() { [ "$(kr_limit 10 systemctl show --no-pager -p "$2" "$1.service" | cut -d= -f2-)" = "$3" ]; }
+kr_unit_is() { [ "$(kr_unit_property "$1" "$2")" = "$3" ]; }
 
 kr_service_enable() {
   if kr_unit_is "$1" UnitFileState disabled; then
@@ -23,8 +23,7 @@ kr_service_enable() {
 # kr_service_start NAME: start the service and wait until it is active. On failure, set KR_WHY to the reason.
 kr_service_start() {
   kr_unit_is "$1" ActiveState active && return 0
-  kr_limit 10 systemctl reset-failed "$1.service" 2>/dev/null
-  kr_limit 90 systemctl start "$1.service" 2>/dev/null
+  kr_unit_start 90 "$1" start 2>/dev/null
   if ! kr_wait_unit 30 "$1 to be active" "$1" kr_unit_is "$1" ActiveState active; then
     KR_WHY="$1 does not start: $(kr_limit 5 journalctl -u "$1" -n 3 --no-pager -o cat 2>/dev/null |
       kr_redact | tr '\n' ' ')"

@@ -4,15 +4,12 @@
 # Optional: names units
 kr_ignore_changes # this script decides by the present content of the files
 
-KR_LF='
-'
-
 # kr_swap_fits: refuse unless all swapped pages fit into memory, or the kernel would kill processes (etcd among them) to
 # make room. Keep 100 MiB spare: below that, the kubelet evicts pods.
 kr_swap_fits() {
   kr_sum=0
   while read -r kr_n _ _ kr_u _; do
-    case $KR_LF$KR_ARG_NAMES$KR_LF in *"$KR_LF$kr_n$KR_LF"*) kr_sum=$((kr_sum + kr_u)) ;; esac
+    case $NL$KR_ARG_NAMES$NL in *"$NL$kr_n$NL"*) kr_sum=$((kr_sum + kr_u)) ;; esac
   done </proc/swaps
   [ "$kr_sum" -gt 0 ] || return 0
   kr_avail=$(awk '$1 == "MemAvailable:" { print $2 }' /proc/meminfo)
@@ -51,7 +48,7 @@ kr_swap_units() {
   kr_limit 30 systemctl daemon-reload
   kr_limit 5 systemctl list-units --type=swap --all --no-legend --plain --no-pager 2>/dev/null |
     awk '$2 == "loaded" { print $1 }' | while read -r kr_unit; do
-    case $KR_LF$KR_ARG_UNITS$KR_LF in *"$KR_LF$kr_unit$KR_LF"*) ;; *) continue ;; esac
+    case $NL$KR_ARG_UNITS$NL in *"$NL$kr_unit$NL"*) ;; *) continue ;; esac
     kr_limit 30 systemctl stop "$kr_unit" 2>/dev/null
     kr_limit 10 systemctl mask "$kr_unit" >/dev/null 2>&1 || kr_fail "could not mask $kr_unit"
     kr_journal "mask $kr_unit"

@@ -9,10 +9,7 @@ kr_since=$(kr_started kubelet) || kr_since=0
 if [ "$kr_since" -gt "$((KR_ARG_KUBELET_STARTED + 2))" ]; then
   kr_note "the kubelet has already been restarted"
 else
-  kr_journal "restart kubelet"
-  kr_limit 60 systemctl restart kubelet ||
-    kr_fail "the kubelet could not be restarted: $(kr_limit 10 systemctl is-active kubelet 2>&1)"
-  kr_did "restarted the kubelet, so that it immediately starts the containers that were in CrashLoopBackOff"
+  kr_kubelet_anew ", so that it immediately starts the containers that were in CrashLoopBackOff"
 fi
 if kr_have curl && [ -n "$KR_ARG_HEALTHZ" ]; then
   kr_wait 60 "the kubelet to be healthy" kr_healthy ||

@@ -3,8 +3,7 @@
 # stopped, but only once the backup has succeeded. kubelet_start, planned with this step, starts it.
 # Requires: paths
 kr_ignore_changes # a kubelet that exits may write its state files at each start
-IFS='
-'
+IFS=$NL
 for kr_state in $KR_ARG_PATHS; do
   [ -e "$kr_state" ] || continue
   kr_backup "$kr_state"

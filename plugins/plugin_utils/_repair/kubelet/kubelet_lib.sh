@@ -11,13 +11,11 @@ kr_stop_kubelet() {
     kr_fail "kubelet.service could not be stopped"
 }
 
-kr_start_kubelet() { kr_limit 60 systemctl start kubelet.service </dev/null >/dev/null 2>&1; }
-
 # kr_put_stopped PATH MODE <content: stop the kubelet and write the file as kr_put does. The kubelet keeps running if
 # there is no room for the new file, and is started again if the old one cannot be replaced.
 kr_put_stopped() {
   kr_stage "${1%/*}" "$1" "$2" root:root
-  kr_ran=$(kr_limit 10 systemctl is-active kubelet.service </dev/null 2>/dev/null)
+  kr_ran=$(kr_unit_activity kubelet)
   (kr_stop_kubelet) || { rm -f "$KR_STAGED"; exit 4; }
   (kr_unstage) && return 0
   [ "$kr_ran" != active ] || kr_start_kubelet
@@ -44,14 +42,6 @@ kr_kubelet_healthy() {
 # kr_kubelet_comes_up ADDRESS:PORT: wait until the kubelet is healthy.
 kr_kubelet_comes_up() { kr_wait_unit 60 "the kubelet to be healthy" kubelet kr_kubelet_healthy "$1"; }
 
-# kr_kubelet_anew WHY: restart the kubelet; containers keep running.
-kr_kubelet_anew() {
-  kr_limit 90 systemctl restart kubelet.service </dev/null >/dev/null 2>&1 ||
-    kr_fail "the kubelet could not be restarted"
-  kr_journal "restart kubelet"
-  kr_did "restarted the kubelet$1"
-}
-
 # kr_new_kubelet WHY ADDRESS:PORT: restart the kubelet, and wait until it is healthy.
 kr_new_kubelet() {
   kr_kubelet_anew "$1"
@@ -70,24 +60,18 @@ kr_can_look() {
   esac
 }
 
-kr_subject() { kr_x509 -noout -subject -nameopt RFC2253 2>/dev/null | sed 's/^subject= *//'; }
-
 kr_cert_public() { kr_x509 -noout -pubkey 2>/dev/null; }
+
+# kr_pair_good CERT KEY SECONDS: succeed if the two files match, and the certificate is valid for that long.
+kr_pair_good() {
+  [ -f "$1" ] && [ -s "$2" ] && kr_x509 -in "$1" -noout -checkend "$3" </dev/null >/dev/null 2>&1 &&
+    [ "$(kr_cert_public <"$1")" = "$(openssl pkey -in "$2" -pubout </dev/null 2>/dev/null)" ]
+}
 
 # kr_credential_good FILE NODE CA [SECONDS]: succeed if FILE has a certificate for NODE with its key, signed by CA and
 # valid for that long (default: an hour).
 kr_credential_good() {
-  [ -f "$1" ] && [ -s "$1" ] || return 1
+  kr_pair_good "$1" "$1" "${4:-3600}" || return 1
   [ "$(kr_subject <"$1")" = "CN=system:node:$2,O=system:nodes" ] || return 1
-  kr_x509 -in "$1" -noout -checkend "${4:-3600}" </dev/null >/dev/null 2>&1 || return 1
-  [ "$(kr_cert_public <"$1")" = "$(openssl pkey -in "$1" -pubout </dev/null 2>/dev/null)" ] || return 1
-  kr_chains "$3" "$1"
-}
-
-# kr_chains CA FILE: succeed if CA verifies the client certificate. Read the output: old openssl exits with 0 on errors.
-kr_chains() {
-  case $(openssl verify -partial_chain -purpose sslclient -CAfile "$1" "$2" </dev/null 2>/dev/null) in
-    *": OK"*) return 0 ;;
-  esac
-  return 1
+  kr_chains "$3" -purpose sslclient <"$1"
 }

@@ -96,7 +96,6 @@ esac
 if [ -n "$KR_DUE" ]; then
   kr_stop_kubelet
   kr_stop_orphaned_apiserver
-  kr_limit 10 systemctl reset-failed kubelet.service </dev/null >/dev/null 2>&1
   kr_start_kubelet || kr_fail "kubelet.service does not start: $(kr_last_log_lines)"
   kr_journal "started kubelet.service"
   kr_did "started the kubelet"

@@ -78,7 +78,7 @@ kr_move_node() {
     kr_move_file "$kr_file" </dev/null
   done || exit 4
   # Without KR_ARG_STARTS, a kubelet that was stopped is left to its own repair, which knows whether it may start.
-  case $KR_WAS:${KR_ARG_STARTS:-} in active:* | activating:* | reloading:* | *:?*) kr_kubelet_start ;; esac
+  [ -z "$KR_WAS${KR_ARG_STARTS:-}" ] || kr_ensure_kubelet
 }
 
 kr_move_try </dev/null

@@ -9,21 +9,10 @@ case $KR_CODE$KR_BODY in
   200*) kr_refuse alive "the kubelet of $KR_ARG_NODE has renewed its lease, so the machine is running" ;;
   *) kr_fail "the lease of $KR_ARG_NODE could not be read: $(kr_answered)" ;;
 esac
-kr_with 8 GET "/api/v1/nodes/$KR_ARG_NODE?pretty=0"
-case $KR_CODE in
-  200)
-    kr_uid=$(printf '%s\n' "$KR_BODY" | tr ',' '\n' | sed -n 's/.*"uid":"\([^"]*\)".*/\1/p' | head -n 1)
-    KR_BACKUP=$(kr_backup_dir) ||
-      kr_refuse no_room "there is no place on this node to back up the Node object: free some space first"
-    kr_file=$KR_BACKUP/node-$KR_ARG_NODE.json
-    printf '%s\n' "$KR_BODY" | grep -v '^@code=' >"$kr_file" ||
-      kr_refuse no_room "there is no space on this node to back up the Node object: free some space first"
-    kr_flush "$kr_file"
-    printf '@backup %s\n' "$KR_BACKUP"
-    kr_with 8 DELETE "/api/v1/nodes/$KR_ARG_NODE" -H 'Content-Type: application/json' \
-      --data "{\"preconditions\":{\"uid\":\"$kr_uid\"}}"
-    [ "$KR_CODE" = 200 ] || kr_fail "Node $KR_ARG_NODE could not be deleted: $(kr_answered)"
-    kr_did "deleted Node $KR_ARG_NODE, whose pods start elsewhere now; it is kept in $kr_file" ;;
-  404) kr_note "Node $KR_ARG_NODE is already deleted" ;;
-  *) kr_fail "Node $KR_ARG_NODE could not be read: $(kr_answered)" ;;
-esac
+if kr_absent "/api/v1/nodes/$KR_ARG_NODE"; then
+  kr_note "Node $KR_ARG_NODE is already deleted"
+else
+  kr_delete_seen "/api/v1/nodes/$KR_ARG_NODE" "node-$KR_ARG_NODE.json"
+  [ "$KR_CODE" = 200 ] || kr_fail "Node $KR_ARG_NODE could not be deleted: $(kr_answered)"
+  kr_did "deleted Node $KR_ARG_NODE, whose pods start elsewhere now; it is kept in $KR_BACKUP/node-$KR_ARG_NODE.json"
+fi

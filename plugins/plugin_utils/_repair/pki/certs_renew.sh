@@ -106,15 +106,9 @@ kr_extensions() {
 kr_one_issuer() {
   [ "$(grep -c -e '-BEGIN CERTIFICATE-' "$KR_CA" 2>/dev/null)" -gt 1 ] || return 0
   kr_cert "$KR_KIND" "$KR_PATH" >"$KR_WORK/old.crt"
-  kr_ca_of_key "$KR_CA" "$KR_CAKEY" >"$KR_WORK/signer.crt" && kr_signed_by "$KR_CA" || return 0
-  kr_signed_by "$KR_WORK/signer.crt" || kr_refuse rotation \
+  kr_ca_of_key "$KR_CA" "$KR_CAKEY" >"$KR_WORK/signer.crt" && kr_chains "$KR_CA" <"$KR_WORK/old.crt" || return 0
+  kr_chains "$KR_WORK/signer.crt" <"$KR_WORK/old.crt" || kr_refuse rotation \
     "$KR_CAKEY is not of the CA that signed $KR_NAME, and $KR_CA has both: finish the rotation of the CA first"
-}
-kr_signed_by() {
-  case $(openssl verify -partial_chain -CAfile "$1" "$KR_WORK/old.crt" 2>/dev/null </dev/null) in
-    *": OK"*) ;;
-    *) return 1 ;;
-  esac
 }
 
 # kr_certs_request: write a new key and signing request for the row to $KR_WORK/new.key and new.csr.
@@ -235,7 +229,7 @@ kr_kubeadm() {
       [ -n "$KR_WHERE" ] || ! grep -q 'rror reading configuration from the' "$KR_WORK/kubeadm" || kr_nowhere
       continue
     fi
-    kr_note "$KR_ARG_COMMAND $kr_n failed ($(grep . "$KR_WORK/kubeadm" | tail -n 1)); using openssl instead"
+    kr_note "$KR_ARG_COMMAND $kr_n failed ($(grep . "$KR_WORK/kubeadm" | kr_redact | tail -n 1)); using openssl instead"
     return 0
   done
 }

@@ -34,8 +34,6 @@ kr_copy_same_ca() {
   esac
 }
 
-kr_copy_subject() { kr_x509 -noout -subject -nameopt RFC2253 2>/dev/null; }
-
 # kr_judged SHA256 COPY: print the embedded certificate with that hash, in base64, if it has admin.conf's subject and
 # the CA signed it. No process is started per user: there may be thousands.
 kr_judged() {
@@ -46,7 +44,7 @@ kr_judged() {
     printf %s "$kr_c" >"$KR_WORK/of.$kr_i"
   done
   kr_f=$(sha256sum "$KR_WORK"/of.* 2>/dev/null | sed -n "/^$1 /{s/^[^ ]*  *//p;q;}")
-  [ -n "$kr_f" ] && [ "$(base64 -d <"$kr_f" 2>/dev/null | kr_copy_subject)" = "$KR_ADMIN_SUBJECT" ] &&
+  [ -n "$kr_f" ] && [ "$(base64 -d <"$kr_f" 2>/dev/null | kr_subject)" = "$KR_ADMIN_SUBJECT" ] &&
     kr_copy_same_ca "$(cat "$kr_f")" && cat "$kr_f"
 }
 
@@ -122,7 +120,7 @@ kr_refresh_all() {
   kr_login "$KR_ARG_ADMIN" client-key >"$KR_WORK/key" && [ -s "$KR_WORK/key" ] ||
     kr_refuse admin_conf "$KR_ARG_ADMIN contains no key"
   KR_ADMIN_CERT=$(base64 <"$KR_WORK/crt" | tr -d '\n')
-  KR_ADMIN_SUBJECT=$(kr_copy_subject <"$KR_WORK/crt")
+  KR_ADMIN_SUBJECT=$(kr_subject <"$KR_WORK/crt")
   printf '%s\n' "$KR_ARG_COPIES" >"$KR_WORK/copies"
   while IFS='|' read -r kr_a kr_b kr_c; do kr_refresh "$kr_a" "$kr_b" "$kr_c"; done <"$KR_WORK/copies"
   [ -z "$KR_LEFT" ] || [ -z "$KR_WROTE" ] || kr_fail "$KR_LEFT: not changed"

@@ -22,9 +22,6 @@ kr_public() {
   else kr_login "$2" client-key | openssl pkey -pubout 2>/dev/null; fi
 }
 
-# kr_ends <PEM: print the certificate's expiry date.
-kr_ends() { kr_x509 -noout -enddate 2>/dev/null | sed 's/^notAfter=//'; }
-
 # kr_sans_of TEXT: print the SANs in the output of openssl x509 -text, sorted, one per line.
 kr_sans_of() {
   printf '%s\n' "$1" | sed -n '/X509v3 Subject Alternative Name/{n;p;}' | tr -d ' ' | tr ',' '\n' |

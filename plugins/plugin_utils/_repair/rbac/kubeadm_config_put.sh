@@ -3,11 +3,7 @@
 # KR_ARG_BODY: a merge patch; KR_ARG_WAS: the old ConfigMap; both in base64. KR_ARG_WHY: the end of the report's line.
 # Optional: body was why
 kr_admin
-KR_BACKUP=$(kr_backup_dir) ||
-  kr_refuse no_room "there is no place on this node to back up kubeadm-config: free some space first"
-printf %s "$KR_ARG_WAS" | base64 -d >"$KR_BACKUP/kubeadm-config.json" ||
-  kr_refuse no_room "there is no space on this node to back up kubeadm-config"
-printf '@backup %s\n' "$KR_BACKUP"
+kr_backup_text kubeadm-config.json "$(printf %s "$KR_ARG_WAS" | base64 -d)"
 kr_with 8 PATCH /api/v1/namespaces/kube-system/configmaps/kubeadm-config \
   -H 'Content-Type: application/merge-patch+json' --data "$(printf %s "$KR_ARG_BODY" | base64 -d)"
 [ "$KR_CODE" = 200 ] || kr_fail "kubeadm-config could not be changed: $(kr_answered)"

@@ -68,7 +68,7 @@ kr_image_bulk() (
   kr_bulk "$@"
 )
 
-kr_export() { kr_image_bulk "export of $KR_ARG_IMAGE" 0 kr_rt_export "$KR_ARG_IMAGE" "$kr_file" 2>&1; }
+kr_export() { kr_image_bulk "export of $KR_ARG_IMAGE" 0 kr_rt_export "$KR_ARG_IMAGE" "$kr_file" >&2; }
 
 kr_import() {
   kr_largest "$KR_ARG_FILE"
@@ -120,7 +120,7 @@ kr_load() {
 kr_pull() {
   ! kr_there || return 0
   if kr_said=$(kr_rt_pull "$KR_ARG_IMAGE" 2>&1); then kr_did "pulled $KR_ARG_IMAGE"
-  else kr_note "$KR_ARG_IMAGE could not be pulled: $(printf '%s\n' "$kr_said" | tail -n 1 | cut -c1-200)"; fi
+  else kr_note "$KR_ARG_IMAGE could not be pulled: $(printf '%s\n' "$kr_said" | tail -n 1 | kr_redact 200)"; fi
 }
 
 kr_list_users() {
@@ -182,7 +182,7 @@ kr_trial_start() {
 kr_trial() {
   kr_past_orphans kr_trial_start || {
     kr_rt_discard kuberevive-pause
-    kr_note "could not tell whether $KR_ARG_IMAGE runs: $KR_LAST_WORDS"
+    kr_note "could not tell whether $KR_ARG_IMAGE runs: $(kr_safe "$KR_LAST_WORDS")"
     return 0
   }
   sleep 1

@@ -26,7 +26,7 @@ kr_interrupted_pulls() {
 if [ -d "$kr_pulls" ] && [ -n "$(kr_interrupted_pulls)" ]; then
   kr_ignore_changes # each new attempt writes its intent again
   kr_trap_signals
-  case $(kr_limit 10 systemctl is-active kubelet.service </dev/null 2>/dev/null) in
+  case $(kr_unit_activity kubelet) in
     inactive | failed) ;;
     *) trap kr_start_kubelet EXIT ;;
   esac

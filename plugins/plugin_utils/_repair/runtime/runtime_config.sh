@@ -9,8 +9,7 @@ kr_read_bad() {
   kr_runtime_active || return 0
   # Docker would not have started with the bad file, and a restart can end every container.
   [ "$KR_ARG_UNIT" != docker ] || return 1
-  kr_since=$(kr_limit 10 systemctl show --no-pager -p ActiveEnterTimestampMonotonic "$KR_ARG_UNIT.service" |
-    cut -d= -f2)
+  kr_since=$(kr_unit_property "$KR_ARG_UNIT" ActiveEnterTimestampMonotonic)
   [ "${kr_since:-0}" -gt 0 ] 2>/dev/null || return 0
   kr_tick
   [ $(($(date +%s) - KR_TICK + kr_since / 1000000 + 1)) -ge "$kr_changed" ]

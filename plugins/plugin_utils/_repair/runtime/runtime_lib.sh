@@ -2,7 +2,7 @@
 # Functions that query and start the container runtime KR_ARG_RUNTIME.
 # Optional: runtime socket unit
 
-kr_runtime_active() { [ "$(kr_limit 10 systemctl is-active "$KR_ARG_UNIT.service" 2>/dev/null)" = active ]; }
+kr_runtime_active() { [ "$(kr_unit_activity "$KR_ARG_UNIT")" = active ]; }
 
 # kr_runtime_answers: succeed if the runtime answers its client or, without a client, if its socket exists.
 kr_runtime_answers() {
@@ -23,8 +23,7 @@ kr_runtime_log() {
 # kr_runtime_up VERB: start or restart the runtime, and wait until it answers.
 kr_runtime_up() {
   kr_rt_before_start
-  kr_limit 10 systemctl reset-failed "$KR_ARG_UNIT.service" 2>/dev/null
-  kr_limit 120 systemctl "$1" "$KR_ARG_UNIT.service" 2>/dev/null
+  kr_unit_start 120 "$KR_ARG_UNIT" "$1" 2>/dev/null
   kr_wait_unit 60 "$KR_ARG_UNIT to answer" "$KR_ARG_UNIT" kr_runtime_answers ||
     kr_fail "$KR_ARG_UNIT does not answer: $(kr_runtime_log)"
   kr_journal "$1 $KR_ARG_UNIT"

@@ -28,9 +28,7 @@ kr_runtime_start() {
   kr_runtime_up start
 }
 
-kr_shim_serves() {
-  [ "$(kr_limit 10 systemctl is-active "$KR_ARG_SHIM.service" 2>/dev/null)" = active ] && [ -S "$KR_ARG_SHIM_SOCKET" ]
-}
+kr_shim_serves() { [ "$(kr_unit_activity "$KR_ARG_SHIM")" = active ] && [ -S "$KR_ARG_SHIM_SOCKET" ]; }
 
 # kr_shim_start: start or restart cri-dockerd unless it serves its socket. Its restart ends no container.
 kr_shim_start() {
@@ -38,8 +36,7 @@ kr_shim_start() {
   kr_limit 10 systemctl reset-failed "$KR_ARG_SHIM.service" 2>/dev/null
   if [ ! -S "$KR_ARG_SHIM_SOCKET" ]; then
     # If systemd makes the socket it does so only while the service is down.
-    kr_sockets=$(kr_limit 5 systemctl show --no-pager -p TriggeredBy "$KR_ARG_SHIM.service" |
-      sed -n 's/^TriggeredBy=//p')
+    kr_sockets=$(kr_unit_property "$KR_ARG_SHIM" TriggeredBy)
     kr_limit 60 systemctl stop "$KR_ARG_SHIM.service" 2>/dev/null
     for kr_s in $kr_sockets; do kr_limit 30 systemctl restart "$kr_s" 2>/dev/null; done
   fi

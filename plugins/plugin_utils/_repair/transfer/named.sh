@@ -4,7 +4,6 @@
 # Optional: named path peer
 
 kr_named_missing() {
-  PATH=$PATH:/usr/local/sbin:/usr/local/bin:/opt/bin # services have a longer PATH than sudo
   printf '%s\n' "${KR_ARG_NAMED:-}" | while IFS= read -r kr_name; do
     case $kr_name in '') ;; /*) [ -e "$kr_name" ] ;; *) command -v -- "$kr_name" >/dev/null ;; esac ||
       printf ', %s' "$kr_name"

@@ -73,11 +73,6 @@ kr_describe_run() {
   kr_value modified "$(kr_changed_files kr_modified | kr_one_line)"
 }
 
-# kr_each LIST COMMAND: run the command for each line of the list.
-kr_each() {
-  printf '%s\n' "$1" | while IFS= read -r kr_path; do [ -z "$kr_path" ] || "$2" "$kr_path"; done || exit $?
-}
-
 # kr_waiting_place PATH: set KR_STAGED to the file's staging path. Its dot keeps the kubelet from reading a manifest.
 kr_waiting_place() { KR_STAGED=${1%/*}/.${1##*/}.kuberevive; }
 kr_unready() { kr_waiting_place "$1"; rm -rf "$KR_STAGED"; }
@@ -123,7 +118,7 @@ kr_switch() {
     *) set -- systemctl "$kr_word" "$kr_name" ;;
   esac
   if ! kr_said=$(kr_limit 30 "$@" 2>&1 </dev/null); then
-    kr_said="$* failed: $(printf '%s\n' "$kr_said" | tail -n 1)"
+    kr_said="$* failed: $(printf '%s\n' "$kr_said" | kr_redact | tail -n 1)"
     # The area may be gone, the module in use: no later run could do better.
     case $kr_word in
       swapon | rmmod) kr_note "not undone: $kr_said" ;;

@@ -104,7 +104,7 @@ def test_a_serving_certificate_is_asked_for_approved_and_proven(waits: bool) -> 
     started: list[str] = []
 
     def node(script: str, args: dict[str, Any], host: str) -> str:
-        if script == "kubelet_serving_restart":
+        if script == "kubelet_again":
             started.append(host)
         if script == "kubelet_serving_ask":
             return f"@value request_0 {line_of('csr-new')}\n@done\n" if waits or started else "@done\n"
@@ -113,7 +113,7 @@ def test_a_serving_certificate_is_asked_for_approved_and_proven(waits: bool) -> 
     args = {"node_name": "w1", "names": ["w1"], "addresses": ["10.77.0.21"], "asker": "m2", "api": {}, "began": 0}
     work = Work(node, "w1")
     list(kubelet_serving_approve.apply(work, planned("kubelet_serving_approve", args)))
-    again = [] if waits else [("kubelet_serving_restart", "w1"), ("kubelet_serving_ask", "m2")]
+    again = [] if waits else [("kubelet_again", "w1"), ("kubelet_serving_ask", "m2")]
     approved = [("kubelet_serving_approve", "m2"), ("kubelet_serving_prove", "w1")]
     assert work.asked == [("kubelet_serving_ask", "m2"), *again, *approved]
 
@@ -207,6 +207,24 @@ def test_records_come_under_one_key_while_every_master_can_read_all_of_them() ->
     assert {opener(read(n, v, v[-36:]), prints) for n, v in cluster.records.items()} == {"kept"}
     other = base64.b64encode(KEYS["m3"])
     assert [host for host, file in cluster.files.items() if other in file] == []
+
+
+@pytest.mark.parametrize("lease", [{"lease": "77"}, {}])
+def test_a_record_that_is_rewritten_in_etcd_keeps_its_lease(lease):
+    name, value = next(iter(Encrypted().records.items()))
+    record = read(name, value)
+    key = next(key for key in KEYS.values() if opener(record, {("aescbc", "own"): key}))
+    stored = {"value": base64.b64encode(value).decode(), "mod_revision": "5", **lease}
+    bodies = []
+
+    def node(script, args, host):
+        bodies.append(json.loads(args["body"]))
+        reply = json.dumps({"kvs": [stored], "succeeded": True}) + "\n@http=200"
+        return f"@value reply_0 {base64.b64encode(reply.encode()).decode()}\n@done\n"
+
+    rewrite = encryption_rewrite._Rewrite(Work(node), planned("encryption_rewrite", {**PEER, "masters": []}))
+    rewrite._settle_accident(record, key, b"2" * 32)
+    assert bodies[-1]["success"][0]["request_put"]["lease"] == lease.get("lease", "0")
 
 
 def test_a_key_that_cannot_be_fetched_leaves_every_master_as_it_is() -> None:

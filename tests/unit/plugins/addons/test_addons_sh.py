@@ -169,3 +169,10 @@ def test_a_credential_of_kube_proxy_stays_on_the_node(machine: Machine, user: st
     undo = server_changed(machine, user)
     assert (undo.objects, list(dict(undo.kept))) == ((), ["proxy_server"])
     assert (machine.root / "vault/run1/objects").read_text().split()[2::4] == ["?", "?"]
+
+
+def test_an_ipv6_server_of_kube_proxy_is_replaced_whole(machine):
+    stored = machine.root / "bin/kubectl.map"
+    stored.write_text(MAP.replace("10.0.0.9", "[fd00::9]"))
+    assert machine.run(f"{LIB} proxy_server.sh", server="https://[fd00::1]:6443").done
+    assert stored.read_text() == MAP.replace("10.0.0.9", "[fd00::1]")

@@ -216,7 +216,7 @@ def test_a_process_that_is_no_container_of_kube_system_is_not_ended(place: Path)
 
 
 def test_the_backoff_is_reset_once(place: Path) -> None:
-    script(place, "systemctl", '#!/bin/sh\n[ "$*" = "restart kubelet" ] && echo asked >>"${0%/*}/asked"\n')
+    script(place, "systemctl", '#!/bin/sh\n[ "$*" = "restart kubelet.service" ] && echo asked >>"${0%/*}/asked"\n')
     script(place, "curl", '#!/bin/sh\nprintf "ok\\n@code=200\\n"\n')
     began = run(
         place,

@@ -56,7 +56,7 @@ spec:
 
 
 def sh(shell: list[str], command: str, stdin: str = "") -> str:
-    texts = [script_path(name).read_text(encoding="utf-8") for name in ("probe_lib.sh", "encryption.sh")]
+    texts = [script_path(name).read_text(encoding="utf-8") for name in ("base.sh", "probe_lib.sh", "encryption.sh")]
     script = "\n".join([*texts, command])
     done = subprocess.run([*shell, "-c", script], input=stdin, capture_output=True, text=True, check=True)
     return done.stdout

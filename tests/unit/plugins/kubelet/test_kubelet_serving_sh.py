@@ -79,10 +79,10 @@ def test_the_old_pair_is_kept_and_the_new_one_served(node: Machine) -> None:
     assert (rc, "serves its new certificate, valid until" in output) == (0, True), output
     assert node.content(node.pki) == node.content(node.new)
     assert node.kept == old
-    assert (node.dir / "systemctl").read_text().split() == ["stop", "start"]
+    assert (node.dir / "systemctl").read_text().split() == ["stop", "reset-failed", "start"]
     rc, output = node.run()
     assert (rc, output) == (0, "@done\n")
-    assert (node.dir / "systemctl").read_text().split() == ["stop", "start"]
+    assert (node.dir / "systemctl").read_text().split() == ["stop", "reset-failed", "start"]
 
 
 @pytest.mark.parametrize("days", [0, 30])

@@ -273,7 +273,7 @@ def test_a_kubelet_that_keeps_the_pod_of_the_earlier_manifest_is_restarted(
     node = f"""
         kr_since() {{ [ -e {tmp_path}/restarted ]; }}
         kr_wait() {{ shift 2; "$@"; }}
-        kr_limit() {{ [ "$*" != "60 systemctl restart kubelet" ] || : >{tmp_path}/restarted; }}
+        kr_limit() {{ [ "$*" != "90 systemctl restart kubelet.service" ] || : >{tmp_path}/restarted; }}
     """
     row = f"r/a:v2|r/a:v1|{manifest}"
     answer = Machine(tmp_path, shell).run("api.sh upgrade_undo.sh", node, rows=row, may_reset=may_reset)

@@ -35,7 +35,7 @@ def test_the_kubelet_gets_another_resolver(machine: Machine, before: str) -> Non
         "staticPodPath: /m",
     ]
     asked = (machine.root / "asked").read_text().replace("is-active kubelet.service\n", "")
-    assert asked == "stop kubelet.service\nrestart kubelet.service\n"
+    assert asked == "stop kubelet.service\nreset-failed kubelet.service\nrestart kubelet.service\n"
     config.write_text("kind: KubeletConfiguration\n")
     later = machine.run("kubelet_lib.sh kubelet_setting.sh", HEALTHY, **{**args, "healthz": ""})
     assert (later.done, later.changed) == (True, True)
@@ -52,7 +52,7 @@ def test_a_kubelet_whose_file_cannot_be_replaced_runs_on(machine: Machine) -> No
     args = {"path": str(config), "key": "resolvConf", "value": "/etc/resolv.conf", "healthz": "127.0.0.1:10248"}
     answer = machine.run("kubelet_lib.sh kubelet_setting.sh", HEALTHY, **args)
     assert "could not replace" in answer.failure
-    assert (machine.root / "asked").read_text().splitlines() == ["is-active", "stop", "start"]
+    assert (machine.root / "asked").read_text().splitlines() == ["is-active", "stop", "reset-failed", "start"]
 
 
 def test_a_kubelet_that_does_not_come_back_is_a_failure(machine: Machine) -> None:

@@ -318,7 +318,7 @@ def test_a_deleted_node_registers_again_and_a_control_plane_node_is_marked(
     scripts = "api.sh x509.sh admin.sh kubelet_lib.sh node_register.sh"
     answer = machine.run(scripts, f"kr_kubelet_healthy() {{ :; }}; {asked}", **args)
     assert (answer.done, answer.changed) == (True, True), answer
-    assert (machine.root / "asked").read_text() == "restart kubelet.service\n"
+    assert (machine.root / "asked").read_text() == "reset-failed kubelet.service\nrestart kubelet.service\n"
     told = tries.read_text().splitlines() if tries.exists() else []
     assert told == (["init phase mark-control-plane --node-name m1"] * 2 if mark and not labels else [])
     patched = machine.root / "patched"

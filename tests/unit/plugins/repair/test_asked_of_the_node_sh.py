@@ -83,7 +83,7 @@ def test_what_the_cluster_can_do_without_keeps_nothing_else_from_starting(machin
 def test_a_kubelet_is_started_again_and_has_to_be_well(machine: Machine, starts: bool, healthy: bool) -> None:
     machine.program("systemctl", f"exit {int(not starts)}")
     output = f"{AT_ONCE}\nkr_kubelet_healthy() {{ {str(healthy).lower()}; }}"
-    answer = machine.run("kubelet_lib.sh kubelet_serving_restart.sh", output, healthz="127.0.0.1:10248")
+    answer = machine.run("kubelet_lib.sh kubelet_again.sh", output, healthz="127.0.0.1:10248")
     assert (answer.done, answer.changed) == (starts and healthy, starts)
     assert bool(answer.failure) is not (starts and healthy)
 
@@ -96,14 +96,14 @@ def test_each_member_of_etcd_has_its_own_answer(machine: Machine) -> None:
     answer = machine.run("etcd_call.sh", urls=urls, path="/v3/x", body="{}", limit="3", **peer)
     output = [base64.b64decode(answer.values[f"reply_{number}"]).decode() for number in range(3)]
     assert [text.split()[-1] for text in output] == ["https://a:2379/v3/x", "no", "https://c:2379/v3/x"]
-    assert "-X POST -d {}" in output[0]
+    assert "-X POST --data-binary @-" in output[0]
 
 
 def test_a_record_is_in_no_command_line(machine: Machine) -> None:
     machine.program("curl", 'echo "$*" >"$0.words"; cat >"$0.body"; printf done')
     peer = {f"peer_{word}": word for word in ("endpoint", "ca", "cert", "key")}
-    answer = machine.run("etcd_record.sh", path="/v3/kv/txn", body="hunter2", **peer)
-    assert base64.b64decode(answer.values["reply"]) == b"done"
+    answer = machine.run("etcd_call.sh", urls="https://a", limit="3", path="/v3/kv/txn", body="hunter2", **peer)
+    assert base64.b64decode(answer.values["reply_0"]) == b"done"
     assert (machine.root / "bin" / "curl.body").read_text() == "hunter2"
     assert "hunter2" not in (machine.root / "bin" / "curl.words").read_text()
 

@@ -124,7 +124,8 @@ def test_a_step_does_not_begin_unless_what_it_relies_on_was_done(host, state):
 
 
 STOPS = re.compile(
-    r"systemctl (restart|stop)|kr_(stop_kubelet|kubelet_stop|put_stopped|new_kubelet|kubelet_anew|rt_stop|runtime_up r)"
+    r"(systemctl|kr_start_kubelet|kr_unit_start \S+ \S+) (restart|stop)"
+    r"|kr_(stop_kubelet|kubelet_stop|put_stopped|new_kubelet|kubelet_anew|rt_stop|runtime_up r)"
 )
 UNGUARDED = {
     "etcd_hold": "a member without data must not start, whatever that costs",

@@ -190,3 +190,10 @@ def test_progress_lets_a_step_outlast_its_limit(node: Node, tmp_path: Path) -> N
     answer = node.run(step, limit=20, hung=30)
     assert (answer.lines, answer.late.partition(":")[0]) == (["copied"], "did not finish within 20 s")
     assert set(answer.rest) == {"@progress 1 2 copy"}
+
+
+@pytest.mark.parametrize("end", ['kr_fail "$said"', 'kr_refuse no "$said"', 'echo "$said" >&2; exit 1'])
+def test_the_error_of_a_tool_is_redacted(node, end):
+    answer = node.run(f"said='no pull from https://me:hunter2@mirror.example'; {end}")
+    assert answer.why == "no pull from https://blanked@mirror.example"
+    assert not any("hunter2" in path.read_text() for path in node.home.rglob("journal"))

@@ -57,21 +57,21 @@ kr_end() {
 # kr_reason UNIT: print the last line of the unit's journal.
 kr_reason() { kr_limit 5 journalctl -u "$1" -n 1 -o cat --no-pager 2>/dev/null | kr_redact 300; }
 
-kr_kubelet_state() { kr_limit 10 systemctl is-active kubelet 2>/dev/null || :; }
+kr_kubelet_is_on() { case $(kr_unit_activity kubelet) in active | activating | reloading) ;; *) return 1 ;; esac; }
 
+# kr_kubelet_stop: stop a kubelet that is on, and set KR_WAS if it was.
 kr_kubelet_stop() {
-  KR_WAS=$(kr_kubelet_state)
-  case $KR_WAS in
-    active | activating | reloading)
-      kr_limit 90 systemctl stop kubelet || kr_fail "the kubelet could not be stopped within $KR_WITHIN s"
-      kr_did "stopped the kubelet" ;;
-  esac
+  KR_WAS=
+  kr_kubelet_is_on || return 0
+  KR_WAS=on
+  kr_limit 90 systemctl stop kubelet || kr_fail "the kubelet could not be stopped within $KR_WITHIN s"
+  kr_did "stopped the kubelet"
 }
 
-kr_kubelet_start() {
-  case $(kr_kubelet_state) in active | activating | reloading) return 0 ;; esac
-  kr_limit 30 systemctl reset-failed kubelet 2>/dev/null
-  kr_limit 90 systemctl start kubelet || kr_fail "the kubelet could not be started: $(kr_reason kubelet)"
+# kr_ensure_kubelet: start the kubelet unless it is on, or fail the step.
+kr_ensure_kubelet() {
+  ! kr_kubelet_is_on || return 0
+  kr_start_kubelet || kr_fail "the kubelet could not be started: $(kr_reason kubelet)"
   kr_did "started the kubelet"
 }
 
@@ -201,9 +201,8 @@ kr_tidy() {
 KR_WAS='' KR_HOLDING=''
 kr_again() {
   if [ -n "$KR_HOLDING" ] && kr_none kr_etcd_pids; then (kr_member_note "${KR_ARG_WHY:-}"); fi
-  case $KR_WAS in active | activating | reloading) ;; *) return 0 ;; esac
-  case $(kr_kubelet_state) in active | activating | reloading) return 0 ;; esac
-  kr_limit 30 systemctl start --no-block kubelet && kr_did "started the kubelet again"
+  [ -n "$KR_WAS" ] && ! kr_kubelet_is_on || return 0
+  kr_start_kubelet start --no-block && kr_did "started the kubelet again"
 }
 trap kr_again EXIT
 kr_trap_signals

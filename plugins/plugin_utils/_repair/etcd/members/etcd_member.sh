@@ -89,10 +89,9 @@ kr_start() {
   if kr_uid=$(kr_etcd_uid); then kr_give_data_dir "$kr_uid"; fi
   if [ -n "$KR_UNIT" ]; then kr_start_unit; return; fi
   kr_release_manifest
-  kr_kubelet_start
+  kr_ensure_kubelet
   kr_wait 30 "the kubelet to start etcd" kr_some kr_etcd_pids && return 0
-  kr_limit 90 systemctl restart kubelet || kr_fail "the kubelet could not be restarted"
-  kr_did "restarted the kubelet, because it had not started etcd within $((30 * KR_FACTOR)) s"
+  kr_kubelet_anew ", because it had not started etcd within $((30 * KR_FACTOR)) s"
   kr_wait 90 "the kubelet to start etcd" kr_some kr_etcd_pids ||
     kr_fail "the kubelet does not start etcd: $(kr_reason kubelet)"
 }

@@ -15,13 +15,11 @@
 # Optional: rehearsal revision runtime source unfenced
 
 KR_TRIAL=$KR_ARG_DATA_DIR/kuberevive-restore
-ETCDCTL_API=3 # dash before 0.5.11 does not export assignments before a function
-export ETCDCTL_API
 KR_TRIAL_PID='' KR_STOPPED='' KR_TAKEN='' KR_MADE='' KR_DAMAGED='' KR_BUMPED=''
 
 # kr_take_program: copy the running etcd's binary, flags and variables, which are gone once its container stops.
 kr_take_program() {
-  kr_some kr_etcd_pids || [ -n "$KR_UNIT" ] || [ "$(kr_kubelet_state)" = active ] ||
+  kr_some kr_etcd_pids || [ -n "$KR_UNIT" ] || [ "$(kr_unit_activity kubelet)" = active ] ||
     kr_refuse not_running "neither etcd nor the kubelet runs on this node: $(kr_reason kubelet)"
   kr_wait 60 "etcd to run" kr_some kr_etcd_pids ||
     kr_refuse not_running "etcd does not run on this node, and its program is needed: $(kr_reason kubelet)"
@@ -76,18 +74,14 @@ kr_try() {
 
 # kr_ask_trial SECONDS count|keys: ask the trial etcd for the number or the names of all keys.
 kr_ask_trial() {
-  kr_limit $(($1 + 2)) curl -sf -m $(($1 * KR_FACTOR)) --noproxy '*' --cacert "$KR_ARG_CA" \
-    --cert "$KR_ARG_CERT" --key "$KR_ARG_KEY" \
-    -d "{\"key\":\"AA==\",\"range_end\":\"AA==\",\"$2_only\":true}" "$KR_ARG_ENDPOINT/v3/kv/range"
+  kr_etcd_ca=$KR_ARG_CA kr_etcd_cert=$KR_ARG_CERT kr_etcd_key=$KR_ARG_KEY
+  kr_etcd_request "$1" -f \
+    -d "{\"key\":\"AA==\",\"range_end\":\"AA==\",\"$2_only\":true}" "$KR_ARG_ENDPOINT/v3/kv/range" 2>/dev/null
 }
 # kr_number NAME: print that numeric field of the last answer.
 kr_number() { printf '%s\n' "$kr_said" | sed -n "s/.*\"$1\":\"\([0-9]*\)\".*/\1/p"; }
 kr_reads() { kr_said=$(kr_ask_trial $((10 + KR_BYTES / 104857600)) count) && [ -n "$(kr_number revision)" ]; }
-kr_trial_ended() {
-  case $(sed 's/^.*) //' "/proc/$KR_TRIAL_PID/stat" 2>/dev/null) in '' | Z*) return 0 ;; esac
-  return 1
-}
-kr_reads_or_ended() { kr_reads || kr_trial_ended; }
+kr_reads_or_ended() { kr_reads || ! kr_is_running "$KR_TRIAL_PID"; }
 kr_trial_loaded() { kr_loaded "$KR_TRIAL_PID"; }
 
 # kr_trial_whole: fail unless the copy has /namespaces/kube-system (the patterns are its base64 behind any prefix). A

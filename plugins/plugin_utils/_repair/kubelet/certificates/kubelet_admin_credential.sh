@@ -1,8 +1,7 @@
 # shellcheck shell=sh
 # Moves cluster-admin credentials that the kubelet does not use into the run's backup directory.
 # Requires: paths
-IFS='
-'
+IFS=$NL
 for kr_admin in $KR_ARG_PATHS; do
   case $(kr_subject <"$kr_admin" 2>/dev/null) in
     *O=system:masters* | *O=kubeadm:cluster-admins*)

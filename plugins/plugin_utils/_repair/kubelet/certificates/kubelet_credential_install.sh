@@ -14,9 +14,7 @@ kr_credential_prove() {
     kr_refuse certificate "the certificate is not for $KR_WHO"
   [ "$(printf '%s\n' "$KR_PEM" | kr_cert_public)" = "$(openssl pkey -in "$KR_KEY" -pubout </dev/null 2>/dev/null)" ] ||
     kr_refuse certificate "the certificate does not match the key of this node"
-  printf '%s\n' "$KR_PEM" |
-    openssl verify -partial_chain -purpose sslclient -CAfile "$KR_ARG_CA_FILE" /dev/stdin 2>/dev/null |
-    grep -q ': OK' ||
+  printf '%s\n' "$KR_PEM" | kr_chains "$KR_ARG_CA_FILE" -purpose sslclient ||
     kr_refuse certificate "the certificate was not signed by the CA in $KR_ARG_CA_FILE on this node"
 }
 
@@ -89,11 +87,10 @@ fi
 if [ -n "$KR_TARGET" ]; then
   kr_point
   rm -f "$KR_KEY" # it is in $KR_TARGET now; a second copy would only be one more place to guard
-  kr_did "$KR_CURRENT: $KR_WHO until $(kr_x509 -in "$KR_TARGET" -noout -enddate </dev/null | cut -d= -f2)"
+  kr_did "$KR_CURRENT: $KR_WHO until $(kr_ends <"$KR_TARGET")"
 fi
 kr_repair_kubeconfig
-IFS='
-'
+IFS=$NL
 for kr_admin in $KR_ARG_ADMIN_PATHS; do
   case $kr_admin in "$KR_CURRENT" | "$KR_TARGET") continue ;; esac # the node's own by now
   [ -f "$kr_admin" ] || continue

@@ -16,8 +16,7 @@ kr_kubeconfig_text() {
 kr_publics() {
   kr_pem=
   while IFS= read -r kr_l || [ -n "$kr_l" ]; do
-    kr_pem="$kr_pem
-$kr_l"
+    kr_pem=$kr_pem$NL$kr_l
     case $kr_l in *'-END CERTIFICATE-'*) printf '%s\n' "$kr_pem" | kr_cert_public | tr -d '\n'; echo; kr_pem= ;; esac
   done | grep .
 }

@@ -7,14 +7,7 @@ KR_KEY=$KR_ARG_CERT_DIR/kubelet.key
 kr_have openssl ||
   kr_refuse no_openssl "openssl is not installed on this node, so the served certificate cannot be verified"
 
-# kr_good: succeed if certificate and key match and are valid long enough.
-kr_good() {
-  [ -s "$KR_CRT" ] && [ -s "$KR_KEY" ] || return 1
-  kr_x509 -in "$KR_CRT" -noout -checkend "$KR_ARG_LIVES" </dev/null >/dev/null 2>&1 || return 1
-  [ "$(kr_cert_public <"$KR_CRT")" = "$(openssl pkey -in "$KR_KEY" -pubout </dev/null 2>/dev/null)" ]
-}
-
-kr_serves_it() { kr_good && kr_shows "$KR_ARG_AT" "$KR_CRT"; }
+kr_serves_it() { kr_pair_good "$KR_CRT" "$KR_KEY" "$KR_ARG_LIVES" && kr_shows "$KR_ARG_AT" "$KR_CRT"; }
 
 # kr_serving_take FILE: remove the file if this run has an equal backup, else move it away.
 kr_serving_take() {
@@ -36,13 +29,12 @@ kr_put_back() {
     [ ! -e "$kr_f" ] || kr_move_away "$kr_f"
     [ ! -d "$kr_f" ] && cp -a "$kr_copy" "$kr_f" || kr_note "could not restore $kr_f from $kr_copy"
   done
-  kr_limit 10 systemctl reset-failed kubelet.service </dev/null >/dev/null 2>&1
   kr_start_kubelet
   kr_serving_healthy || kr_fail "$1; the old certificate and key were restored, but the kubelet is not healthy"
   kr_fail "$1; the old certificate and key were restored, and the kubelet is healthy"
 }
 
-if ! kr_good; then
+if ! kr_pair_good "$KR_CRT" "$KR_KEY" "$KR_ARG_LIVES"; then
   kr_ran=
   ! kr_kubelet_healthy "$KR_ARG_HEALTHZ" || kr_ran=yes
   [ -z "$kr_ran" ] || kr_can_look "$KR_ARG_AT"
@@ -61,7 +53,6 @@ if ! kr_good; then
     kr_wait 60 "the kubelet to serve a new certificate at $KR_ARG_AT" kr_serves_it ||
       kr_put_back "the kubelet does not serve a new certificate at $KR_ARG_AT"
     KR_DOWN=
-    kr_valid=$(kr_x509 -in "$KR_CRT" -noout -enddate </dev/null | cut -d= -f2)
-    kr_did "restarted the kubelet; it serves its new certificate, valid until $kr_valid"
+    kr_did "restarted the kubelet; it serves its new certificate, valid until $(kr_ends <"$KR_CRT")"
   fi
 fi

@@ -50,7 +50,8 @@ def apply(work: Work, step: Step) -> Iterator[Part]:
         asked = _ask(work, args, title)
     request, line = asked.request, asked.line
     if request is None:
-        yield work.outcome(work.pipe("kubelet_lib.sh kubelet_serving_restart.sh", _args_of(args)), title)
+        again = {**_args_of(args), "why": ", so that it requests a serving certificate"}
+        yield work.outcome(work.pipe("kubelet_lib.sh kubelet_again.sh", again), title)
         request, line = _ask_again(work, args, title, asked.seen)
     yield _approve(work, title, args, request, line)
     proven = {**_args_of(args), "public": _public(request)}

@@ -15,11 +15,8 @@ kr_shown() {
 
 kr_wait 90 "the kubelet to serve its new certificate at $KR_ARG_AT" kr_shown ||
   kr_fail "the kubelet does not serve its new certificate at $KR_ARG_AT"
-case $(printf '%s\n' "$KR_PEM" |
-  openssl verify -partial_chain -purpose sslserver -CAfile "$KR_ARG_CA_FILE" 2>/dev/null) in
-  *": OK"*) ;;
-  *) kr_fail "the certificate that the kubelet serves was not signed by the CA in $KR_ARG_CA_FILE" ;;
-esac
+printf '%s\n' "$KR_PEM" | kr_chains "$KR_ARG_CA_FILE" -purpose sslserver ||
+  kr_fail "the certificate that the kubelet serves was not signed by the CA in $KR_ARG_CA_FILE"
 printf '%s\n' "$KR_PEM" | kr_x509 -noout -checkend 300 >/dev/null 2>&1 ||
   kr_fail "the new serving certificate expires within minutes"
-kr_note "the kubelet serves it until $(printf '%s\n' "$KR_PEM" | kr_x509 -noout -enddate | cut -d= -f2)"
+kr_note "the kubelet serves it until $(printf '%s\n' "$KR_PEM" | kr_ends)"

@@ -5,9 +5,6 @@
 # Writes only: files that define the pod of that component.
 # Optional: address component copies manifest port voter
 
-kr_newline='
-'
-
 # kr_copy_works: succeed if the component has a new process that serves, or has survived its first ten seconds.
 kr_copy_works() {
   kr_newer "$KR_ARG_COMPONENT" "$KR_BEFORE" || return 1
@@ -16,15 +13,6 @@ kr_copy_works() {
     etcd:?*) kr_reads_at "$KR_ARG_VOTER" ;;
     *) ! kr_is_new 10 ;;
   esac
-}
-
-# kr_copy_each COMMAND…: run the command for each copy.
-kr_copy_each() {
-  kr_copies="$KR_ARG_COPIES$kr_newline"
-  while [ -n "$kr_copies" ]; do
-    "$@" "${kr_copies%%"$kr_newline"*}"
-    kr_copies=${kr_copies#*"$kr_newline"}
-  done
 }
 
 kr_copy_check() {
@@ -50,12 +38,12 @@ case $KR_ARG_COMPONENT:${KR_ARG_VOTER:-} in kube-apiserver:* | etcd:?*)
   kr_have curl || kr_refuse no_curl "there is no curl on this node to verify $KR_ARG_COMPONENT with: install it" ;;
 esac
 KR_BEFORE=$(kr_started "$KR_ARG_COMPONENT") || KR_BEFORE=0
-kr_copy_each kr_copy_check
-kr_copy_each kr_backup
-kr_copy_each kr_copy_out
+kr_each "$KR_ARG_COPIES" kr_copy_check
+kr_each "$KR_ARG_COPIES" kr_backup
+kr_each "$KR_ARG_COPIES" kr_copy_out
 kr_urge_kubelet 60 replace "$KR_ARG_COMPONENT" kr_newer "$KR_ARG_COMPONENT" "$KR_BEFORE"
 if ! kr_wait 180 "$KR_ARG_COMPONENT to work with its manifest" kr_copy_works; then
-  kr_copy_each kr_copy_back
+  kr_each "$KR_ARG_COPIES" kr_copy_back
   kr_urge_back
   kr_fail "$KR_ARG_COMPONENT does not work with $KR_ARG_MANIFEST; the copies were moved back"
 fi
