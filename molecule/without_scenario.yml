@@ -93,3 +93,10 @@
     - controllers.cleanup_stuck
     - controllers.pods_denied
     - node.pods_pending
+- reason: The lab has no storage driver, balancer or metrics. They and the network plugin share all code with CoreDNS, which has scenarios.
+  codes:
+    - addon.failing
+    - addon.network_broken
+    - addon.storage_broken
+    - node.daemon_pod_down
+    - node.storage_driver_missing

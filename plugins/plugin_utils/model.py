@@ -11,6 +11,7 @@ from datetime import datetime
 from functools import cached_property, wraps
 from typing import TYPE_CHECKING, Any, Concatenate, Generic, Literal, ParamSpec, TypeVar, cast
 
+from ._inspect.addons.addon_facts import AddonFacts
 from ._inspect.apiserver.apiserver import ApiserverFacts
 from ._inspect.backup import Backup
 from ._inspect.controllers.controllers import ControllersFacts
@@ -99,6 +100,8 @@ class Node:
     listed_as: tuple[str, ...] = ()
     # What the second look read about failed connections; None if none concerns this node.
     traces: Traces | None = None
+    # What the second look has read about add-ons since the last inspection; None if nothing called for that.
+    addons: AddonFacts | None = None
 
     def seen(self, layer: str) -> datetime | None:
         """Return the time at which the layer was read."""

@@ -8,6 +8,7 @@ from datetime import datetime, timezone
 from functools import partial
 from typing import Any
 
+from .._diagnose.addons.suspects import nodes_to_ask
 from .._diagnose.edits.peers import candidates, peer_of, troubled_hosts, wants_stored
 from .._diagnose.network.failed import to_ask
 from .._diagnose.nodes.lost_directory import has_lost_directory
@@ -20,6 +21,7 @@ from .._inspect.records import ProbeError, Section, read_probe
 from .._run.store import RunStore
 from .._transport.waiting import adopt_factor, scaled
 from ..model import Cluster, Finding
+from .addon_look import is_known, read_addons
 from .look import in_parallel, overrides_of, run_probe
 
 __all__ = ["follow_connections", "history_of", "second_look"]
@@ -33,7 +35,8 @@ _Ask = Callable[[str, str], "Section | str"]  # host and section -> its answer, 
 
 def second_look(action: Any, task_vars: Mapping[str, Any], cluster: Cluster, findings: Collection[Finding]) -> bool:
     """Add what explains the problems to the run store. Return whether there is anything new to judge."""
-    return _read_histories(action, task_vars, cluster, findings) | follow_connections(action, task_vars, cluster)
+    is_new = _read_histories(action, task_vars, cluster, findings) | _read_addons(action, task_vars, cluster, findings)
+    return is_new | follow_connections(action, task_vars, cluster)
 
 
 def follow_connections(action: Any, task_vars: Mapping[str, Any], cluster: Cluster) -> bool:
@@ -55,6 +58,23 @@ def follow_connections(action: Any, task_vars: Mapping[str, Any], cluster: Clust
     if due:
         adopt_factor(action, task_vars)
         _for_each(due, follow)
+    return bool(due)
+
+
+def _read_addons(action: Any, task_vars: Mapping[str, Any], cluster: Cluster, findings: Collection[Finding]) -> bool:
+    """Ask nodes about the add-ons that fail, once after each inspection. Return whether any node was asked."""
+    store, asked = RunStore.of_this_run(), nodes_to_ask(cluster, findings)
+
+    def read(host: str) -> None:
+        found = read_addons(partial(_ask_all, action, task_vars, cluster), cluster, host, asked[host])
+        with store.locked(f"look-{host}"):
+            if seen := store.node(host):
+                store.put_node(replace(seen, addons=found))
+
+    due = [host for host in list(asked)[:_MOST] if not is_known(cluster, host)]
+    if due:
+        adopt_factor(action, task_vars)
+        _for_each(due, read)
     return bool(due)
 
 

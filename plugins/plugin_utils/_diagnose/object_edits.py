@@ -115,7 +115,7 @@ class ObjectEdit:
         if self.deletes:
             return f"{kubectl} delete {kind} {name}"
         patch = json.dumps(self._operations())
-        if self.has_blanks or "\\n" in patch:
+        if self.has_blanks or not self.fields or "\\n" in patch:
             return f"{kubectl} edit {kind} {name}"
         return f"{kubectl} patch {kind} {name} --type json -p {shlex.quote(patch)}"
 

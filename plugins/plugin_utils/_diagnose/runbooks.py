@@ -19,6 +19,9 @@ RUNBOOKS = {
         "pki.account_key_differs pki.ca_differs pki.ca_missing pki.shared_key_damaged pki.ca_copy_differs "
         "pki.cert_untrusted pki.tokens_rejected pki.keys_not_loaded"
     ),
+    "coredns-crashloopbackoff": (
+        "addon.dns_broken addon.failing addon.network_broken addon.proxy_broken addon.storage_broken"
+    ),
     "checkpoint-is-corrupted": "kubelet.checkpoint_broken",
     "configmap-kubeadm-config-not-found": "rbac.kubeadm_config_missing",
     "containerd-sock-connection-refused": (
@@ -33,6 +36,7 @@ RUNBOOKS = {
         "apiserver.webhook_ignored apiserver.webhook_bypassed"
     ),
     "failed-to-create-pod-sandbox": (
+        "network.config_wrong network.plugin_removed "
         "kubelet.named_file_missing kubelet.network_config_missing kubelet.network_plugin_missing "
         "kubelet.pods_stuck kubelet.resolver_missing runtime.image_damaged runtime.image_missing"
     ),

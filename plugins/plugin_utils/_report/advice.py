@@ -5,9 +5,11 @@ from __future__ import annotations
 import shlex
 from typing import NamedTuple
 
+from .._diagnose.addons.faults import fault_of, network_fault
 from .._diagnose.edits.components import unit_of
 from .._diagnose.edits.failure import RUNTIME, broken, failure_of
 from .._diagnose.network.paths import broken_at
+from .._diagnose.pods.pod_needs import misplaced_plugins
 from .._diagnose.pods.pods import obstacles
 from ..model import Cluster, Finding, Node
 
@@ -101,7 +103,11 @@ _ADVICE = {
     "node.pod": Advice("remove the cause of the warnings about its pods", _EVENTS),
     "node.canary_failed": Advice("remove the cause of the warnings about its pods", _EVENTS),
     "addon.change_unfinished": Advice("finish the change on all nodes", "ls /var/lib/kuberevive/*/unfinished-*"),
-    "addon.": Advice("find out why its pods do not run", _PODS),
+    "addon.": Advice("remove the cause of the error that is quoted above, or of the warnings about its pods", _EVENTS),
+    "addon.missing": Advice("create it again with the command above", "kubeadm init phase addon --help"),
+    "addon.proxy_server_": Advice("correct its server", "kubectl -n kube-system edit configmap kube-proxy"),
+    "node.daemon_pod_down": Advice("remove the cause of the warnings about that pod", _EVENTS),
+    "node.storage_driver_missing": Advice("install that driver, or start its pod there", "kubectl describe csinodes"),
 }
 
 
@@ -112,6 +118,8 @@ def advice_for(finding: Finding, cluster: Cluster) -> Advice:
             return Advice(hop.advice or "correct what stops the connection", hop.command, is_exact=True)
     usual = _ADVICE[max((start for start in _ADVICE if finding.code.startswith(start)), key=len)]
     node = next((each for each in cluster.hosts if each.name == finding.host), None)
+    if node is not None and (exact := _for_addon(finding, node, cluster)):
+        return exact
     if finding.code == "kubelet.pods_stuck" and node is not None:
         remedy = next((each.advice for each in obstacles(node, cluster)), "") if node.kubelet is not None else ""
         failures = filter(None, (failure_of(cluster, node, name) for name in broken(cluster, node)))
@@ -132,6 +140,19 @@ def advice_for(finding: Finding, cluster: Cluster) -> Advice:
         where += f" ({place.key})" if place.key else ""
         text = f"correct {where}" if text == _LOG else f"open {where}, and {text}"
     return Advice(text, _log(node, failure.component), bool(failure.places))
+
+
+def _for_addon(finding: Finding, node: Node, cluster: Cluster) -> Advice | None:
+    """Return the advice for a finding that says why an add-on or the pod network fails, or None."""
+    if fault := fault_of(finding, cluster):
+        return Advice(fault.advice, fault.command, is_exact=True)
+    if (file := network_fault(node, cluster)) and file.code == finding.code:
+        return Advice(file.advice, file.command, is_exact=True)
+    if finding.code == "kubelet.network_plugin_missing" and finding.about:
+        paths, place = misplaced_plugins(node)
+        command = f"{shlex.join(('mkdir', '-p', place))} && {shlex.join(('ln', '-s', *paths, place))}"
+        return Advice("link the programs into the directory of the runtime", command, is_exact=True)
+    return None
 
 
 def _log(node: Node | None, component: str) -> str:

@@ -19,6 +19,7 @@ __all__ = [
     "is_settled",
     "kubelet_has_run_long",
     "lacks_proxy",
+    "may_be_replaced",
     "restorable",
     "unserved",
     "without_workload",
@@ -137,6 +138,19 @@ def doubt(name: str, cluster: Cluster) -> str:
     if _has_calico(name, cluster):
         return "Calico replaces it (eBPF)"
     return "" if begins_anew(cluster) or _has_map(name, cluster) else "something outside kube-system replaces it"
+
+
+def may_be_replaced(workload: str, cluster: Cluster) -> bool:
+    """Return whether the workload NAMESPACE/NAME may have no pods on purpose, because something else does its work."""
+    name = workload.removeprefix("kube-system/")
+    if name not in _IN_PLACE_OF or _has_calico(name, cluster):
+        return True
+    workloads = (each for n in cluster.masters if n.controllers is not None for each in n.controllers.workloads or ())
+    if any(each.wanted and _IN_PLACE_OF[name].search(each.name) for each in workloads):
+        return True
+    if name == "kube-proxy":
+        return _network_is(cluster, _ALSO_PROXIES)
+    return any(q.function == "dns" and not q.has_failed for asked in cluster.asked.values() for q in asked.questions)
 
 
 def restorable(node: Node, cluster: Cluster) -> list[str]:

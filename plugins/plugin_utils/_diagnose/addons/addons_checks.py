@@ -14,6 +14,7 @@ from ..rbac.rbac import reporting_master, started_empty
 from ..unfinished import OF_ADDONS, marks, outdated_pods, unfinished
 from ..witnesses import witnesses
 from .addons import ESSENTIAL, deleted, doubt, is_settled, without_workload
+from .faults import cause_of, last_words
 
 __all__: list[str] = []
 
@@ -21,6 +22,7 @@ __all__: list[str] = []
 _NO_PODS = (
     *("runtime.image_missing@any", "kubelet.resolver_missing@any", "kubelet.network_plugin_missing@any"),
     *("kubelet.pods_stuck@any", "node.essential_pod_down@any"),
+    *("network.config_wrong@any", "network.plugin_removed@any", "addon.proxy_broken@any", "addon.network_broken@any"),
 )
 
 
@@ -51,7 +53,7 @@ def _addons(node: Node, cluster: Cluster) -> Iterator[Verdict]:
     """No pod of a Deployment or DaemonSet in kube-system is ready, although the control plane has been running for five
     minutes. Critical for CoreDNS and kube-proxy.
 
-    Repair: reported only.
+    Repair: repair its cause; otherwise reported with the last words of a pod.
 
     `addon.missing`: CoreDNS or kube-proxy was deleted. A warning if its ConfigMap was deleted, too.
 
@@ -74,11 +76,12 @@ def _addons(node: Node, cluster: Cluster) -> Iterator[Verdict]:
             f"there is no {' or '.join(names)}, and the ConfigMaps and roles that tell whether there "
             "was could not be read"
         )
-    if not gone and not is_settled(cluster):
-        yield NotApplicable("the control plane was started only minutes ago, or not all nodes are Ready")
-        return
-    silent = [each for each in workloads if each.wanted and not each.ready and is_settled(cluster)]
-    if not gone and not silent and not names:
+    idle = [each for each in workloads if each.wanted and not each.ready]
+    silent = [each for each in idle if is_settled(cluster) or cause_of(cluster, f"kube-system/{each.name}")]
+    if young := [each.name for each in idle if each not in silent and each.name in ESSENTIAL]:
+        why = f"not proven yet: no pod of {' or '.join(young)} is ready"
+        yield CouldNotTell(why, vital=f"until one is, {ESSENTIAL[young[0]]}")
+    elif not gone and not silent and not names:
         yield Ok()
     for name in gone:
         unsure = doubt(name, cluster)
@@ -101,8 +104,11 @@ def _addons(node: Node, cluster: Cluster) -> Iterator[Verdict]:
             (
                 f"{each.kind} kube-system/{each.name}: "
                 f"0 of {each.wanted} pods are ready (kubectl -n kube-system describe pods)",
+                *last_words(cluster, f"kube-system/{each.name}"),
                 *(_loops(cluster) if each.name == "coredns" else ()),
             ),
+            cause=cause_of(cluster, f"kube-system/{each.name}"),
+            about=each.name,
         )
 
 

@@ -61,6 +61,8 @@ def with_changes(findings: tuple[Finding, ...], cluster: Cluster) -> tuple[Findi
             # An edit may show in another component: etcd on another port stops kube-apiserver. An edit of which only
             # the date is known can only explain why its own component is down.
             others = (*own, *grave) if edit.lines else (each for each in own if each.code in COMPONENTS_OF)
+            # Nothing else on a node needs its controllers.
+            others = (each for each in others if each in own or _LAYERS[edit.component] != ("controllers",))
             about = next(chain(filter(edit.is_in, grave), others), None)
             if about and about not in told:
                 told[about] = replace(about, summary=f"{about.summary}{CHANGED_BEFORE}{_describe_edit(edit)}")

@@ -12,7 +12,18 @@ from ..._inspect.excerpt import excerpt
 from ..._inspect.text.yaml_text import load_yaml
 from ..log_lines import innermost, tidy
 
-__all__ = ["Match", "Rule", "cleaned", "match", "match_last_line", "matching", "rules", "search", "table"]
+__all__ = [
+    "Match",
+    "Rule",
+    "cleaned",
+    "first_named",
+    "match",
+    "match_last_line",
+    "matching",
+    "rules",
+    "search",
+    "table",
+]
 
 # What a program puts around its message, and what grpc and Go put into it.
 _WRAPPED = re.compile(r'^"(?P<what>[^"]+)" err=(?:"(?P<error>(?:[^"\\]|\\.)*)"?.*|< (?P<lines>.*))$')
@@ -66,6 +77,11 @@ def rules() -> tuple[Rule, ...]:
 def search(line: str, *names: str) -> re.Match[str] | None:
     """Return the match of the first of the named rows whose pattern is in the line, or None."""
     return next(filter(None, (re.search(table()[name].pattern, line) for name in names)), None)
+
+
+def first_named(line: str, prefix: str) -> Rule | None:
+    """Return the first row whose name has this prefix and whose pattern is in the line, or None."""
+    return next((rule for name, rule in table().items() if name.startswith(prefix) and search(line, name)), None)
 
 
 def matching(lines: Iterable[str], *names: str) -> list[str]:

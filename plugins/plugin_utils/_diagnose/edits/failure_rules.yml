@@ -592,3 +592,128 @@
     - '[Dd]eadline|time(?:d )?out|canceled|reserve \w+ name|leader ?election|PostStartHook|/healthz|forbidden'
     - 'dial (?:tcp|unix)|connection re|EOF|[Uu]navailable|connect to the Docker|not initialized|cluster info'
   sample: "error creating storage factory: context deadline exceeded"
+
+# Why a pod does not start. The pod is at fault, however many applications have this error.
+- name: pods_own_fault
+  pattern:
+    - 'no runtime for |[Rr]untime(Class| handler)|[Nn]etwork-?[Aa]ttachment|(write|invalid) sysctl'
+    - 'init: (open|write) /proc/sys/|OOM-killed|memory limit|pod Hostname|sethostname|DNS label|FQDN'
+    - 'cannot open hostport|no command specified|mounting .* to rootfs|failed to mkdir|mount source path'
+    - '(seccomp|apparmor) profile|no users found|unable to find user|chdir to cwd|non-existent'
+    - '(configmap|secret|serviceaccount)s? \S+ not (found|registered)|object \S+ not registered'
+    # Multus, for another network than the one that the usual plugins give to all pods.
+    - 'adding container to network "(?!(cbr0|cni0|k8s-pod-network|cilium|antrea|weave|kindnet|\S*ovn\S*|aws-cni)")'
+  sample: 'error adding container to network "macvlan-conf": Link not found'
+- name: storage_driver_missing
+  pattern: 'driver name (?P<subject>\S+) not found in the list of registered CSI drivers'
+  sample: driver name driver.longhorn.io not found in the list of registered CSI drivers
+- name: unplaced_by_own_demand
+  pattern: "didn't match (Pod's )?node|Insufficient "
+  sample: "0/2 nodes are available: 2 node(s) didn't match Pod's node affinity/selector."
+
+# With an error of a row pod_node_*, the node is at fault even if only one pod has it. The first row counts.
+- name: pod_node_bridge
+  pattern: '"cni0" already has'
+  advice: "delete the bridge, which has the addresses of an earlier network: ip link delete cni0"
+  sample: 'failed to set bridge addr: "cni0" already has an IP address different from 10.244.1.1/24'
+- name: pod_node_flannel
+  pattern: 'flannel/subnet\.env'
+  advice: check the Flannel pod of this node, which has not written its configuration
+  sample: "open /run/flannel/subnet.env: no such file or directory"
+- name: pod_node_calico_cut_off
+  pattern: 'getting ClusterInformation.*(dial tcp|deadline exceeded)'
+  advice: check kube-proxy on this node, because the network plugin cannot reach the API server
+  sample: "error getting ClusterInformation: dial tcp 10.96.0.1:443: i/o timeout"
+- name: pod_node_calico
+  pattern: 'getting ClusterInformation'
+  advice: "delete the calico-node pod of this node: the network plugin has an old token"
+  sample: "error getting ClusterInformation: connection is unauthorized: Unauthorized"
+- name: pod_node_plugin
+  pattern: 'failed to find plugin(?: "[^"]*" in path \[(?P<places>[^]]*))?'
+  advice: "delete the pod of the network plugin on this node: it installs its programs again"
+  sample: 'failed to find plugin "calico" in path [/opt/cni/bin]'
+- name: pod_node_cilium
+  pattern: 'connect to Cilium'
+  advice: check the Cilium pod of this node, which does not answer
+  sample: unable to connect to Cilium daemon
+- name: pod_node_no_network
+  pattern: 'cni plugin not initialized'
+  advice: check the pod of the network plugin on this node, which has not written its configuration
+  sample: "Network plugin returns error: cni plugin not initialized"
+- name: pod_node_plugin_broken
+  pattern: 'netplugin failed|fork/exec \S*/cni/'
+  advice: install the program of the network plugin again, or copy it from another node
+  sample: netplugin failed with no error message
+- name: pod_node_files
+  pattern: 'too many open files'
+  advice: raise fs.inotify.max_user_instances
+  sample: "failed to create fsnotify watcher: too many open files"
+- name: pod_node_space
+  pattern: 'no space left on device'
+  advice: "check the free space and inodes of this node: df -h; df -i"
+  sample: "mkdir /var/log/pods/a: no space left on device"
+- name: pod_node_disk
+  pattern: 'read-only file system|input/output error'
+  advice: "check the disks of this node: dmesg"
+  sample: "mkdir /var/log/pods/a: read-only file system"
+- name: pod_node_sandbox_name
+  pattern: 'reserve sandbox name'
+  advice: restart containerd, which has reserved the name of a sandbox that it no longer has
+  sample: failed to reserve sandbox name
+- name: pod_node_container_name
+  pattern: 'already in use by container'
+  advice: remove the exited containers whose names are in the log of the kubelet with docker rm
+  sample: 'The container name "/k8s_POD_a" is already in use by container'
+- name: pod_node_program
+  pattern: 'executable file not found|binary not installed|fork/exec '
+  advice: install that program on this node, or correct its name
+  sample: 'exec: "runc": executable file not found in $PATH'
+- name: pod_node_mount_helper
+  pattern: 'need a /sbin/mount'
+  advice: install the mount helper of that file system on this node, such as nfs-common or nfs-utils
+  sample: you might need a /sbin/mount.<type> helper program
+- name: pod_node_layers
+  pattern: 'failed to stat parent|layer does not exist|blob not found'
+  advice: the container runtime has lost layers of its images
+  sample: "failed to stat parent: stat /6/fs"
+
+# The last words of add-ons. The rows addon_* come before the rules; `about` selects a line of a mounted ConfigMap.
+- name: routine_of_addon
+  pattern: '\[(INFO|WARNING)\]|^W\d{4} |^maxprocs: |^CoreDNS-|^linux/|^\S*\.:\d+|^\s'
+  sample: "[INFO] SIGTERM: Shutting down servers then terminating"
+- name: setting_of_addon
+  pattern: '(?:Configuration(?:\.\w+)*\.|plugin/)(?P<subject>\w+)(?::| of type)'
+  sample: "KubeProxyConfiguration.ConfigSyncPeriod: Invalid value: -1s: must be greater than 0"
+- name: client_rejected
+  pattern: 'Unauthorized|provide credentials|x509: |dial tcp|is forbidden: User'
+  sample: "error retrieving pod spec: the server has asked for the client to provide credentials"
+- name: addon_loop
+  pattern: 'plugin/loop: Loop '
+  about: '^\s*forward .* (127\.|::1|\d+\.\d+\.0\.10\b)'
+  advice: give CoreDNS other name servers than itself, in its forward line or in the resolvConf of the kubelet
+  sample: '[FATAL] plugin/loop: Loop (127.0.0.1:55953 -> :53) detected for zone "."'
+- name: addon_syntax
+  pattern: "Unexpected (token|EOF|'}')|Unknown directive '[{}]'"
+  advice: check the braces of the Corefile
+  sample: "/etc/coredns/Corefile:20 - Error during parsing: Unexpected '}' because no matching opening brace"
+- name: addon_proxy_mode
+  pattern: "can't use the IPVS proxier|could not find nftables binary"
+  about: '^mode:'
+  advice: load the kernel modules of that mode on each node, or choose another mode
+  sample: "can't use the IPVS proxier: Ipvs not supported"
+- name: addon_host_module
+  pattern: 'br_netfilter|do you need to insmod|Module \w+ not found'
+  advice: load the kernel module that the error names on this node, and add it to /etc/modules-load.d
+  sample: "Failed to check br_netfilter: stat /proc/sys/net/bridge/bridge-nf-call-iptables: no such file or directory"
+- name: addon_host_limit
+  pattern: 'too many open files'
+  advice: raise fs.inotify.max_user_instances on this node
+  sample: "failed complete: too many open files"
+- name: addon_host_route
+  pattern: '(?i)unable to find default route'
+  advice: give this node its default route back, or name the interface in the arguments of the plugin
+  sample: "failed to get default interface: Unable to find default route"
+- name: addon_host_range
+  pattern: 'pod cidr not assigned'
+  advice: give kube-controller-manager the flags --allocate-node-cidrs=true and --cluster-cidr
+  sample: 'failed to acquire lease: node "w1" pod cidr not assigned'

@@ -11,7 +11,8 @@ from ..._inspect.pods.pod_needs import NamedFile
 from ..._inspect.records import FileFact
 from ..._inspect.runtime.runtimes import abilities
 from ...model import Cluster, Node, facts_of, once
-from ..edits.failure_rules import cleaned
+from ..edits.failure_rules import cleaned, search
+from ..edits.named import values_of
 from ..file_problems import FILE_PROBLEMS
 from .pods import essential_errors
 
@@ -21,15 +22,18 @@ __all__ = [
     "damaged_units",
     "donors",
     "has_network_pods",
+    "has_usual_places",
     "image_donors",
     "is_local_unit",
     "kubelet_says",
+    "misplaced_plugins",
     "missing_files",
     "missing_images",
     "resolver_stopped",
 ]
 
 RESOLVER_UNIT = "systemd-resolved"
+_DROP_INS = "/etc/containerd/conf.d/*.toml"  # which a new containerd names by default
 _ASKED = 5  # nodes that are asked for a file
 _EMPTY = ("--token-auth-file", "--authorization-policy-file", "--cloud-config")  # flags whose files may be empty
 # The programs of github.com/containernetworking/plugins, which are the same on all nodes of one architecture.
@@ -160,3 +164,30 @@ def has_network_pods(cluster: Cluster) -> bool:
     """Return whether pods install the network plugin, according to the CNI configuration of any node."""
     needs = (n.kubelet.needs for n in cluster.nodes if n.kubelet is not None)
     return any(_WRITTEN_BY_PODS.search(each.network_config) or set(each.plugins) - REFERENCE_PLUGINS for each in needs)
+
+
+def has_usual_places(node: Node, settings: str = "conf_dir") -> bool:
+    """Return whether these CNI settings of the runtime have their default paths."""
+    runtime = node.runtime
+    if runtime is None or not abilities(runtime.kind).tells_cni_paths or runtime.shim or runtime.config_secret:
+        return False
+    content = runtime.config.content if runtime.config is not None else ""
+    paths = {each.rstrip("/") for each in values_of(content, settings)}
+    imports_others = runtime.imports_network or not set(values_of(content, "imports")) <= {_DROP_INS}
+    return not imports_others and paths <= {"/etc/cni/net.d", "/opt/cni/bin"}
+
+
+def misplaced_plugins(node: Node) -> tuple[list[str], str]:
+    """Return the paths of needed CNI programs that are not where the runtime looks, and the runtime's directory.
+
+    Debian's containerd looks in /usr/lib/cni even without a setting, so its error counts first.
+    """
+    needs = facts_of(node, KubeletFacts).needs
+    errors = filter(None, (search(each, "pod_node_plugin") for each in needs.stuck))
+    places = next((each["places"].split() for each in errors if each["places"]), [])
+    if not places and has_usual_places(node) and node.runtime and node.runtime.config:
+        configured = [each.rstrip("/") for each in values_of(node.runtime.config.content, "bin_dir bin_dirs")]
+        places = configured if set(configured) <= dict(needs.programs).keys() else []
+    seen = {name for place, names in needs.programs if place in places for name in names}
+    paths = {name: f"{place}/{name}" for place, names in reversed(needs.programs) for name in names if name not in seen}
+    return ([paths[name] for name in needs.plugins if name in paths], places[0]) if places else ([], "")

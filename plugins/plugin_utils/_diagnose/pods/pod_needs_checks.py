@@ -6,22 +6,27 @@ from collections.abc import Iterator
 
 from ..._inspect.kubelet.kubelet import KubeletFacts
 from ..._inspect.pods.pod_needs import NamedFile
-from ..._inspect.runtime.runtimes import abilities
 from ...model import Cluster, Node, facts_of, once
+from ..addons.faults import cause_of, faults
 from ..controllers.leases import STALE, heartbeats
-from ..edits.named import values_of
 from ..engine import Found, NotApplicable, Ok, Verdict, check
 from ..file_problems import FILE_PROBLEMS
 from ..node_gates import briefly
 from ..unfinished import OF_IMAGES, unfinished
-from .pod_needs import damaged_units, has_network_pods, missing_files, missing_images
+from .pod_needs import (
+    damaged_units,
+    has_network_pods,
+    has_usual_places,
+    misplaced_plugins,
+    missing_files,
+    missing_images,
+)
 from .pods import essential_errors
 
 __all__: list[str] = []
 
 
-_DROP_INS = "/etc/containerd/conf.d/*.toml"  # which a new containerd names by default
-
+_OF_FILE = ("network.config_wrong", "network.plugin_removed")
 _FEW = 3  # free addresses; a pod that is replaced needs a second one for a moment
 
 
@@ -48,7 +53,11 @@ def _images(node: Node, cluster: Cluster) -> Verdict:
     names = " and ".join(images)
     whose = "static pods of the control plane" if needs.errors else "pods"
     summary = f"{names} cannot be pulled, so that {whose} do not start"
-    return Found("critical", summary, needs.errors[-2:] or needs.stuck or essential_errors(node, cluster))
+    edited = (
+        each for each in faults(cluster) if each.cause and all(one in each.cause.edit.request[1] for one in images)
+    )
+    cause = next((cause_of(cluster, each.workload) for each in edited), "")
+    return Found("critical", summary, needs.errors[-2:] or needs.stuck or essential_errors(node, cluster), cause=cause)
 
 
 @check("runtime.copy_unfinished", needs=("host",))
@@ -64,7 +73,7 @@ def _copy_unfinished(node: Node, cluster: Cluster) -> Verdict:
     return Found("warning", summary, tuple(f"if they are all there, remove {each.path}" for each in found))
 
 
-@check("kubelet.network_differs", needs=("kubelet",))
+@check("kubelet.network_differs", needs=("kubelet",), explained_by=_OF_FILE)
 def _network_differs(node: Node, cluster: Cluster) -> Verdict:
     """The first network configuration (CNI) of a node is not that of the other nodes, for example podman's own, because
     the one of the cluster was lost: new pods cannot reach other nodes.
@@ -80,7 +89,7 @@ def _network_differs(node: Node, cluster: Cluster) -> Verdict:
     ]
     if not needs.network or len(others) < 2 or needs.network in others or len(set(others)) > 1:
         return Ok()
-    if "multus" in needs.plugins or not _usual_places(node):
+    if "multus" in needs.plugins or not has_usual_places(node):
         return NotApplicable("another configuration is used than that file")
     summary = f"new pods on {node.name} join the network {needs.network}, and those of all other nodes {others[0]}"
     return Found("critical", summary, (f"{needs.network_config} is the first file of its directory",), settling=True)
@@ -105,24 +114,13 @@ def _resolver(node: Node, cluster: Cluster) -> Verdict:
     return Found("critical", summary, evidence)
 
 
-def _usual_places(node: Node) -> bool:
-    """Return whether the runtime reads the CNI configuration and binaries from the default paths."""
-    runtime = node.runtime
-    if runtime is None or not abilities(runtime.kind).tells_cni_paths or runtime.shim or runtime.config_secret:
-        return False
-    content = runtime.config.content if runtime.config is not None else ""
-    paths = {each.rstrip("/") for each in values_of(content, "conf_dir bin_dir bin_dirs")}
-    imports_others = runtime.imports_network or not set(values_of(content, "imports")) <= {_DROP_INS}
-    return not imports_others and paths <= {"/etc/cni/net.d", "/opt/cni/bin"}
-
-
 @once
 def _with_network(cluster: Cluster) -> Node | None:
     """Return the first node that has a CNI configuration, or None."""
     return next((n for n in cluster.nodes if n.kubelet is not None and n.kubelet.needs.network), None)
 
 
-@check("kubelet.network_config_missing", needs=("kubelet",), explained_by=("kubelet.node_reset",))
+@check("kubelet.network_config_missing", needs=("kubelet",), explained_by=("kubelet.node_reset", *_OF_FILE))
 def _network_config(node: Node, cluster: Cluster) -> Verdict:
     """The configuration of the network plugin (CNI) is missing, empty or damaged, so the node does not become Ready.
 
@@ -143,7 +141,7 @@ def _network_config(node: Node, cluster: Cluster) -> Verdict:
         evidence = f"{others.name} has {facts_of(others, KubeletFacts).needs.network_config}"
     else:
         return NotApplicable("the kubelet does not miss it")
-    if not _usual_places(node):
+    if not has_usual_places(node):
         return NotApplicable("the container runtime looks for it in a directory of its own")
     what = (
         f"{needs.network_config} is empty or damaged" if needs.network_config else "/etc/cni/net.d has no configuration"
@@ -152,7 +150,7 @@ def _network_config(node: Node, cluster: Cluster) -> Verdict:
     return Found("critical", f"pods on {node.name} cannot get a network: {what}", (evidence,), settling=may_come)
 
 
-@check("kubelet.network_plugin_missing", needs=("kubelet",))
+@check("kubelet.network_plugin_missing", needs=("kubelet",), explained_by=_OF_FILE)
 def _network(node: Node, cluster: Cluster) -> Verdict:
     """Binaries of the network plugin (CNI) that its configuration names are not installed any more, for example after
     an upgrade of the package kubernetes-cni: new pods stay in ContainerCreating.
@@ -162,7 +160,11 @@ def _network(node: Node, cluster: Cluster) -> Verdict:
     needs = facts_of(node, KubeletFacts).needs
     if not needs.network_config:
         return NotApplicable("no network plugin is configured on this node")
-    if not _usual_places(node):
+    paths, place = misplaced_plugins(node)
+    if paths and not needs.missing_plugins:
+        summary = f"pods cannot get a network: the runtime looks in {place}, and does not find {briefly(paths)}"
+        return Found("critical", summary, ("link these programs, or set bin_dir of containerd",), about=place)
+    if not has_usual_places(node, "conf_dir bin_dir bin_dirs"):
         return NotApplicable("the container runtime looks for network plugins in directories of its own")
     if not needs.missing_plugins:
         return Ok()

@@ -9,56 +9,24 @@ from ..._inspect.kubelet.kubelet import KubeletFacts
 from ..._inspect.pods.pods import Pods, StartError, WaitingPod
 from ...model import Cluster, Node, facts_of
 from ..addons.addons import STARTING, unserved
+from ..addons.roles import DNS, NETWORK, PROXY, role_of, workload_of
+from ..edits.failure_rules import first_named, search
 from ..log_lines import innermost
 from ..runtime.runtime_programs import broken_program
 
-__all__ = ["Obstacle", "essential_down", "essential_errors", "obstacles", "pods_of", "unexplained", "unproven"]
+__all__ = [
+    "Obstacle",
+    "daemons_down",
+    "essential_down",
+    "essential_errors",
+    "faltering",
+    "obstacles",
+    "pods_of",
+    "unexplained",
+    "unproven",
+    "unregistered_drivers",
+]
 
-# Errors that are the pod's own fault, however many applications have them.
-_OWN = re.compile(
-    r"no runtime for |[Rr]untime(Class| handler)|[Nn]etwork-?[Aa]ttachment|(write|invalid) sysctl"
-    r"|init: (open|write) /proc/sys/"
-    r"|OOM-killed|memory limit|pod Hostname|sethostname|DNS label|FQDN|cannot open hostport|no command specified"
-    r"|mounting .* to rootfs|failed to mkdir|mount source path|(seccomp|apparmor) profile|no users found"
-    r"|unable to find user"
-    r"|chdir to cwd|(configmap|secret|serviceaccount)s? \S+ not (found|registered)|object \S+ not registered"
-    r"|non-existent"
-)
-# Errors that are the node's fault even if only one pod has them, each with advice. Other errors are judged by the pods
-# that they hit.
-_OF_NODE = {
-    r'"cni0" already has': "delete the bridge, which has the addresses of an earlier network: ip link delete cni0",
-    r"flannel/subnet\.env": "check the Flannel pod of this node, which has not written its configuration",
-    r"getting ClusterInformation": "delete the calico-node pod of this node: the network plugin has an old token",
-    r"failed to find plugin": "delete the pod of the network plugin on this node: it installs its programs again",
-    r"connect to Cilium": "check the Cilium pod of this node, which does not answer",
-    r"cni plugin not initialized": (
-        "check the pod of the network plugin on this node, which has not written its configuration"
-    ),
-    r"netplugin failed|fork/exec \S*/cni/": (
-        "install the program of the network plugin again, or copy it from another node"
-    ),
-    r"too many open files": "raise fs.inotify.max_user_instances",
-    r"no space left on device": "check the free space and inodes of this node: df -h; df -i",
-    r"read-only file system|input/output error": "check the disks of this node: dmesg",
-    r"reserve sandbox name": "restart containerd, which has reserved the name of a sandbox that it no longer has",
-    r"already in use by container": (
-        "remove the exited containers whose names are in the log of the kubelet with docker rm"
-    ),
-    r"executable file not found|binary not installed|fork/exec ": (
-        "install that program on this node, or correct its name"
-    ),
-    r"need a /sbin/mount": "install the mount helper of that file system on this node, such as nfs-common or nfs-utils",
-    r"failed to stat parent|layer does not exist|blob not found": "the container runtime has lost layers of its images",
-}
-# DaemonSets without whose pod the other pods of a node do not work.
-_ESSENTIAL = {
-    r"kube-proxy": "its pods cannot reach services",
-    r"node-?local-?dns": "its pods cannot resolve names",
-    r"calico-node|canal|cilium|(kube-)?flannel(-ds.*)?|antrea-agent|kube-router|weave-net|kindnet|kube-ovn-cni"
-    r"|ovnkube-node"
-    r"|kube-multus-ds.*": "its pods may have no network",
-}
 _ON_ITS_WAY = re.compile(r"Pending|ContainerCreating|PodInitializing|Init:\d+/\d+|(ContainerStatus)?Unknown|Running")
 _RETRIED = 60  # seconds in which a container may fail once or twice, for example right after a boot
 
@@ -96,7 +64,7 @@ def obstacles(node: Node, cluster: Cluster) -> list[Obstacle]:
         return []
     pods = pods_of(node)
     alike: dict[tuple[str, str], list[StartError]] = {}
-    for error in pods.failing:
+    for error in (each for each in pods.failing if not search(each.said, "storage_driver_missing")):
         if not pods.is_listed and "dial tcp" in error.said:
             continue  # the network plugin cannot reach the API server either, which has a finding of its own
         alike.setdefault((error.step, _general(error)), []).append(error)
@@ -107,11 +75,11 @@ def obstacles(node: Node, cluster: Cluster) -> list[Obstacle]:
 def _obstacle(errors: tuple[StartError, ...], pods: Pods) -> Obstacle | None:
     """Return the fault of the node behind these similar errors, or None if the pods may be to blame."""
     step, said = errors[0].step, errors[0].said
-    advice = next((text for words, text in _OF_NODE.items() if re.search(words, said)), "")
+    advice = rule.advice if (rule := first_named(said, "pod_node_")) else ""
     advice = program.advice if (program := broken_program(said)) else advice
     waiting = [pod for pod in pods.waiting if any(pod.name == each.pod for each in errors)]
     is_shared = step != "image" and len({_workload(pod) for pod in waiting}) > 1
-    if _OWN.search(said) and not (is_shared and any(map(_effect, waiting))):
+    if search(said, "pods_own_fault") and not (is_shared and any(map(_effect, waiting))):
         return None
     if not (advice or is_shared or step == "sandbox"):
         return None
@@ -159,12 +127,43 @@ def unexplained(node: Node) -> list[WaitingPod]:
 
 def essential_down(node: Node) -> list[tuple[WaitingPod, str]]:
     """Return the pods of essential DaemonSets that should be ready by now, each with the consequence for the node."""
-    failing = {each.pod for each in pods_of(node).failing}
-    found = []
-    for pod in pods_of(node).waiting:
-        patience = STARTING if _ON_ITS_WAY.fullmatch(pod.status) and pod.name not in failing else _RETRIED
-        if (effect := _effect(pod)) and pod.status != "Terminating" and _waited(pod, node) > patience:
-            found.append((pod, effect))
+    return [(pod, effect) for pod in _overdue(node) if (effect := _effect(pod))]
+
+
+def daemons_down(node: Node) -> list[WaitingPod]:
+    """Return the pods of other DaemonSets, and of add-ons outside kube-system, that should be ready by now."""
+    return [
+        pod
+        for pod in _overdue(node)
+        if pod.owner.startswith("DaemonSet/") or (role_of(workload_of(pod)) and not pod.name.startswith("kube-system/"))
+        if not _effect(pod)
+    ]
+
+
+def _overdue(node: Node) -> list[WaitingPod]:
+    """Return the pods that should be ready by now."""
+    return [pod for pod in faltering(node) if _waited(pod, node) > (_RETRIED if _has_failed(pod, node) else STARTING)]
+
+
+def faltering(node: Node) -> list[WaitingPod]:
+    """Return the pods that have failed, or are not ready after a minute."""
+    waiting = (pod for pod in pods_of(node).waiting if pod.status != "Terminating")
+    return [pod for pod in waiting if _waited(pod, node) > _RETRIED or _has_failed(pod, node)]
+
+
+def _has_failed(pod: WaitingPod, node: Node) -> bool:
+    """Return whether the pod's status or a repeated error of the kubelet shows a failure."""
+    if not _ON_ITS_WAY.fullmatch(pod.status):
+        return True
+    return pod.status != "Running" and any(each.pod == pod.name and each.goes_on for each in pods_of(node).errors)
+
+
+def unregistered_drivers(node: Node) -> dict[str, list[WaitingPod]]:
+    """Map each CSI driver that the kubelet has lacked for a minute to the pods that wait for it."""
+    found: dict[str, list[WaitingPod]] = {}
+    for error in pods_of(node).failing:
+        if error.first > _RETRIED and (named := search(error.said, "storage_driver_missing")):
+            found.setdefault(named["subject"], []).extend(p for p in pods_of(node).waiting if p.name == error.pod)
     return found
 
 
@@ -196,4 +195,5 @@ def essential_errors(node: Node, cluster: Cluster) -> tuple[str, ...]:
 
 def _effect(pod: WaitingPod) -> str:
     """Return what the node loses without this pod, or "" if the pod is not essential."""
-    return next((text for name, text in _ESSENTIAL.items() if re.fullmatch(f"DaemonSet/({name})", pod.owner)), "")
+    role = role_of(pod.owner) if pod.owner.startswith("DaemonSet/") else None
+    return f"its {role.effect}" if role and role in (DNS, PROXY, NETWORK) else ""

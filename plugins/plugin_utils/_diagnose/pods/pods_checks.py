@@ -5,6 +5,8 @@ from __future__ import annotations
 from collections.abc import Iterator
 
 from ...model import Cluster, Node
+from ..addons.faults import cause_of, last_words
+from ..addons.roles import workload_of
 from ..controllers.leases import heartbeats
 from ..edits.failure import broken, failure_of
 from ..engine import CouldNotTell, Found, NotApplicable, Ok, Verdict, check
@@ -34,6 +36,7 @@ _NO_SANDBOX = (
     "host.bridge_unfiltered",
     "addon.proxy_server_unreachable@any",
 )
+_NO_PLUGIN = ("node.essential_pod_down", "addon.network_broken@any")
 _STEPS = {
     "sandbox": "no sandbox",
     "volume": "a volume is not mounted",
@@ -48,7 +51,11 @@ _CONDITIONS = {
 }
 
 
-@check("kubelet.pods_stuck", needs=("kubelet",), explained_by=(*_NO_SANDBOX, "node.essential_pod_down"))
+@check(
+    "kubelet.pods_stuck",
+    needs=("kubelet",),
+    explained_by=("network.config_wrong", "network.plugin_removed", *_NO_SANDBOX, *_NO_PLUGIN),
+)
 def _stuck(node: Node, cluster: Cluster) -> Verdict:
     """Pods do not start on a node whose kubelet is healthy, for a reason that is the node's: they get no sandbox, or
     unrelated workloads get no container or volume with the same error. A warning if other pods still start. An
@@ -113,12 +120,14 @@ def _essential(node: Node, cluster: Cluster) -> Iterator[Verdict]:
     for pod, effect in down:
         space, __, name = pod.name.partition("/")
         said = [innermost(each.said) for each in pods_of(node).errors if each.pod == pod.name]
+        said = said or list(last_words(cluster, workload_of(pod)))
         runs = pod.status == "Running"
         state = "is not ready" if runs else f"does not run ({pod.status}), so {effect}"
         yield Found(
             "warning" if runs else "critical",
             f"on {node.name}, {pod.owner.partition('/')[2]} {state}",
             (*said, f"kubectl -n {space} describe pod {name}", f"kubectl -n {space} logs {name} --all-containers"),
+            cause=cause_of(cluster, workload_of(pod)),
             settling=True,
         )
 

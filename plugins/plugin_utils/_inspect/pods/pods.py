@@ -82,6 +82,8 @@ class Pods:
     # pods, cpu, memory
     allocatable: dict[str, str] = field(default_factory=dict)
     errors: tuple[StartError, ...] = ()
+    # The path of the CNI file, if no pod has got or given up a network since the file was written.
+    unused_network: str = ""
     placement: Placement = field(default_factory=Placement)
 
     @property
@@ -117,6 +119,7 @@ def parse(section: Section) -> Pods:
         conditions=tuple(NodeCondition(r[1], r[2], " ".join(r[3:])) for r in rows if r[0] == "condition" and r[3:]),
         allocatable={row[1]: row[2] for row in rows if row[0] == "allocatable" and len(row) == 3},
         placement=placement(section, lists[0].lines),
+        unused_network=section.value("unused_network"),
         errors=_errors(log, {uid: name for name, uid, *__ in pods}, now),
     )
 

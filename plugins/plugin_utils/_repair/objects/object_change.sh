@@ -21,7 +21,7 @@ esac
 KR_BACKUP=$(kr_backup_dir) && kr_object_body >"$KR_BACKUP/request.json" ||
   kr_refuse no_room "there is no space on this node for the request: free some space first"
 kr_with 20 "$KR_ARG_METHOD" "$kr_target?fieldManager=kuberevive" -H "Content-Type: application/$kr_type" \
-  --data-binary "@$KR_BACKUP/request.json"
+  --data "@$KR_BACKUP/request.json"
 rm -f "$KR_BACKUP/request.json"
 case $KR_CODE in
   20?) ;;

@@ -5,6 +5,8 @@ from __future__ import annotations
 from collections.abc import Callable, Sequence
 from typing import TypedDict
 
+from ..._diagnose.addons.faults import edits_for
+from ..._diagnose.addons.roles import CODES
 from ..._diagnose.apiserver.webhooks import orphan_edits
 from ..._diagnose.apiserver.working_apiservers import serving
 from ..._diagnose.functions.functions import broken_by
@@ -19,6 +21,7 @@ __all__ = ["ChangeArgs", "Request"]
 
 # The code of a finding -> the edits that would remove the finding.
 _EDITS: dict[str, Callable[[Finding, Cluster], Sequence[ObjectEdit]]] = {
+    **dict.fromkeys(CODES, edits_for),
     "apiserver.aggregated_api_down": orphan_edits,
     "node.none_schedulable": opening_edits,
 }

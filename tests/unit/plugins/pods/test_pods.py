@@ -107,7 +107,7 @@ def test_a_network_plugin_without_an_api_server_is_not_the_cause() -> None:
         (PROXY, "ContainerCreating", 400, PROXY_DOWN),
         (PROXY, "Running", 400, [("node.essential_pod_down", "warning")]),
         (PROXY, "Terminating", 400, []),
-        ("DaemonSet/fluent-bit", "CrashLoopBackOff", 400, []),
+        ("DaemonSet/fluent-bit", "CrashLoopBackOff", 400, [("node.daemon_pod_down", "warning")]),
     ],
 )
 def test_essential_daemon_sets(owner: str, status: str, active_for: int, expected: list[tuple[str, str]]) -> None:

@@ -1,0 +1,18 @@
+---
+says: CoreDNS exits at an option of its Corefile. That line is named at once, and taken out with consent; other edits stay.
+profile: v1.31
+topology: 1+1
+breaks:
+  - {fault: addon.corefile_option}
+allow: [object.change=configmap/kube-system/coredns]
+canary: repair
+finds:
+  addon.dns_broken: [m1]
+evidence:
+  addon.dns_broken: "- line 9: upstream"
+follows: [addon.not_ready, node.pod_network_broken]
+steps:
+  object_change: [m1]
+prove:
+  - {at: m1, sh: "kubectl --kubeconfig $ADMIN -n kube-system get configmap coredns -o yaml | grep -q 'cache 31'"}
+everyday: false # only in make test-all: unit tests judge the same objects and log lines

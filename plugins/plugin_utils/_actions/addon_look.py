@@ -1,0 +1,50 @@
+"""The second look at add-ons: their pods' last words and the CNI files on nodes, their objects on one master."""
+
+from __future__ import annotations
+
+from collections.abc import Callable, Sequence
+from dataclasses import replace
+
+from .._diagnose.addons.suspects import detail_paths, list_paths, reader
+from .._inspect.addons.addon_facts import AddonFacts, parse, with_objects
+from .._inspect.records import Section
+from ..model import Cluster
+
+__all__ = ["is_known", "read_addons"]
+
+# The host, the names of sections, and their arguments -> each section, or why there is none.
+_Ask = Callable[[str, Sequence[str], dict[str, str]], dict[str, "Section | str"]]
+
+
+def _is_reader(cluster: Cluster, host: str) -> bool:
+    master = reader(cluster)
+    return master is not None and master.name == host
+
+
+def is_known(cluster: Cluster, host: str) -> bool:
+    """Tell whether the host was asked for all that is needed since it was last inspected."""
+    facts = cluster.node(host).addons
+    if facts is None or not _is_reader(cluster, host):
+        return facts is not None
+    return bool(facts.unread) or {*list_paths(cluster), *detail_paths(cluster, facts)} <= facts.objects.keys()
+
+
+def read_addons(ask: _Ask, cluster: Cluster, host: str, pods: Sequence[str]) -> AddonFacts:
+    """Ask the host about these pods. The reader also lists the workloads, and then reads what belongs to them."""
+    given = {"PODS": " ".join(pod.replace("/", "_") for pod in pods)}
+    if not _is_reader(cluster, host):
+        return parse(ask(host, ["addon_node"], given)["addon_node"])
+    lists = list_paths(cluster)
+    first = ask(host, ["addon_node", "addon_objects"], {**given, "PATHS": _whole(lists), "BRIEF": "yes"})
+    facts = with_objects(parse(first["addon_node"]), lists, first["addon_objects"])
+    try:
+        paths = detail_paths(cluster, facts)
+    except (KeyError, TypeError) as error:  # costs the explanation, not the run
+        return replace(facts, objects={}, unread=f"a workload was not understood: {error}")
+    if not paths:
+        return facts
+    return with_objects(facts, paths, ask(host, ["addon_objects"], {"PATHS": _whole(paths)})["addon_objects"])
+
+
+def _whole(paths: Sequence[str]) -> str:
+    return " ".join(f"{path}{'&' if '?' in path else '?'}includeObject=Object" for path in paths)

@@ -1,0 +1,180 @@
+"""Find the error with which a pod of an add-on keeps ending, and the line or argument that the error names. Pure."""
+
+from __future__ import annotations
+
+import difflib
+import re
+from collections.abc import Iterator
+from dataclasses import dataclass
+from datetime import datetime
+
+from ..._inspect.addons.addon_facts import AddonFacts, ApiObject, dig
+from ..._inspect.text.logs import Line
+from ..edits.failure_rules import cleaned, first_named, match, search
+from ..object_edits import Field
+from . import corefile
+from .suspects import Down
+from .workloads import Addon, Cause, Mounted, applied, changed_at
+
+__all__ = ["Crash", "crash_of", "in_arguments", "in_files"]
+
+_OF_A_SERVER = ("server_unreachable", "server_untrusted", "server_hangs_up", "waited_in_vain", "client_rejected")
+_QUOTED = re.compile(r"""(?<!\w)["']([^"'\s]{2,})["']|(\d+\.\d+\.\d+\.\d+(?:/\d+)?)""")
+_KEY = re.compile(r'\s*"?([\w.-]*)')
+# Lines of its own that a Corefile may lose if it can only be replaced as a whole.
+_FEW = 3
+
+
+@dataclass(frozen=True)
+class Crash:
+    """How a container has ended again and again."""
+
+    down: Down
+    container: str
+    said: str
+    at: datetime | None
+    # False if the kubelet has already deleted the log of the run before.
+    is_read_twice: bool
+
+    @property
+    def is_own(self) -> bool:
+        """Tell whether the error is about the add-on or its host, and not about a server that it needs."""
+        return not search(self.said, *_OF_A_SERVER)
+
+    @property
+    def advice(self) -> str:
+        """Return what the table of failures advises, or ""."""
+        found = match(self.said)
+        rule = first_named(self.said, "addon_") or (found.rule if found else None)
+        return rule.advice if rule else ""
+
+    @property
+    def subjects(self) -> list[str]:
+        """Return the flags and values that the error names, the likeliest first."""
+        found = match(self.said)
+        named = [found.groups["subject"]] if found and "subject" in found.groups else []
+        return [*named, *(quoted or address for quoted, address in _QUOTED.findall(self.said))]
+
+
+def crash_of(down: Down, facts: AddonFacts) -> Crash | None:
+    """Return the error with which a container of the pod has ended twice, or None."""
+    for status in _restarted(next(iter(facts.objects.get(down.path, ())), {})):
+        if dig(status, "lastState", "terminated", "reason") == "OOMKilled":
+            return Crash(down, status["name"], "killed for lack of memory", None, is_read_twice=False)
+        words = down.node.addons.words if down.node.addons else ()
+        ends = [_fatal(each.lines) for each in words if (each.pod, each.container) == (down.pod.name, status["name"])]
+        if ends and ends[0].text and len({re.sub(r"\d+", "", each.text) for each in ends}) == 1:
+            return Crash(down, status["name"], ends[0].text, ends[0].at, len(ends) > 1)
+    return None
+
+
+def _restarted(pod: ApiObject) -> Iterator[ApiObject]:
+    """Yield the status of each container that is down after a failure. A reboot ends one with the reason Unknown."""
+    for key in ("initContainerStatuses", "containerStatuses"):
+        for status in dig(pod, "status", key) or ():
+            has_failed = dig(status, "lastState", "terminated", "reason") in ("Error", "OOMKilled")
+            if has_failed and status.get("restartCount") and not status.get("ready"):
+                yield status
+
+
+def _fatal(lines: tuple[Line, ...]) -> Line:
+    """Return the cleaned last line that is not routine."""
+    last = next((each for each in reversed(lines) if not search(each.text, "routine_of_addon")), Line(None, ""))
+    return Line(last.at, cleaned(last.text))
+
+
+def _has(text: str, word: str) -> bool:
+    return bool(re.search(rf"(?<![\w.]){re.escape(word.lstrip('-'))}(?![\w.-])", text))
+
+
+def in_files(addon: Addon, crash: Crash, domain: str) -> Cause | None:
+    """Return the line of a mounted ConfigMap that the error is about, or None."""
+    for file in addon.files:
+        changed = changed_at(file.whole)
+        is_read = not (changed and crash.at and changed > crash.at)
+        if is_read and (at := _line(file, crash)) is not None:
+            new = _as_applied(file, at, crash) or _as_usual(file, at, crash, domain, addon.facts.pod_network)
+            return file.cause(addon, at + 1, f"makes it exit: {crash.said}", new)
+    return None
+
+
+def _line(file: Mounted, crash: Crash) -> int | None:
+    """Return the index of the line that the error names by its number, by a rule, or by a value that only it has."""
+    lines = [line.partition("#")[0] for line in file.text.splitlines()]
+    named = [[at for at, line in enumerate(lines) if _has(line, word)] for word in crash.subjects]
+    number = re.search(rf"{re.escape(file.key)}:(\d+)", crash.said)
+    if not number and file.text.startswith("apiVersion:") and "kind: Config\n" not in file.text:
+        number = re.search(r"yaml: line (\d+)", crash.said)
+    if number and 0 < int(number[1]) <= len(lines):
+        # A pod can still have an earlier version of the file, with other lines.
+        is_same = not named or any(int(number[1]) - 1 in each for each in named) or search(crash.said, "addon_syntax")
+        return int(number[1]) - 1 if is_same else None
+    if rule := first_named(crash.said, "addon_"):
+        about = [at for at, line in enumerate(lines) if rule.about and re.search(rule.about, line)]
+        named = [about] if rule.about or rule.name.startswith("addon_host_") else named
+    if (key := search(crash.said, "setting_of_addon")) and not (rule and rule.about):
+        named.append([at for at, line in enumerate(lines) if _key(line).lower() == key["subject"].lower()])
+    return next((each[0] for each in named if len(each) == 1), None)
+
+
+def _key(line: str) -> str:
+    return "".join(_KEY.findall(line)[:1])
+
+
+def _as_applied(file: Mounted, at: int, crash: Crash) -> str:
+    """Return the text with the lines around that index as `kubectl apply` set them, or "" if they are the same."""
+    earlier = str(applied(file.whole, "data", file.key) or file.text)
+    lines = earlier.split("\n")
+    for tag, start, end, first, last in difflib.SequenceMatcher(None, file.text.split("\n"), lines).get_opcodes():
+        if tag != "equal" and start <= at < end:
+            return corefile.replaced(file.text, start, end, *lines[first:last])
+    return earlier if earlier != file.text and search(crash.said, "addon_syntax", "syntax_wrong") else ""
+
+
+def _as_usual(file: Mounted, at: int, crash: Crash, domain: str, network: str) -> str:
+    """Return the text with the installer's default for that line, or "" if none is known."""
+    line = file.text.split("\n")[at]
+    if file.key == "Corefile":
+        return _usual_corefile(file.text, at, crash, corefile.usual(domain))
+    if _key(line) in ("Network", "clusterCIDR") and network:
+        own = network.partition(",")[0] if _key(line) == "Network" else network
+        return corefile.replaced(file.text, at, at + 1, re.sub(r'(: *"?)[^"]*', lambda m: m[1] + own, line, count=1))
+    is_optional = _key(line) not in ("apiVersion", "kind", "kubeconfig") and not line.rstrip().endswith(":")
+    is_setting = "KubeProxyConfiguration" in file.text and is_optional
+    # Another mode would leave the rules of the present one behind.
+    return corefile.replaced(file.text, at, at + 1) if is_setting and not search(crash.said, "addon_proxy_mode") else ""
+
+
+def _usual_corefile(text: str, at: int, crash: Crash, usual: str) -> str:
+    """Return the Corefile with that line spelled right, set to kubeadm's value, or removed with its block."""
+    line, known = text.split("\n")[at], {_key(each): each.strip(" {") for each in usual.splitlines()}
+    if search(crash.said, "addon_syntax") or text.count("{") != text.count("}") or not _key(line):
+        own = {each.strip(" {") for each in text.splitlines()} - set(known.values())
+        return usual if len(own) <= _FEW else ""
+    if _key(line) in known and line.strip(" {") != known[_key(line)]:
+        return corefile.replaced(text, at, at + 1, line.replace(line.strip(" {"), known[_key(line)]))
+    absent = set(known) - set(map(_key, text.splitlines()))
+    # CoreDNS 1.5 has replaced the plugin proxy by forward.
+    if (
+        meant := ["forward"]
+        if _key(line) == "proxy"
+        else difflib.get_close_matches(_key(line), sorted(absent), 1, 0.75)
+    ):
+        return corefile.replaced(text, at, at + 1, line.replace(_key(line), meant[0], 1))
+    is_needed = _key(line) in ("kubernetes", "forward") or _key(line).startswith(".")
+    return "" if is_needed else corefile.replaced(text, at, corefile.block_end(text, at))
+
+
+def in_arguments(addon: Addon, crash: Crash) -> Cause | None:
+    """Return the argument that the error names, or None. Only a flag that the program does not know is removed."""
+    for number, container in enumerate(addon.pod["containers"]):
+        for key in ("command", "args") if container["name"] == crash.container else ():
+            words = container.get(key) or []
+            for at in (at for at, word in enumerate(words) if any(_has(word, each) for each in crash.subjects[:1])):
+                has_value = "=" not in words[at] and not "".join(words[at + 1 : at + 2] or "-").startswith("-")
+                rest = [*words[:at], *words[at + 1 + has_value :]]
+                field = Field(f"/spec/template/spec/containers/{number}/{key}", words, rest or None)
+                is_unknown = words[at].startswith("-") and search(crash.said, "flag_unknown")
+                text = f"the argument {words[at]} of {addon.title} makes it exit: {crash.said}"
+                return addon.cause(text, *([field] if is_unknown else []))
+    return None

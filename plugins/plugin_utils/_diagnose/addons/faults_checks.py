@@ -1,0 +1,140 @@
+"""Checks that say why an add-on or the pod network of a node fails."""
+
+from __future__ import annotations
+
+from collections.abc import Iterator
+
+from ...model import Cluster, Node
+from ..engine import CouldNotTell, Found, Ok, Verdict, check
+from ..node_gates import briefly
+from ..pods.pods import daemons_down, unregistered_drivers
+from .faults import Fault, cause_of, faults, last_words, network_fault
+from .roles import CODES, NETWORK, STORAGE, role_of, workload_of
+
+__all__: list[str] = []
+
+_OF_HOST = ("host.bridge_unfiltered", "host.disk_full", "host.inodes_exhausted", "host.readonly_root")
+
+
+@check(
+    "addon.failing",
+    layer="controllers",
+    needs=("kubelet",),
+    explained_by=_OF_HOST,
+    also={code: _OF_HOST for code in CODES if code != "addon.failing"},
+    breaks=CODES,
+)
+def _faults(node: Node, cluster: Cluster) -> Iterator[Verdict]:
+    """The add-on for virtual addresses or metrics has ended twice with the same error, or one of its objects keeps it
+    from working. The finding names the line of a ConfigMap, the field of a workload or Service, or the host's state.
+
+    Repair: `object_change`, with consent, if an earlier value or a default is known.
+
+    `addon.dns_broken`: The same for CoreDNS and the DNS cache, also for a Corefile that does not serve the cluster's
+    domain, and for zero replicas.
+
+    Repair: `object_change`, with consent.
+
+    `addon.proxy_broken`: The same for kube-proxy, also if no node matches its selector.
+
+    Repair: `object_change`, with consent.
+
+    `addon.network_broken`: The same for the network plugin.
+
+    Repair: `object_change`, with consent.
+
+    `addon.storage_broken`: The same for a storage driver.
+
+    Repair: `object_change`, with consent.
+    """
+    own = [_found(each) for each in faults(cluster) if each.host == node.name]
+    unread = node.addons.unread if node.addons else ""
+    yield from own or [CouldNotTell(f"the add-ons could not be read: {unread}") if unread else Ok()]
+
+
+def _found(fault: Fault) -> Found:
+    cause, crash = fault.cause, fault.crash
+    name, effect = fault.workload.partition("/")[2], fault.role.effect
+    evidence = (*cause.evidence, *(cause.edit.diff[1:] if cause.edit.fields else ())) if cause else (fault.advice,)
+    return Found(
+        "critical" if fault.is_outage else "warning",
+        f"{name} fails{f', so {effect}' if fault.is_outage or not fault.role.functions else ''}: {fault.text}",
+        (*evidence, *((f"{crash.down.pod.name} on {crash.down.node.name}: {crash.said}",) if crash else ())),
+        settling=not cause and not (crash and crash.is_read_twice),
+        code=fault.role.code,
+        cause=f"{fault.role.code}@{fault.host}" if cause else "",
+        about=fault.workload,
+    )
+
+
+@check(
+    "network.config_wrong",
+    layer="kubelet",
+    needs=("kubelet",),
+    also={"network.plugin_removed": ()},
+    breaks=dict.fromkeys(("network.config_wrong", "network.plugin_removed"), NETWORK.functions),
+)
+def _files(node: Node, cluster: Cluster) -> Verdict:
+    """The first CNI file of a node shadows the right one, hands out another subnet than the node's, or was changed
+    before pods began to fail.
+
+    Repair: `network_revert`, with consent: moves it away, or restores what earlier pods or another node have used.
+
+    `network.plugin_removed`: The first CNI file belongs to a network plugin that is no longer installed, and pods get
+    no network.
+
+    Repair: `network_revert`, with consent, if the file of an installed plugin is next; otherwise reported.
+    """
+    if not (fault := network_fault(node, cluster)):
+        return Ok()
+    summary = f"new pods on {node.name} get no working network: {fault.path} {fault.what}"
+    return Found("critical", summary, (*fault.diff, fault.advice), code=fault.code)
+
+
+@check(
+    "node.daemon_pod_down",
+    layer="kubelet",
+    needs=("kubelet",),
+    explained_by=("kubelet.pods_stuck", "node.essential_pod_down", "runtime.down", "node.not_ready", *_OF_HOST),
+)
+def _daemons(node: Node, cluster: Cluster) -> list[Verdict]:
+    """The pod of any other DaemonSet stays down on a node, or that of an add-on outside kube-system. A warning.
+
+    Repair: reported only; for an add-on with its last words.
+    """
+    return [
+        Found(
+            "warning",
+            f"on {node.name}, the pod of {workload_of(pod)} stays down ({pod.status})",
+            (*last_words(cluster, workload_of(pod)), "kubectl -n {} describe pod {}".format(*pod.name.split("/"))),
+            cause=cause_of(cluster, workload_of(pod)),
+            about=workload_of(pod),
+        )
+        for pod in daemons_down(node)
+    ] or [Ok()]
+
+
+@check(
+    "node.storage_driver_missing",
+    layer="kubelet",
+    needs=("kubelet",),
+    explained_by=("addon.storage_broken@any", "kubelet.pods_stuck", "node.essential_pod_down"),
+    breaks=("volumes@here",),
+)
+def _drivers(node: Node, cluster: Cluster) -> list[Verdict]:
+    """Pods wait for volumes of a CSI driver that is not registered with the kubelet. A warning if only one workload
+    asks for that driver, and no pod of a driver is down.
+
+    Repair: repair its cause; otherwise reported.
+    """
+    is_down = any(role_of(workload_of(pod)) is STORAGE for pod in daemons_down(node))
+    return [
+        Found(
+            "critical" if is_down or len({pod.owner or pod.name for pod in pods}) > 1 else "warning",
+            f"{node.name} cannot mount volumes of {driver}: that driver is not registered with its kubelet",
+            (f"waiting: {briefly([pod.name for pod in pods])}",),
+            settling=True,
+            about=driver,
+        )
+        for driver, pods in unregistered_drivers(node).items()
+    ] or [Ok()]

@@ -1,0 +1,133 @@
+"""Find why an add-on whose pods run does not serve: its Service, or its Corefile. Pure."""
+
+from __future__ import annotations
+
+import re
+from collections.abc import Iterator
+
+from ..._inspect.addons.addon_facts import AddonFacts, ApiObject, dig
+from ...model import Cluster
+from ..edits.recent import DAY
+from ..functions.answers import failed_questions
+from ..object_edits import Field, ObjectEdit
+from . import corefile
+from .roles import DNS
+from .workloads import KUBEADM, Addon, Cause, applied, changed_at, edited, listing
+
+__all__ = ["domain_of", "in_corefile", "in_service"]
+
+
+def domain_of(facts: AddonFacts) -> str:
+    """Return the cluster's domain. kubeadm's counts first, because the setting of a kubelet may be the mistake."""
+    stored = "".join(dig(each, "data", "ClusterConfiguration") or "" for each in facts.objects.get(KUBEADM, ()))
+    found = re.search(r'dnsDomain: "?([\w.-]+)', stored)
+    return (found[1] if found else facts.domain or "cluster.local").strip(".")
+
+
+def _ports(addon: Addon, protocol: str) -> list[ApiObject]:
+    ports = (port for container in addon.pod["containers"] for port in container.get("ports", ()))
+    return [each for each in ports if each.get("protocol", "TCP") == protocol]
+
+
+def in_corefile(addon: Addon, cluster: Cluster) -> Iterator[Cause]:
+    """Yield the lines of the Corefile because of which names or probes get no answer."""
+    domain, ports = domain_of(addon.facts), [each["containerPort"] for each in _ports(addon, "UDP")] or [53]
+    outcomes = {each.outcome for each in failed_questions(cluster) if each.function == "dns"}
+    container = addon.pod["containers"][0]
+    numbers = {each.get("name"): each["containerPort"] for each in _ports(addon, "TCP")}
+    probes = filter(None, (dig(container, name, "httpGet") for name in ("readinessProbe", "livenessProbe")))
+    for file in (each for each in addon.files if each.key == "Corefile"):
+        flaws = [corefile.unserved(file.text, domain, ports)] if outcomes else []
+        if addon.counts[0] < addon.counts[1]:
+            flaws += [corefile.probe_flaw(file.text, p.get("path"), numbers.get(p["port"], p["port"])) for p in probes]
+        changed = changed_at(file.whole)
+        # A question that got no answer at all was lost on its way.
+        if addon.counts[0] and outcomes & {"error", "refused"} and changed:
+            is_recent = (cluster.now - changed).total_seconds() < DAY
+            flaws += [corefile.interceptor(file.text, domain, ports)] if is_recent else []
+        yield from (file.cause(addon, *flaw) for flaw in flaws if flaw)
+
+
+def in_service(addon: Addon, cluster: Cluster) -> Iterator[Cause]:
+    """Yield the causes in the add-on's Service: it is missing, or its selector or ports match no pod."""
+    path = listing(addon.space, "services")
+    if path not in addon.facts.objects:
+        return
+    services, asked = addon.facts.objects[path], _name_servers(cluster) if addon.role is DNS else set()
+    names = {addon.whole["metadata"]["name"], *(("kube-dns",) if addon.role is DNS else ())}
+    own = [each for each in services if each["metadata"]["name"] in names]
+    if not own and len(asked) == 1 and not any(each["spec"].get("clusterIP") in asked for each in services):
+        edit = ObjectEdit(f"{path}/kube-dns", creates=_dns_service(addon, min(asked)))
+        yield Cause(f"Service {addon.space}/kube-dns does not exist", edit)
+    for service in own:
+        name = service["metadata"]["name"]
+        if flaws := dict(_flaws(addon, service)):
+            text = f"Service {addon.space}/{name} {' and '.join(flaws)}"
+            yield edited(text, f"{path}/{name}", service, *flaws.values())
+
+
+def _name_servers(cluster: Cluster) -> set[str]:
+    """Return the addresses at which pods have asked in vain, except that of a cache on the node."""
+    asked = (each.destination for each in failed_questions(cluster) if each.function == "dns")
+    return {each for each in asked if not each.startswith("169.254.")}
+
+
+def _dns_service(addon: Addon, address: str) -> ApiObject:
+    ports = [
+        {"name": name, "port": 53, "protocol": protocol, "targetPort": _dns_port(addon)}
+        for name, protocol in (("dns", "UDP"), ("dns-tcp", "TCP"))
+    ]
+    spec = {"clusterIP": address, "selector": addon.selector, "ports": ports}
+    about = {"name": "kube-dns", "labels": addon.selector}
+    return {"apiVersion": "v1", "kind": "Service", "metadata": about, "spec": spec}
+
+
+def _dns_port(addon: Addon) -> int:
+    return int(next((each["containerPort"] for each in _ports(addon, "UDP")), 53))
+
+
+def _flaws(addon: Addon, service: ApiObject) -> Iterator[tuple[str, Field]]:
+    """Yield what is wrong with the Service, each with the correction."""
+    spec, selector = service["spec"], service["spec"].get("selector") or {}
+    others = addon.facts.objects.get(listing(addon.space, "deployments"), ())
+    labels = [dig(each, "spec", "template", "metadata", "labels") or {} for each in others]
+    if not selector or not any(selector.items() <= each.items() for each in labels):
+        wanted = ",".join(f"{key}={value}" for key, value in selector.items()) or "none"
+        text = f"has a selector ({wanted}) that matches no pod of {addon.title}"
+        yield text, Field("/spec/selector", spec.get("selector"), addon.selector)
+    ports = spec.get("ports") or []
+    right = _dns_ports(addon, ports) if addon.role is DNS else _other_ports(addon, service)
+    if right != ports:
+        shown = ", ".join(f"{each['port']}/{each['protocol']} to {each['targetPort']}" for each in ports)
+        yield f"has ports ({shown}) that do not lead to its pods", Field("/spec/ports", spec.get("ports"), right)
+    if spec.get("internalTrafficPolicy") == "Local" and addon.role is DNS:
+        text = "has internalTrafficPolicy Local, so it only answers on nodes with one of its pods"
+        yield text, Field("/spec/internalTrafficPolicy", "Local", "Cluster")
+
+
+def _leads_to_pod(addon: Addon, port: ApiObject) -> bool:
+    """Tell whether the pods declare the target of a Service's port, or declare no ports at all."""
+    declared = _ports(addon, port["protocol"])
+    return not declared or any(port["targetPort"] in (each["containerPort"], each.get("name")) for each in declared)
+
+
+def _dns_ports(addon: Addon, ports: list[ApiObject]) -> list[ApiObject]:
+    """Return the ports with port 53 leading to the pods."""
+    right = list(ports)
+    for usual in _dns_service(addon, "")["spec"]["ports"]:
+        same = [each for each in right if (each["port"], each["protocol"]) == (53, usual["protocol"])]
+        port = next(iter(same), None) or next((each for each in right if each.get("name") == usual["name"]), None)
+        if port is None:
+            right += [usual] if usual["protocol"] == "UDP" else []
+        elif not same or not _leads_to_pod(addon, port):
+            right[right.index(port)] = {**port, **{key: value for key, value in usual.items() if key != "name"}}
+    return right
+
+
+def _other_ports(addon: Addon, service: ApiObject) -> list[ApiObject]:
+    """Return the ports with each undeclared target as `kubectl apply` set it. A pod need not declare its ports."""
+    earlier = {each["port"]: each.get("targetPort", each["port"]) for each in applied(service, "spec", "ports") or ()}
+    return [
+        each if _leads_to_pod(addon, each) else {**each, "targetPort": earlier.get(each["port"], each["targetPort"])}
+        for each in service["spec"].get("ports") or ()
+    ]

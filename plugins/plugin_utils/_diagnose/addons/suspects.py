@@ -1,0 +1,92 @@
+"""Choose the add-ons and nodes that get the second look, and what is read of them. Pure."""
+
+from __future__ import annotations
+
+import re
+from collections.abc import Collection
+from typing import NamedTuple
+
+from ..._inspect.addons.addon_facts import AddonFacts
+from ..._inspect.pods.pods import WaitingPod
+from ...model import Cluster, Finding, Node, once
+from ..apiserver.working_apiservers import serving
+from ..functions.answers import failed_questions
+from ..pods.network_files import is_suspect
+from ..pods.pods import faltering
+from .roles import DNS, role_of, workload_of
+from .workloads import DAEMONSETS, KUBEADM, addons_in, listing
+
+__all__ = ["Down", "detail_paths", "down_pods", "failed_functions", "list_paths", "nodes_to_ask", "reader"]
+
+# Pods of one workload, and nodes with a suspect CNI configuration, that one look reads.
+_PODS, _NODES = 3, 20
+
+
+class Down(NamedTuple):
+    """A pod of an add-on that is not ready."""
+
+    node: Node
+    pod: WaitingPod
+
+    @property
+    def path(self) -> str:
+        """Return the API path of the pod."""
+        space, __, name = self.pod.name.partition("/")
+        return f"{listing(space, 'pods')}/{name}"
+
+
+@once
+def down_pods(cluster: Cluster) -> dict[str, list[Down]]:
+    """Map NAMESPACE/NAME of each add-on to a few of its pods that fail."""
+    found: dict[str, list[Down]] = {}
+    for node in (each for each in cluster.nodes if each.kubelet is not None):
+        for pod in faltering(node):
+            if role_of(name := workload_of(pod)) and re.fullmatch(r"[a-z0-9-]+/[a-z0-9.-]+", pod.name):
+                found.setdefault(name, []).append(Down(node, pod))
+    return {name: pods[:_PODS] for name, pods in found.items()}
+
+
+@once
+def failed_functions(cluster: Cluster) -> frozenset[str]:
+    """Return the functions that a pod has asked for in vain, and pod_address if pods get no sandbox."""
+    stuck = {"pod_address" for node in cluster.nodes if node.kubelet is not None and node.kubelet.needs.stuck}
+    return frozenset({each.function for each in failed_questions(cluster)} | stuck)
+
+
+def reader(cluster: Cluster) -> Node | None:
+    """Return the control plane node that reads the objects."""
+    return next((n for n in serving(cluster) if n.controllers and n.controllers.workloads is not None), None)
+
+
+def nodes_to_ask(cluster: Cluster, findings: Collection[Finding]) -> dict[str, list[str]]:
+    """Map each host that gets the look to the pods whose last words it reads. Empty if nothing fails."""
+    master = reader(cluster)
+    if master is None or master.controllers is None:
+        return {}
+    asked: dict[str, list[str]] = {}
+    if suspects := [node.name for node in cluster.nodes if is_suspect(node, cluster)]:
+        peers = [n.name for n in cluster.nodes if n.kubelet is not None and n.name not in suspects]
+        asked = {name: [] for name in (*suspects[:_NODES], *peers[:1])}
+    for node, pod in (each for pods in down_pods(cluster).values() for each in pods):
+        asked.setdefault(node.name, []).append(pod.name)
+    is_idle = any(role_of(each.name) and not each.ready for each in master.controllers.workloads or ())
+    lacks_api = any(each.code == "apiserver.aggregated_api_down" for each in findings)
+    return {master.name: [], **asked} if asked or is_idle or lacks_api or failed_functions(cluster) else {}
+
+
+def list_paths(cluster: Cluster) -> list[str]:
+    """Return the lists in which the add-ons are."""
+    spaces = sorted({"kube-system", *(name.partition("/")[0] for name in down_pods(cluster))})
+    return [DAEMONSETS, *(listing(space, "deployments") for space in spaces)]
+
+
+def detail_paths(cluster: Cluster, facts: AddonFacts) -> list[str]:
+    """Return the paths of what belongs to the listed add-ons that may be at fault."""
+    paths = [each.path for pods in down_pods(cluster).values() for each in pods]
+    for addon in addons_in(facts):
+        paths += [listing(addon.space, "services")] if addon.resource == "deployments" else []
+        has_failed = addon.name in down_pods(cluster) or failed_functions(cluster) & set(addon.role.functions)
+        if has_failed or not addon.counts[0]:
+            paths += [addon.path, addon.revisions_path, addon.unbound_path, *addon.map_paths]
+            paths += [KUBEADM] if addon.role is DNS else []
+    return list(dict.fromkeys(paths))

@@ -1,0 +1,45 @@
+# shellcheck shell=sh
+# Section addon_node: the last words of the pods KR_SET_PODS (NAMESPACE_NAME), and the CNI configuration of this node.
+kr_section_addon_node() {
+  kr_setting clusterDomain cluster-domain
+  kr_val domain "$KR_PICK"
+  kr_pick "$KCM_TEXT" cluster-cidr
+  kr_val pod_network "$KR_PICK"
+  for kr_addon_pod in ${KR_SET_PODS:-}; do
+    for kr_d in /var/log/pods/"$kr_addon_pod"_*/*; do
+      # shellcheck disable=SC2012 # names made by kubelet, by time
+      for kr_f in $(ls -1t "$kr_d"/*.log 2>/dev/null | head -n 2); do kr_out "$kr_f" kr_addon_words "$kr_f"; done
+    done
+  done
+  kr_cni_files
+}
+
+kr_addon_words() { kr_limit 3 tail -n 2000 "$1" | tr -d '\000' | kr_last_words; }
+
+# kr_cni_files: report the CNI files in the runtime's order, the addresses of bridges, the units of network plugins, and
+# the configuration with which the last pod before the first file's change got its network. libcni keeps that one.
+kr_cni_files() {
+  kr_pick "$KUBELET_TEXT" cni-conf-dir /etc/cni/net.d
+  kr_first=
+  for kr_f in "$KR_PICK"/*; do
+    case $kr_f in *.conf | *.conflist | *.json) [ -f "$kr_f" ] || continue ;; *) continue ;; esac
+    kr_first=${kr_first:-$kr_f}
+    kr_val cni_file "$kr_f"
+    kr_guarded "$kr_f" json
+  done
+  kr_out bridges kr_limit 2 ip -o -4 addr show type bridge
+  for kr_d in $KR_UNIT_DIRS; do
+    for kr_f in "$kr_d"/flannel*.service "$kr_d"/calico*.service "$kr_d"/cilium*.service "$kr_d"/weave*.service; do
+      [ ! -f "$kr_f" ] || kr_val cni_unit "${kr_f##*/}"
+    done
+  done
+  kr_used=
+  for kr_f in /var/lib/cni/results/*-eth0 /var/lib/cni/cache/results/*-eth0; do
+    # shellcheck disable=SC3013 # every shell of a node has -nt
+    if [ -s "$kr_f" ] && [ "$kr_first" -nt "$kr_f" ] && { [ -z "$kr_used" ] || [ "$kr_f" -nt "$kr_used" ]; }; then
+      kr_used=$kr_f
+    fi
+  done
+  [ -z "$kr_used" ] || sed -n 's/.*"config":"\([^"]*\)".*/\1/p' "$kr_used" | base64 -d |
+    awk -v edge="$KR_EDGE" -v path=used -v mode=json "$KR_GUARD"
+}

@@ -1,0 +1,92 @@
+# shellcheck shell=sh
+# Section addon_objects: the API objects and lists KR_SET_PATHS, without their secrets. With KR_SET_BRIEF, also without
+# commands, variables and annotations, because those lists have the workloads of applications, too.
+kr_section_addon_objects() {
+  kr_own_api
+  kr_have curl && kr_own_listens || return 0
+  for kr_c in "$KR_ADMIN_CONF" "$KR_CONF_DIR/super-admin.conf"; do
+    [ -s "$kr_c" ] || continue
+    kr_user "$kr_c"
+    # shellcheck disable=SC2016 # said when asked
+    kr_try 'kr_addon_lists'
+    case $KR_SAID in *@code=40[13]*) ;; *) break ;; esac
+  done
+  printf '%s\n' "${KR_SAID:-}" | kr_blob objects
+}
+
+kr_addon_lists() (
+  set -f
+  # shellcheck disable=SC2086 # a list
+  set -- $KR_SET_PATHS
+  set +f
+  kr_lists_within 20 kr_list "$kr_c" 9 "$@" | kr_safe_objects
+)
+
+# kr_safe_objects <LISTS: print each row of kr_list as {"object":…}, with the secrets in its strings blanked. The
+# annotation of kubectl apply becomes an object.
+# guard:            kr_safe_objects <FILE
+# leaves the node:  {"object":{"command":["/coredns","-conf","/etc/coredns/Corefile"],"image":"coredns:v1"}}
+# leaves the node:  {"object":{"env":[{"name":"KUBERNETES_SERVICE_HOST","value":"10.0.0.1"}]}}
+# stays:            {"cells":["hunter2"],"object":{"env":[{"name":"ANY","value":"hunter2"}]}}
+# stays:            {"object":{"args":["--password","hunter2","--token=hunter2"]}}
+# stays:            {"object":{"command":["sh","-c","login hunter2"],"exec":{"command":["check","hunter2"]}}}
+# stays:            {"object":{"command":["sh","-c"],"args":["login hunter2"]}}
+# stays:            {"object":{"data":{"Corefile":"  credentials me hunter2","password":"hunter2"}}}
+# stays:            {"object":{"data":{"a":"{\"token\": \"hunter2\"}"},"binaryData":{"b":"hunter2"}}}
+# stays:            {"object":{"a/last-applied-configuration":"{\"env\":[{\"name\":\"A\",\"value\":\"hunter2\"}]}"}}
+# stays:            {"object":{"metadata":{"annotations":{"note":"hunter2"}}}}
+kr_safe_objects() {
+  awk -v brief="${KR_SET_BRIEF:-}" "$KR_RULES"'
+    function swap(text, from, to,   out, at) {
+      while ((at = index(text, from))) { out = out substr(text, 1, at - 1) to; text = substr(text, at + length(from)) }
+      return out text
+    }
+    function of_file(text,   line, n, i, out, word) {
+      n = split(text, line, /\\n/); is_due = in_key = 0
+      for (i = 1; i <= n; i++) {
+        text = safe_line(line[i])
+        if (split(text, word, " ") > 1 && word[1] ~ /^[a-z_]+$/ && is_secret(word[1])) text = word[1] " blanked"
+        if (text ~ /^[ \t]*[A-Za-z0-9+\/]+=*$/ && length(text) > 40) text = "blanked"
+        out = out (i > 1 ? "\\n" : "") text
+      }
+      return out
+    }
+    function of_string(zone, key, name, text) {
+      if (key == "command" || key == "args") return brief ? "" : safe_word(text)
+      if (key == "value" && name != "") {
+        return text ~ /^[0-9]+\.[0-9]+\.[0-9.\/:]+$/ && !is_secret(name) ? text : safe_variable(name, text)
+      }
+      if (zone == "binaryData") return "blanked"
+      if (zone == "data") return is_secret(key) ? hidden(text) : of_file(text)
+      if (zone != "annotations" || key ~ /revision$|helm.sh/) return safe_setting(key, text)
+      return safe_setting(key, text) == text ? "" : "blanked"
+    }
+    # Strings are the even parts between quotes. Meanwhile, \001 is an escaped backslash and \002 an escaped quote.
+    function of_json(text,   part, n, i, out, key, name, zone, before) {
+      gsub(/\\\\/, "\001", text); gsub(/\\"/, "\002", text); n = split(text, part, "\""); out = part[1]
+      for (i = 2; i < n; i += 2) {
+        text = swap(part[i], "\002", "\"")
+        if (part[i - 1] ~ /[}]/) zone = name = ""
+        if (part[i + 1] ~ /^:/) {
+          before = key; key = text
+          if (key ~ /^(annotations|data|binaryData)$/ && part[i + 1] == ":{") zone = key
+          if (key != "args" || before != "command") { is_strict = before == "exec"; last_flag = "" }
+          at_program = key == "command"
+        } else if (key ~ /last-applied-configuration$/) {
+          sub(/\\n$/, "", text)
+          out = out (brief || text !~ /^[{]".*[}]$/ ? "null" : of_json(swap(text, "\001", "\\"))) part[i + 1]
+          continue
+        } else {
+          if (key == "name") name = text
+          if (key ~ /^(command|args)$/ && text ~ /^[^-].* /) last_flag = "-c" # a script
+          text = swap(of_string(zone, key, name, swap(text, "\\t", "\t")), "\t", "\\t")
+        }
+        out = out "\"" swap(swap(text, "\"", "\\\""), "\001", "\\\\") "\"" part[i + 1]
+      }
+      return out
+    }
+    BEGIN { in_file = 1 }
+    !/^[{]/ { print; next }
+    (at = index($0, "\"object\":{")) { print of_json("{" substr($0, at)); next }
+    { print "{}" }'
+}

@@ -1,0 +1,24 @@
+"""Changes a CNI file on trial."""
+
+from __future__ import annotations
+
+from collections.abc import Iterator
+from functools import partial
+
+from ..._diagnose.addons.roles import NETWORK
+from ...model import Step
+from ..step_report import Part
+from ..trial import on_trial
+from ..work import Work
+from .network_revert_plan import RevertArgs
+
+__all__ = ["apply"]
+
+
+def apply(work: Work, step: Step[RevertArgs]) -> Iterator[Part]:
+    """Correct the file or move it away, and restore it unless that helps."""
+
+    def run(*, back: bool) -> Iterator[Part]:
+        yield work.outcome(work.pipe("network_revert.sh", {**step.args, "back": back}, 60), step.title)
+
+    yield from on_trial(work, NETWORK.functions, partial(run, back=False), partial(run, back=True))

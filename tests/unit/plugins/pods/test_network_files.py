@@ -1,0 +1,98 @@
+"""Which CNI file is at fault, and pods that the cluster needs besides the network."""
+
+from __future__ import annotations
+
+import json
+from dataclasses import replace
+
+import pytest
+from builders.judged import judge
+from builders.pods import with_pods, without_sandbox
+
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._diagnose.addons.faults import network_fault
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._diagnose.addons.workloads import DAEMONSETS
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._diagnose.pods.network_files import removed_plugin
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._inspect.addons.addon_facts import AddonFacts
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._inspect.pods.pods import Pods, StartError, WaitingPod
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._inspect.records import FileFact
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._report.advice import advice_for
+
+
+def config(name="lab", subnet="10.244.3.0/24", **more):
+    plugin = {"type": "bridge", "bridge": "cni0", "ipam": {"type": "host-local", "subnet": subnet}, **more}
+    return json.dumps({"name": name, "plugins": [plugin]}, indent=1)
+
+
+RIGHT, FLANNEL = config(), '{"name": "cbr0", "plugins": [{"type": "flannel"}]}'
+FAILS, UNUSED = without_sandbox("never seen before"), Pods(is_listed=True, unused_network="/etc/cni/net.d/0.conflist")
+
+
+def looked(pods, texts, used=RIGHT, **needs):
+    subject = with_pods(pods)
+    now, (m1, *others, w1) = int(subject.now.timestamp()), subject.nodes
+    files = tuple(FileFact(f"/etc/cni/net.d/{n}.conflist", "ok", mtime=now, content=t) for n, t in enumerate(texts))
+    needs = {"network": m1.kubelet.needs.network or "lab", "network_config": files[0].path, **needs}
+    kubelet = replace(w1.kubelet, needs=replace(w1.kubelet.needs, **needs))
+    w1 = replace(
+        w1, kubelet=kubelet, addons=AddonFacts(cni_files=files, cni_used=used, bridges={"cni0": "10.244.3.1/24"})
+    )
+    peer = AddonFacts(cni_files=(FileFact("/1.conflist", "ok", content=config(subnet="10.244.0.0/24")),))
+    return w1, replace(subject, nodes=(replace(m1, addons=peer), *others, w1))
+
+
+@pytest.mark.parametrize(
+    ("pods", "texts", "used", "content"),
+    [
+        (UNUSED, [config(subnet="10.9.0.0/24")], "", RIGHT),
+        (UNUSED, [config("other", bridge="br9"), RIGHT], RIGHT, ""),
+        (FAILS, ["{", RIGHT], "", ""),
+        (FAILS, [config(type="brigde")], RIGHT, RIGHT),
+        (FAILS, [config(mtu=1)], "", RIGHT),
+        (UNUSED, [config(mtu=1400)], RIGHT, None),
+        (UNUSED, [FLANNEL, RIGHT], RIGHT, None),
+        (FAILS, [RIGHT, config("podman")], RIGHT, None),
+    ],
+)
+def test_the_first_file(pods, texts, used, content):
+    node, subject = looked(pods, texts, used)
+    fault = network_fault(node, subject)
+    assert (fault and fault.content) == content
+    roots = [(f.code, f.repair) for f in judge(subject)[0] if not f.cause]
+    assert (roots == [("network.config_wrong", "network_revert")]) == (content is not None)
+
+
+def test_a_plugin_is_only_gone_if_the_list_was_read_and_nothing_runs_it():
+    pods = without_sandbox("open /run/flannel/subnet.env: no such file or directory")
+    node, none = looked(pods, [FLANNEL])[0], AddonFacts(objects={DAEMONSETS: ()})
+    assert not removed_plugin(node, none).is_repairable
+    assert removed_plugin(looked(pods, [FLANNEL, RIGHT])[0], none).is_repairable
+    canal = {"metadata": {"name": "canal"}, "spec": {"template": {"spec": {"containers": [{"image": "flannel:1"}]}}}}
+    assert removed_plugin(node, AddonFacts(objects={DAEMONSETS: (canal,)})) is None
+    assert removed_plugin(node, AddonFacts()) is None
+    assert removed_plugin(replace(node, addons=replace(node.addons, cni_units=("flanneld.service",))), none) is None
+
+
+def test_programs_in_another_directory_than_that_of_the_runtime():
+    pods = without_sandbox('failed to find plugin "calico" in path [/usr/lib/cni]')
+    __, subject = looked(pods, [RIGHT], plugins=("calico",), programs=(("/opt/cni/bin", ("calico",)),))
+    first = judge(subject)[0][0]
+    assert (first.code, first.repair) == ("kubelet.network_plugin_missing", "")
+    assert advice_for(first, subject).command.endswith("ln -s /opt/cni/bin/calico /usr/lib/cni")
+
+
+@pytest.mark.parametrize(("network", "codes"), [("macvlan-conf", []), ("cbr0", ["kubelet.pods_stuck"])])
+def test_an_additional_network_is_the_pods_own(network, codes):
+    subject = with_pods(without_sandbox(f'error adding container to network "{network}": Link not found'))
+    assert [f.code for f in judge(subject)[0]] == codes
+
+
+def test_dead_storage_and_a_dead_balancer():
+    owners = ("DaemonSet/longhorn-csi-plugin", "DaemonSet/speaker", "ReplicaSet/calico-typha-5d", "ReplicaSet/web-5d")
+    waiting = [WaitingPod(f"n{n}/p", "CrashLoopBackOff", 900, owner) for n, owner in enumerate(owners)]
+    said = "driver name driver.longhorn.io not found in the list of registered CSI drivers"
+    pod, error = WaitingPod("a/db-0", "ContainerCreating", 900), StartError("a/db-0", "volume", said, 9, 300, 9)
+    found = judge(with_pods(Pods(is_listed=True, waiting=(*waiting, pod), errors=(error,))))[0]
+    assert [(f.severity, f.about) for f in found] == [
+        ("critical", "driver.longhorn.io"),
+        *(("warning", name) for name in ("n0/longhorn-csi-plugin", "n1/speaker", "n2/calico-typha")),
+    ]
