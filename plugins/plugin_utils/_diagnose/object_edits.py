@@ -46,7 +46,7 @@ class ObjectEdit:
     uid: str = ""
     # If given, the API server rejects the deletion of an object that has changed.
     resource_version: str = ""
-    # NAMESPACE/NAME of the Deployment or DaemonSet whose pods are replaced, because they read the object at their start.
+    # NAMESPACE/NAME of the Deployment or DaemonSet whose pods are replaced: they read the object at their start.
     restarts: str = ""
     # NAMESPACE/NAME of the Deployment or DaemonSet whose pods must be ready afterwards.
     awaits: str = ""

@@ -7,6 +7,10 @@ kr_pods() {
   read -r kr_up _ </proc/uptime
   kr_now=$((KR_BOOT + ${kr_up%.*}))
   kr_val pods_at "$kr_now"
+  # shellcheck disable=SC3013 # every shell of a node has -nt
+  if [ -d /var/lib/cni/results ] && [ "${kr_cni:-}" -nt /var/lib/cni/results ]; then
+    kr_val unused_network "$kr_cni"
+  fi
   kr_bound=$(kr_pods_bound)
   kr_text bound "$kr_bound"
   if kr_pods_kept_off; then kr_out tenants kr_pods_tenants; fi
@@ -105,6 +109,7 @@ kr_start_errors() {
   awk "$KR_RULES"'
     function cut(text, from) { return match(tolower(text), from) ? substr(text, 1, RSTART - 1) : text }
     function note(pod, step, text) {
+      if (pod == "") return
       gsub(/\\[nt]/, " ", text); gsub(/\\/, "", text); sub(/.*rpc error: code = [A-Za-z]+ desc = /, "", text)
       if (!(text in safe)) safe[text] = safe_line(cut(text, "stdindata")) # the kubelet repeats its errors
       text = safe[text]
@@ -115,14 +120,22 @@ kr_start_errors() {
         text = "pulling " substr(said[pod], RSTART, RLENGTH) ": " text
       steps[pod] = step; count[pod]++; last[pod] = $1; said[pod] = text
     }
-    function volume(text,   pod) {
-      if (!match(text, /podName:[0-9a-f-]+/)) return
+    function volume(text,   pod, driver) {
+      if (!match(text, /podName:[0-9a-f-]*/)) return
       pod = substr(text, RSTART + 8, RLENGTH - 8)
       if (text ~ /volumeName:kubernetes.io\/(projected|secret|configmap|downward-api|empty-dir)\//) {
         text = substr(text, index(text, "Error: ") + 7); sub(/ [(]UniqueName: .*[(]UID: [^)]*[)] /, "", text)
         note(pod, "volume", text)
       } else if (match(text, /you might need a \/sbin\/mount|executable file not found in [$]PATH/))
         note(pod, "volume", "mount failed: " substr(text, RSTART, RLENGTH))
+      else if (match(text, /driver name [A-Za-z0-9_.-]+ not found in the list of registered CSI drivers/)) {
+        driver = substr(text, RSTART, RLENGTH)
+        # The mount of a device names its pod only in the error.
+        if (pod == "" && match(text, /[(]UID: \\?"[0-9a-f-]+/)) {
+          pod = substr(text, RSTART, RLENGTH); sub(/.*"/, "", pod)
+        }
+        note(pod, "volume", driver)
+      }
     }
     function sync(text,   pod, part, why) {
       if (match(text, / pod="[a-z0-9.-]+\/[a-z0-9.-]+"/)) {
