@@ -20,6 +20,7 @@ __all__ = ["Crash", "crash_of", "in_arguments", "in_files"]
 
 _OF_A_SERVER = ("server_unreachable", "server_untrusted", "server_hangs_up", "waited_in_vain", "client_rejected")
 _QUOTED = re.compile(r"""(?<!\w)["']([^"'\s]{2,})["']|(\d+\.\d+\.\d+\.\d+(?:/\d+)?)""")
+_POD_NETWORK = re.compile(r'("Network": *"|clusterCIDR: *"?)([^"]+)')
 _KEY = re.compile(r'\s*"?([\w.-]*)')
 # Lines of its own that a Corefile may lose if it can only be replaced as a whole.
 _FEW = 3
@@ -33,8 +34,8 @@ class Crash:
     container: str
     said: str
     at: datetime | None
-    # False if the kubelet has already deleted the log of the run before.
-    is_read_twice: bool
+    # False during the first back-off, if the kubelet has already deleted the log of the run before.
+    is_lasting: bool
 
     @property
     def is_own(self) -> bool:
@@ -60,11 +61,12 @@ def crash_of(down: Down, facts: AddonFacts) -> Crash | None:
     """Return the error with which a container of the pod has ended twice, or None."""
     for status in _restarted(next(iter(facts.objects.get(down.path, ())), {})):
         if dig(status, "lastState", "terminated", "reason") == "OOMKilled":
-            return Crash(down, status["name"], "killed for lack of memory", None, is_read_twice=False)
+            return Crash(down, status["name"], "killed for lack of memory", None, is_lasting=False)
         words = down.node.addons.words if down.node.addons else ()
         ends = [_fatal(each.lines) for each in words if (each.pod, each.container) == (down.pod.name, status["name"])]
         if ends and ends[0].text and len({re.sub(r"\d+", "", each.text) for each in ends}) == 1:
-            return Crash(down, status["name"], ends[0].text, ends[0].at, len(ends) > 1)
+            is_first = "back-off 10s" in (dig(status, "state", "waiting", "message") or "")
+            return Crash(down, status["name"], ends[0].text, ends[0].at, len(ends) > 1 or not is_first)
     return None
 
 
@@ -136,9 +138,9 @@ def _as_usual(file: Mounted, at: int, crash: Crash, domain: str, network: str) -
     line = file.text.split("\n")[at]
     if file.key == "Corefile":
         return _usual_corefile(file.text, at, crash, corefile.usual(domain))
-    if _key(line) in ("Network", "clusterCIDR") and network:
-        own = network.partition(",")[0] if _key(line) == "Network" else network
-        return corefile.replaced(file.text, at, at + 1, re.sub(r'(: *"?)[^"]*', lambda m: m[1] + own, line, count=1))
+    if network and (found := _POD_NETWORK.search(line)) and found[2] in crash.said:
+        own = network.partition(",")[0] if "Network" in found[1] else network
+        return corefile.replaced(file.text, at, at + 1, line.replace(found[0], found[1] + own))
     is_optional = _key(line) not in ("apiVersion", "kind", "kubeconfig") and not line.rstrip().endswith(":")
     is_setting = "KubeProxyConfiguration" in file.text and is_optional
     # Another mode would leave the rules of the present one behind.

@@ -60,7 +60,7 @@ def _found(fault: Fault) -> Found:
         "critical" if fault.is_outage else "warning",
         f"{name} fails{f', so {effect}' if fault.is_outage or not fault.role.functions else ''}: {fault.text}",
         (*evidence, *((f"{crash.down.pod.name} on {crash.down.node.name}: {crash.said}",) if crash else ())),
-        settling=not cause and not (crash and crash.is_read_twice),
+        settling=not cause and not (crash and crash.is_lasting),
         code=fault.role.code,
         cause=f"{fault.role.code}@{fault.host}" if cause else "",
         about=fault.workload,

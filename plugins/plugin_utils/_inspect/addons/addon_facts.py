@@ -43,6 +43,8 @@ class AddonFacts:
     cni_files: tuple[FileFact, ...] = ()
     # The CNI configuration of the newest pod that is older than the first file.
     cni_used: str = ""
+    # NAMESPACE/NAME of the pods that have got their network since the first file was written.
+    cni_pods: tuple[str, ...] = ()
     # The systemd units that run a network plugin.
     cni_units: tuple[str, ...] = ()
     # The name of a bridge -> its first IPv4 address, with the prefix length.
@@ -63,15 +65,18 @@ def parse(section: Section | str) -> AddonFacts:
     if isinstance(section, str):
         return AddonFacts(unread=section)
     logs = ((_LOG.fullmatch(name), output.text) for name, output in section.outputs.items())
-    bridges = section.outputs["bridges"].text if "bridges" in section.outputs else ""
+    spaces, names = (
+        dict(re.findall(rf'(.+):"K8S_POD_{key}","(.+)"', section.text("cni_pods"))) for key in ("NAMESPACE", "NAME")
+    )
     return AddonFacts(
         words=tuple(LastWords(f"{log[1]}/{log[2]}", log[3], lines(text)) for log, text in logs if log),
         domain=section.value("domain"),
         pod_network=section.value("pod_network"),
         cni_files=tuple(map(section.file, section.all("cni_file"))),
         cni_used=section.bodies.get("used", ("", 0))[0],
+        cni_pods=tuple(sorted({f"{spaces[file]}/{name}" for file, name in names.items() if file in spaces})),
         cni_units=section.all("cni_unit"),
-        bridges=dict(reversed(re.findall(r"(\S+)\s+inet ([\d.]+/\d+)", bridges))),
+        bridges=dict(reversed(re.findall(r"(\S+)\s+inet ([\d.]+/\d+)", section.text("bridges")))),
     )
 
 
@@ -80,8 +85,7 @@ def with_objects(facts: AddonFacts, paths: Sequence[str], section: Section | str
     if isinstance(section, str):
         return replace(facts, unread=section)
     objects, unread = dict(facts.objects), facts.unread
-    text = section.outputs["objects"].text if "objects" in section.outputs else ""
-    for path, listed in zip(paths, read_lists(text, len(paths)), strict=False):
+    for path, listed in zip(paths, read_lists(section.text("objects"), len(paths)), strict=False):
         if listed.code not in (200, 404):
             unread = f"{path}: {listed.why}"
             continue

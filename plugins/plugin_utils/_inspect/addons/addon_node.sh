@@ -17,7 +17,8 @@ kr_section_addon_node() {
 kr_addon_words() { kr_limit 3 tail -n 2000 "$1" | tr -d '\000' | kr_last_words; }
 
 # kr_cni_files: report the CNI files in the runtime's order, the addresses of bridges, the units of network plugins, and
-# the configuration with which the last pod before the first file's change got its network. libcni keeps that one.
+# the configuration with which the last pod before the first file's change got its network. libcni keeps that one,
+# and the names of the pods that came later.
 kr_cni_files() {
   kr_pick "$KUBELET_TEXT" cni-conf-dir /etc/cni/net.d
   kr_first=
@@ -38,8 +39,11 @@ kr_cni_files() {
     # shellcheck disable=SC3013 # every shell of a node has -nt
     if [ -s "$kr_f" ] && [ "$kr_first" -nt "$kr_f" ] && { [ -z "$kr_used" ] || [ "$kr_f" -nt "$kr_used" ]; }; then
       kr_used=$kr_f
+    elif [ -n "$kr_first" ] && [ "$kr_f" -nt "$kr_first" ]; then
+      set -- "$@" "$kr_f"
     fi
   done
+  [ $# = 0 ] || kr_out cni_pods grep -HoE '"K8S_POD_NAME(SPACE)?","[a-z0-9.-]+"' "$@"
   [ -z "$kr_used" ] || sed -n 's/.*"config":"\([^"]*\)".*/\1/p' "$kr_used" | base64 -d |
     awk -v edge="$KR_EDGE" -v path=used -v mode=json "$KR_GUARD"
 }

@@ -5,7 +5,6 @@ from __future__ import annotations
 from collections.abc import Iterator
 from functools import partial
 
-from ..._diagnose.addons.roles import NETWORK
 from ...model import Step
 from ..step_report import Part
 from ..trial import on_trial
@@ -21,4 +20,4 @@ def apply(work: Work, step: Step[RevertArgs]) -> Iterator[Part]:
     def run(*, back: bool) -> Iterator[Part]:
         yield work.outcome(work.pipe("network_revert.sh", {**step.args, "back": back}, 60), step.title)
 
-    yield from on_trial(work, NETWORK.functions, partial(run, back=False), partial(run, back=True))
+    yield from on_trial(work, ("start_pod", "pod_address"), partial(run, back=False), partial(run, back=True))
