@@ -81,7 +81,8 @@ def _fails(node: Node, cluster: Cluster) -> bool:
     needs, canary = node.kubelet.needs, cluster.pod_canaries.get(node.name)
     is_unusable = bool(needs.network_config) and (not needs.network or bool(needs.missing_plugins))
     is_cut_off = node.name in _cut_off(cluster) and bool(
- node.addons.cni_pods if node.addons else not needs.pods.unused_network)
+        node.addons.cni_pods if node.addons else not needs.pods.unused_network
+    )
     return bool(needs.stuck or is_unusable or is_cut_off or (canary and canary.not_started))
 
 

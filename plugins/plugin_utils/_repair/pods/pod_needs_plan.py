@@ -80,8 +80,8 @@ def _plan_images(node: Node, cluster: Cluster, findings: tuple[Finding, ...]) ->
 
 
 def _is_wanted(finding: Finding, node: Node, cluster: Cluster) -> bool:
-    """Return False if copying the image would continue an unfinished upgrade, which is the operator's decision."""
-    return not not_started(node, cluster)
+    """Return False if copying the image would continue an unfinished upgrade, or if an edit names a wrong image."""
+    return not not_started(node, cluster) and not finding.cause.startswith("addon.")
 
 
 def _effect_images(node: Node, args: ImageCopyArgs) -> Node:
