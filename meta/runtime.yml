@@ -76,6 +76,7 @@ plugin_routing:
     network_config: {redirect: kuberevive.cluster.step}
     network_plugin: {redirect: kuberevive.cluster.step}
     network_pod: {redirect: kuberevive.cluster.step}
+    network_revert: {redirect: kuberevive.cluster.step}
     node_delete: {redirect: kuberevive.cluster.step}
     node_rebuild: {redirect: kuberevive.cluster.step}
     node_register: {redirect: kuberevive.cluster.step}
