@@ -30,7 +30,14 @@ LIMITS: dict[str, int] = {
     "controllers": 18,
 }
 # Time limits for the second look, which only a node with a problem and its peers get (second_look.py).
-SECOND: dict[str, int] = {"changes": 25, "stored": 30, "clients": 25}
+SECOND: dict[str, int] = {
+    "changes": 25,
+    "stored": 30,
+    "clients": 25,
+    "addon_node": 20,
+    "addon_objects": 30,
+    "packets": 40,
+}
 # Time limit for finding the node's paths, which comes first. If that times out, the probe reports no section.
 DISCOVERY = 15
 
