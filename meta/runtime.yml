@@ -26,6 +26,7 @@ plugin_routing:
     certs_renew: {redirect: kuberevive.cluster.step}
     component_restart: {redirect: kuberevive.cluster.step}
     config_revert: {redirect: kuberevive.cluster.step}
+    connection_setting: {redirect: kuberevive.cluster.step}
     container_remove: {redirect: kuberevive.cluster.step}
     controller_backoff_reset: {redirect: kuberevive.cluster.step}
     controller_restart: {redirect: kuberevive.cluster.step}
@@ -82,6 +83,7 @@ plugin_routing:
     node_register: {redirect: kuberevive.cluster.step}
     object_change: {redirect: kuberevive.cluster.step}
     pod_addresses: {redirect: kuberevive.cluster.step}
+    pod_resolver: {redirect: kuberevive.cluster.step}
     pod_tokens: {redirect: kuberevive.cluster.step}
     proxy_server: {redirect: kuberevive.cluster.step}
     rbac_autoupdate: {redirect: kuberevive.cluster.step}

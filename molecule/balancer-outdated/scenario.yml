@@ -1,28 +1,22 @@
+---
 says: >-
-  The worker's own load balancer lists only a master that is gone. Its kubelet.conf is suspected and changed with consent;
-  that does not help, and is taken back. On the master, kube-vip's mount has made super-admin.conf a directory, which stays empty.
+  The worker's own load balancer lists only a master that is gone. That line is named and rewritten with consent, and
+  kubelet.conf stays as it is.
 profile: v1.31
 topology: "1+1"
 layout: kubespray
 breaks:
-  - {fault: pki.kubeconfig_is_directory}
   - {fault: host.balancer_outdated}
 settle: 70
-allow: [config.revert]
+allow: [config.connection, config.revert]
 finds:
-  node.not_ready: [w1]
-  pki.kubeconfig_is_directory: [m1]
+  network.balancer_outdated: [w1]
 evidence:
-  pki.kubeconfig_is_directory: admin.conf instead
-follows: ["addon.*"]
+  network.balancer_outdated: "/etc/nginx/nginx.conf:11: "
+follows: ["node.*", "addon.*"]
 steps:
-  config_revert: [w1]
-fails:
-  config_revert: [w1]
-shows: ["did not help against", "kube-vip mounts it"]
-ends: refused
-undo: false # no change is left
+  connection_setting: [w1]
 prove:
-  - {at: w1, sh: "grep -q 'server: https://localhost:' /etc/kubernetes/kubelet.conf && systemctl is-active kubelet"}
-  - {at: m1, sh: "find /etc/kubernetes/super-admin.conf -maxdepth 0 -type d -empty | grep ."}
-everyday: false # only in make test-all: nothing is repaired
+  - {at: w1, sh: "grep -q 'server: https://localhost:' /etc/kubernetes/kubelet.conf"}
+  - {at: w1, sh: "grep -q 'server m1 ' /etc/nginx/nginx.conf && ! grep 'server m0' /etc/nginx/nginx.conf"}
+everyday: false # only in make test-all: unit tests follow the same path

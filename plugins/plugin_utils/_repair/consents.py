@@ -47,6 +47,10 @@ CONSENTS: dict[str, str] = {
         "etcd its data unless a node has newer data. All later changes are lost, and pods that were created since are "
         "stopped"
     ),
+    "config.connection": (
+        "change the shown lines, at which a connection fails, and restart the program that reads them. The file is "
+        "backed up, and restored if the connection still fails"
+    ),
     "config.revert": (
         "change or replace a manifest, a unit or a configuration file that was edited by hand, and restart its "
         "component. What the edit was meant to do may be lost; the file is backed up"
@@ -117,6 +121,10 @@ CONSENTS: dict[str, str] = {
     "host.addresses_move": (
         "the same as `host.address_move` for all nodes that have lost their address, each to the one that its finding "
         "names"
+    ),
+    "network.pod_resolver_outdated": (
+        "replace the listed pods, which cannot resolve names, one by one and within their disruption budgets. A "
+        "workload with one replica is down meanwhile"
     ),
     "node.gone=HOST": (
         "delete the Node object of a node that `host.gone=HOST` names, so that its pods are started elsewhere and its "

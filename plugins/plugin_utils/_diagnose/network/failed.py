@@ -130,10 +130,13 @@ def _of_controllers(cluster: Cluster, node: Node) -> Iterator[Connection]:
     """Yield the connection of each running controller whose newest log lines say that it reaches no API server."""
     if node.controllers is None or node.apiserver is None or not (is_serving(node, cluster) and _has_served(cluster)):
         return
+    beats = heartbeats(cluster)
     for each in node.controllers.controllers:
+        has_leader = beats is not None and (pulse := beats.component(each.name)) is not None and pulse.fresh
         if each.started and node.apiserver.now - each.log_written < _RETRY:
             for line in (line for line in each.log_tail[-5:] if "/api" in line):
-                if error := _NOT_REACHED.search(line):
+                # While a leader works, a timeout is usually left from the last restart of the API server.
+                if (error := _NOT_REACHED.search(line)) and (error[1] == "proxyconnect" or not has_leader):
                     yield from _to_url(cluster, node, each.name, "apiserver", line, error[0])
 
 
@@ -153,10 +156,12 @@ def _to_etcd(cluster: Cluster, node: Node) -> Iterator[Connection]:
 def _of_apiserver(cluster: Cluster, node: Node) -> Iterator[Connection]:
     """Yield the connections to kubelets, and to needed webhooks with a ready pod, that an API server logs as failed."""
     api = node.apiserver
-    if api is None or api.now - api.log_written > 2 * _RETRY:
+    if api is None:
         return
+    lines = [*api.log_tail] if api.now - api.log_written < 2 * _RETRY else []
+    lines += [each.log for each in cluster.asked.values() if is_serving(node, cluster)]
     needed = [each.name for each in hooks(cluster) if each.closed and each.ready]
-    for line, error in ((line, found[0]) for line in api.log_tail if (found := _NOT_REACHED.search(line))):
+    for line, error in ((line, found[0]) for line in lines if (found := _NOT_REACHED.search(line))):
         if "calling webhook" in line and any(name in line for name in needed):
             yield from _to_url(cluster, node, "kube-apiserver", "webhook", line, error)
         elif ":10250/" in line and error.startswith("proxyconnect"):  # kubelets_tried has the other failures

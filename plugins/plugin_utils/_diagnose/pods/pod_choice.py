@@ -9,7 +9,16 @@ from dataclasses import dataclass, field
 from ..._inspect.pods.listed_pods import ListedPod
 from ..node_gates import briefly
 
-__all__ = ["REPLACE_PODS", "Choice", "Scope", "by_workload", "choose", "is_network_plugin", "is_of_workload", "obstacle"]
+__all__ = [
+    "REPLACE_PODS",
+    "Choice",
+    "Scope",
+    "by_workload",
+    "choose",
+    "is_network_plugin",
+    "is_of_workload",
+    "obstacle",
+]
 
 REPLACE_PODS = "addon.replace_pods"
 _OF_STORAGE = re.compile(r"/plugins_registry(/|$)|/kubelet/plugins(/|$)|^/dev(/fuse|/)?$")
@@ -32,6 +41,8 @@ class Scope:
     before: int = 0
     # The consent was given without a list, so it only covers kube-proxy and CoreDNS, which its text names.
     only_addons: bool = False
+    # For what="named": NAMESPACE/NAME of each pod.
+    names: Sequence[str] = ()
 
 
 @dataclass
@@ -116,6 +127,8 @@ def _is_in(pod: ListedPod, scope: Scope) -> bool:
         return False
     if scope.what == "given":
         return True
+    if scope.what == "named":
+        return f"{pod.namespace}/{pod.name}" in scope.names
     if scope.what == "network":
         return pod.node == scope.node and is_network_plugin(pod)
     # The default account has no rights, so a pod with that account hardly uses the API.

@@ -3,8 +3,9 @@
 from __future__ import annotations
 
 import hashlib
-from collections.abc import Iterator, Mapping, Sequence
+from collections.abc import Callable, Iterator, Mapping, Sequence
 from dataclasses import replace
+from functools import partial
 from typing import Any
 
 from ..._diagnose.edits.named import named_in
@@ -19,7 +20,7 @@ from ..work import StepRefused, Work
 from .config_revert_plan import ComponentRevert, RevertArgs, RevertWay
 from .line_changes import NotApplicable, applied
 
-__all__ = ["apply"]
+__all__ = ["apply", "change_files"]
 
 _SCRIPTS = "api.sh kubelet_lib.sh runtime_lib.sh config_revert.sh"
 # Path -> text, or None if there is no such file.
@@ -29,12 +30,17 @@ _Texts = Mapping[str, str | None]
 def apply(work: Work, step: Step[RevertArgs]) -> Iterator[Part]:
     """Take back the edits of one component after the other."""
     for each in step.args["components"]:
-        texts = {path: _as_inspected(work, path, checksum) for path, checksum in each["sums"].items()}
-        yield _try_reverts(work, step.title, each, texts)
+        yield change_files(work, step.title, each, partial(_findings_left, work, each["suspected"]))
 
 
-def _try_reverts(work: Work, title: str, of: ComponentRevert, texts: dict[str, str]) -> Part:
-    """Apply the first way that helps. If the component worked before, its start proves nothing: the findings decide."""
+def _findings_left(work: Work, suspected: Mapping[str, str]) -> str:
+    """Name the suspected findings if they stay. If the component worked before, its start proves nothing."""
+    return "" if not suspected or has_helped(work, suspected) else " and ".join(suspected)
+
+
+def change_files(work: Work, title: str, of: ComponentRevert, problem_left: Callable[[], str]) -> Part:
+    """Apply the first way after which problem_left returns "". Take the other ways back."""
+    texts = {path: _as_inspected(work, path, checksum) for path, checksum in of["sums"].items()}
     ways, lines = _possible(work, of["ways"], texts), list[str]()
     while True:
         answer = work.pipe(_SCRIPTS, _args(of, texts, ways))
@@ -43,9 +49,9 @@ def _try_reverts(work: Work, title: str, of: ComponentRevert, texts: dict[str, s
             return part
         (way, new), *ways = ways[int(answer.values["way"]) - 1 :]
         part = replace(part, diff=tuple(way["diff"]))
-        if not of["suspected"] or has_helped(work, of["suspected"]):
+        if not (problem := problem_left()):
             return part
-        why = f"that did not help against {' and '.join(of['suspected'])}"
+        why = f"that did not help against {problem}"
         back = work.pipe(_SCRIPTS, _args(of, new, [({**way, "title": "take the change back", "port": ""}, texts)]))
         if "way" not in back.values:
             return replace(part, failed=f"{title}: {why}, and could not be taken back: {back.why}")

@@ -25,7 +25,7 @@ from .config_ways import ConfigProblem, RevertCandidate, revert_candidates
 from .hand_written import CONSENT, is_torn
 from .line_changes import Hunk, hunks, shown
 
-__all__ = ["ComponentRevert", "RevertArgs", "RevertWay"]
+__all__ = ["ComponentRevert", "OnNode", "RevertArgs", "RevertWay", "check_start", "on_node"]
 
 _API = "kube-apiserver"
 _GENERATED = "kubelet.manifest_generated"  # a consent
@@ -69,7 +69,7 @@ class RevertWay(TypedDict):
     diff: list[str]
 
 
-class _OnNode(TypedDict):
+class OnNode(TypedDict):
     component: str
 
 
@@ -79,7 +79,7 @@ class ComponentRevert(TypedDict):
     suspected: dict[str, str]
     etcd_manifest: str
     etcd_wal: str
-    node: _OnNode
+    node: OnNode
 
 
 class RevertArgs(Conditions):
@@ -171,7 +171,7 @@ def _plan(node: Node, cluster: Cluster, findings: tuple[Finding, ...]) -> Planne
     components = [each for each in COMPONENTS if each in named]
     phase = _PHASES.get(components[0], "controllers")
     due = [each for each in components if _PHASES.get(each, "controllers") == phase]
-    waits_for = " ".join(filter(None, (_check_start(node, cluster, each) for each in due)))
+    waits_for = " ".join(filter(None, (check_start(node, cluster, each) for each in due)))
     if CONSENT not in cluster.allow:
         diff = tuple(line for each in components for line in _diff(cluster, node, each))
         raise Refuse(f"this would {_title(cluster, node, components)}", CONSENT, diff=diff)
@@ -209,7 +209,7 @@ def _shown(trouble: ConfigProblem, way: RevertCandidate) -> list[str]:
     return [line for path, each in _hunks(trouble, way).items() for line in shown(path, each)]
 
 
-def _check_start(node: Node, cluster: Cluster, component: str) -> str:
+def check_start(node: Node, cluster: Cluster, component: str) -> str:
     """Refuse if the component must not or cannot be started. Return the hosts whose etcd must be held first."""
     runtime, kubelet = node.runtime, node.kubelet
     if runtime is None or kubelet is None or (node.is_master and node.etcd is None):
@@ -235,10 +235,10 @@ def _check_start(node: Node, cluster: Cluster, component: str) -> str:
     return unheld_of_kubelet(node, cluster) if component == "kubelet" else ""
 
 
-def _args(node: Node, cluster: Cluster, component: str, findings: tuple[Finding, ...]) -> ComponentRevert:
-    trouble, ways = _trouble(cluster, node.name, component), _ways(cluster, node.name, component)
+def on_node(node: Node, cluster: Cluster, component: str) -> OnNode:
+    """Return the arguments with which config_revert.sh restarts and watches the component."""
     unit = unit_of(node, component)
-    runtime, etcd = node.runtime, node.etcd if component == "etcd" else None
+    runtime = node.runtime
     sh = {
         **asking_args(node),
         **kubelet_reset_args(node, cluster),
@@ -248,6 +248,12 @@ def _args(node: Node, cluster: Cluster, component: str, findings: tuple[Finding,
         "socket": runtime.socket if runtime and not runtime.shim else "",
         "healthz": node.kubelet.healthz_at if node.kubelet else "",
     }
+    return with_sh(OnNode(component=component), sh)
+
+
+def _args(node: Node, cluster: Cluster, component: str, findings: tuple[Finding, ...]) -> ComponentRevert:
+    trouble, ways = _trouble(cluster, node.name, component), _ways(cluster, node.name, component)
+    etcd = node.etcd if component == "etcd" else None
     return {
         "sums": {path: trouble.files[path].sha256 for way in ways for path in way.texts},
         "ways": [
@@ -262,7 +268,7 @@ def _args(node: Node, cluster: Cluster, component: str, findings: tuple[Finding,
         ],
         "etcd_manifest": etcd.manifest.path if etcd and etcd.manifest else "",
         "etcd_wal": etcd.wal_dir if etcd else "",
-        "node": with_sh(_OnNode(component=component), sh),
+        "node": on_node(node, cluster, component),
         "suspected": _suspected(node, cluster, component, findings),
     }
 

@@ -17,7 +17,7 @@ from ..lists import need_lists
 from ..rbac.rbac_plan import admin_args
 from ..registry import Case, Conditions, Planned, Refuse, StepKind, Undoing
 
-__all__ = ["NetworkConfigArgs", "NetworkPodArgs", "ReplaceArgs", "ScopeArgs"]
+__all__ = ["NetworkConfigArgs", "NetworkPodArgs", "ReplaceArgs", "ScopeArgs", "able_to_replace"]
 
 _CONSENT = "network.delete_pod"
 # The kubelet's errors about stuck pods that a new pod of the network plugin corrects.
@@ -31,6 +31,7 @@ class ScopeArgs(TypedDict):
     node: NotRequired[str]
     before: NotRequired[int]
     only_addons: NotRequired[bool]
+    names: NotRequired[list[str]]
 
 
 class ReplaceArgs(Conditions):
@@ -55,8 +56,8 @@ class NetworkPodArgs(ReplaceArgs):
     master: str
 
 
-def _plan_pod(node: Node, cluster: Cluster, findings: tuple[Finding, ...]) -> Planned[NetworkPodArgs]:
-    """Plan to replace the pod of the network plugin. Refuse unless a new pod can be created."""
+def able_to_replace(node: Node, cluster: Cluster) -> tuple[Node, str]:
+    """Return a working master and the name of the Node. Refuse unless a new pod can be created there."""
     beats = heartbeats(cluster)
     own = beats.node(node) if beats is not None else None
     if beats is None or own is None or not own.fresh or not serving(cluster):
@@ -72,7 +73,13 @@ def _plan_pod(node: Node, cluster: Cluster, findings: tuple[Finding, ...]) -> Pl
     master = serving(cluster)[0]
     if lacks_proxy(master, cluster):
         raise Refuse("kube-proxy does not work, so a new pod may not reach the API server: repair that first")
-    pods: ScopeArgs = {"what": "network", "node": own.lease.name}
+    return master, own.lease.name
+
+
+def _plan_pod(node: Node, cluster: Cluster, findings: tuple[Finding, ...]) -> Planned[NetworkPodArgs]:
+    """Plan to replace the pod of the network plugin."""
+    master, name = able_to_replace(node, cluster)
+    pods: ScopeArgs = {"what": "network", "node": name}
     args: NetworkPodArgs = {"master": master.name, "replaces": pods, "working": "yes"}
     sh = admin_args(master)
     return Planned(

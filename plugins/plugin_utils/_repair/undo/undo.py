@@ -32,6 +32,7 @@ _STARTED = re.compile(r"start(?:ed)? (\S+?)(?:\.service)?")
 _OPPOSITE = {
     **{"enable": "disable", "disable": "enable", "mask": "unmask", "unmask": "mask"},
     **{"modprobe": "rmmod", "rmmod": "modprobe", "swapoff": "swapon", "try-restart": "try-restart"},
+    "restart-in-pod": "restart-in-pod",
 }
 _OUTLOOK = {
     "always": "can be undone",

@@ -1,0 +1,18 @@
+"""Replace the pods that keep an earlier resolver, through the API server of a control plane node."""
+
+from __future__ import annotations
+
+from collections.abc import Iterator
+
+from ...model import Step
+from ..pods.pod_network_plan import NetworkPodArgs
+from ..pods.pod_replacement import Replacer
+from ..step_report import Part
+from ..work import Work
+
+__all__ = ["apply"]
+
+
+def apply(work: Work, step: Step[NetworkPodArgs]) -> Iterator[Part]:
+    """Replace the pods that the step names."""
+    yield from Replacer(work, step.args, step.args["master"]).replace_all()
