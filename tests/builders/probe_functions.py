@@ -47,7 +47,7 @@ def probe_output(shell: list[str], script: str, *path: Path, root: Path | None =
 
 def second_look(home: Path) -> str:
     """The functions that only the second look has, to put before a script. It finds our backups below home/vault."""
-    names = ("changes", "stored", "balancers", "clients")
+    names = ("changes", "stored", "addon_node", "addon_objects", "balancers", "clients")
     text = "".join(f"{read_script(script_path(f'{name}.sh'))}\n" for name in names)
     return confined(text, home)
 

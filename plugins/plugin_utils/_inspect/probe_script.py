@@ -33,6 +33,8 @@ LIMITS: dict[str, int] = {
 SECOND: dict[str, int] = {
     "changes": 25,
     "stored": 30,
+    "addon_node": 20,
+    "addon_objects": 30,
     "clients": 25,
     "addon_node": 20,
     "addon_objects": 30,

@@ -47,7 +47,7 @@ def _faults(node: Node, cluster: Cluster) -> Iterator[Verdict]:
 
     Repair: `object_change`, with consent.
     """
-    own = [_found(each) for each in faults(cluster) if each.host == node.name]
+    own: list[Verdict] = [_found(each) for each in faults(cluster) if each.host == node.name]
     unread = node.addons.unread if node.addons else ""
     yield from own or [CouldNotTell(f"the add-ons could not be read: {unread}") if unread else Ok()]
 

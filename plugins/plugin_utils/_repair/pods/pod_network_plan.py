@@ -2,13 +2,13 @@
 
 from __future__ import annotations
 
-import re
 from typing import NotRequired, TypedDict
 
 from ..._diagnose.addons.addons import lacks_proxy
 from ..._diagnose.apiserver.webhooks import unanswered, why_unknown
 from ..._diagnose.apiserver.working_apiservers import serving
 from ..._diagnose.controllers.leases import heartbeats, unelected
+from ..._diagnose.edits.failure_rules import first_named
 from ..._diagnose.pods.pod_needs import REFERENCE_PLUGINS, has_network_pods
 from ..._inspect.kubelet.kubelet import KubeletFacts
 from ...model import Cluster, Finding, Node, facts_of
@@ -20,8 +20,8 @@ from ..registry import Case, Conditions, Planned, Refuse, StepKind, Undoing
 __all__ = ["NetworkConfigArgs", "NetworkPodArgs", "ReplaceArgs", "ScopeArgs", "able_to_replace"]
 
 _CONSENT = "network.delete_pod"
-# The kubelet's errors about stuck pods that a new pod of the network plugin corrects.
-_OF_ITS_POD = re.compile("flannel/subnet.env|ClusterInformation|Cilium")
+# The rows of failure_rules.yml that a new pod of the network plugin corrects.
+_OF_ITS_POD = ("pod_node_flannel", "pod_node_calico", "pod_node_cilium")
 
 
 class ScopeArgs(TypedDict):
@@ -41,9 +41,12 @@ class ReplaceArgs(Conditions):
 def _needs_pod(finding: Finding, node: Node, cluster: Cluster) -> bool:
     """Return whether a new pod of the network plugin would resolve the finding."""
     needs = facts_of(node, KubeletFacts).needs
+    if finding.about or finding.cause.startswith("network."):  # the cause is a directory or a file of the node
+        return False
     if finding.code == "kubelet.pods_stuck":
         has_other_cause = finding.cause not in ("", f"node.essential_pod_down@{node.name}")
-        return not has_other_cause and any(map(_OF_ITS_POD.search, needs.stuck))
+        rules = filter(None, (first_named(each, "pod_node_") for each in needs.stuck))
+        return not has_other_cause and any(rule.name in _OF_ITS_POD for rule in rules)
     if finding.code == "kubelet.network_differs":  # a foreign file that comes first would still be used
         theirs = (n.kubelet.needs.network_config for n in cluster.nodes if n.kubelet and n.kubelet.needs.network)
         return has_network_pods(cluster) and min(theirs) < needs.network_config
@@ -120,6 +123,11 @@ class NetworkConfigArgs(TypedDict):
     may_replace: bool
 
 
+def _is_lost(finding: Finding, node: Node, cluster: Cluster) -> bool:
+    """Return whether the file must be reconstructed: no pod writes it, and network_revert has no version of it."""
+    return not has_network_pods(cluster) and not finding.cause.startswith("network.")
+
+
 def _plan_config(node: Node, cluster: Cluster, findings: tuple[Finding, ...]) -> Planned[NetworkConfigArgs]:
     theirs = {n.name: n.kubelet.needs for n in cluster.nodes if n.kubelet is not None and n.kubelet.needs.network}
     files = {(each.network_config, each.network) for each in theirs.values()}
@@ -154,9 +162,7 @@ StepKind[NetworkConfigArgs](
     "controllers",
     35,
     _plan_config,
-    answers=(
-        Case("kubelet.network_config_missing", when=lambda finding, node, cluster: not has_network_pods(cluster)),
-    ),
+    answers=(Case("kubelet.network_config_missing", when=_is_lost),),
     undo=Undoing("if_named", "new pods would get no network"),
     doc="""Reconstruct the configuration of the network plugin from other nodes.
 
