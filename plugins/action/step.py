@@ -7,7 +7,7 @@ import importlib
 from collections.abc import Iterator
 from contextlib import suppress
 from datetime import datetime
-from typing import Any
+from typing import Any, cast
 
 from ansible.errors import AnsibleError
 from ansible.plugins.action import ActionBase
@@ -74,7 +74,7 @@ class ActionModule(StepBase):
 
     def _check_relied_on(self, step: Step) -> None:
         """Refuse the step unless its `relies_on` steps have succeeded: a component could not restart without them."""
-        if not (kinds := step.args.get("relies_on")):
+        if not (kinds := cast(registry.Conditions, step.args).get("relies_on")):
             return
         since = datetime.fromisoformat(step.seen_at) if step.seen_at else None
         # A step that has failed may have stopped the kubelet already.

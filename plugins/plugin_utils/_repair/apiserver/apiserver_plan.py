@@ -2,7 +2,6 @@
 
 from __future__ import annotations
 
-from collections.abc import Mapping
 from dataclasses import replace
 from ipaddress import ip_address
 from typing import Any
@@ -204,7 +203,7 @@ def _waited(finding: Finding, node: Node, cluster: Cluster) -> bool:
     return not finding.settling
 
 
-def _restarted(node: Node, args: Mapping[str, Any]) -> Node:
+def _restarted(node: Node, args: object) -> Node:
     """Predict the node's facts after the restart: kube-apiserver uses the certificate and keys on disk."""
     if node.pki is None:
         return node
@@ -235,7 +234,7 @@ def _plan_reset(node: Node, cluster: Cluster, findings: tuple[Finding, ...]) -> 
     )
 
 
-def _reset(node: Node, args: Mapping[str, Any]) -> Node:
+def _reset(node: Node, args: object) -> Node:
     """Predict the node's facts after the kubelet's restart: no container is in back-off."""
     api, controllers = node.apiserver, node.controllers
     if api is not None:

@@ -3,7 +3,6 @@
 from __future__ import annotations
 
 import re
-from collections.abc import Mapping
 from dataclasses import dataclass, field, replace
 from typing import Any, TypedDict
 
@@ -145,7 +144,7 @@ def _args(node: Node, cluster: Cluster, api: ApiserverFacts, manifest: FileFact,
     }
 
 
-def _effect(node: Node, args: Mapping[str, Any]) -> Node:
+def _effect(node: Node, args: object) -> Node:
     api = node.apiserver
     return node if api is None else replace(node, apiserver=replace(api, probes=(), open_paths=None))
 

@@ -17,7 +17,7 @@ from ..edits.hand_written import CONSENT
 from ..etcd.etcd_args import PeerArgs, peer_args
 from ..registry import Case, Planned, Refuse, Restarts, StepKind, Undoing, critical, with_sh
 
-__all__ = ["PutArgs", "SyncArgs"]
+__all__ = ["PutArgs", "RewriteArgs", "SyncArgs"]
 
 
 class PutArgs(TypedDict):

@@ -10,7 +10,7 @@ from __future__ import annotations
 import base64
 import json
 import time
-from collections.abc import Iterator
+from collections.abc import Iterator, Mapping, Sequence
 from dataclasses import replace
 from typing import Any
 
@@ -27,6 +27,7 @@ from ..step_report import Part
 from ..transfer.keyring import KeyringError
 from ..work import StepRefused, Work
 from .encryption_client import EncryptionClient, NotRead
+from .encryption_plan import PutArgs, RewriteArgs
 
 __all__ = ["apply"]
 
@@ -34,7 +35,7 @@ _BATCH = 200  # records that are rewritten between two lines of progress
 _PATIENCE = 1800  # seconds that such a batch may take
 
 
-def apply(work: Work, step: Step) -> Iterator[Part]:
+def apply(work: Work, step: Step[RewriteArgs]) -> Iterator[Part]:
     """Save a snapshot and re-encrypt the records. Hide the text of unknown exceptions, which could contain a key."""
     yield snapshot(work, step.args)
     try:
@@ -50,11 +51,11 @@ def apply(work: Work, step: Step) -> Iterator[Part]:
 class _Rewrite(EncryptionClient):
     """The state that the parts share."""
 
-    def __init__(self, work: Work, step: Step) -> None:
+    def __init__(self, work: Work, step: Step[RewriteArgs]) -> None:
         super().__init__(work)
         self.title = step.title
         self.args = step.args
-        self.places: list[dict[str, Any]] = list(step.args["masters"])
+        self.places = step.args["masters"]
         self.base: Candidate | None = None
         self.keep: making.WriteKey = ("", "", "")
         self.everywhere = False  # all masters already encrypt new records with it
@@ -163,7 +164,7 @@ class _Rewrite(EncryptionClient):
             return Part(failed=f"{len(failed)} records could not be rewritten: {'; '.join(failed[:5])}")
         return did(bool(done), *([f"rewrote {done} records through kube-apiserver"] if done else []))
 
-    def _put(self, place: dict[str, Any], what: str, content: bytes) -> Part:
+    def _put(self, place: PutArgs, what: str, content: bytes) -> Part:
         """Write a configuration on one master and restart its API server. Prefix the report's lines with the host."""
         done = self.put(place, what, content, self.title)
         lines = [*done.lines, *([f"the old file is in {done.backup}"] if done.backup else [])]
@@ -175,7 +176,7 @@ def _batches(todo: list[tuple[str, str]]) -> Iterator[list[tuple[str, str]]]:
         yield todo[start : start + _BATCH]
 
 
-def _of_api(places: dict[str, list[str]], resource: str, name: str) -> str:
+def _of_api(places: Mapping[str, Sequence[str]], resource: str, name: str) -> str:
     """Convert a key in etcd to "RESOURCE NAMESPACE NAME"."""
     prefix = next(p for p in places[resource] if name.startswith(p))
     space, slash, own = name[len(prefix) :].rpartition("/")

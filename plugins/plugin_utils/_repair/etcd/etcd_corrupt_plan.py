@@ -2,9 +2,7 @@
 
 from __future__ import annotations
 
-from collections.abc import Mapping
 from dataclasses import replace
-from typing import Any
 
 from ..._diagnose.etcd.etcd_corruption import agreement, by_cluster
 from ..._diagnose.etcd.etcd_membership import LOST, condition
@@ -73,7 +71,7 @@ def _by_their_ids(finding: Finding, node: Node, cluster: Cluster) -> bool:
     return len(by_cluster(cluster)) > 1
 
 
-def _effect(node: Node, args: Mapping[str, Any]) -> Node:
+def _effect(node: Node, args: object) -> Node:
     if node.etcd is None or node.etcd.status is None:
         return node
     return replace(node, etcd=replace(node.etcd, linearizable=True, status=node.etcd.status.disarmed("CORRUPT")))

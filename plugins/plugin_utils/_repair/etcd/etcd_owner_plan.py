@@ -2,9 +2,7 @@
 
 from __future__ import annotations
 
-from collections.abc import Mapping
 from dataclasses import replace
-from typing import Any
 
 from ..._inspect.etcd.etcd import EtcdFacts
 from ..._inspect.etcd.etcd_log import Blocked
@@ -33,7 +31,7 @@ def _plan(node: Node, cluster: Cluster, findings: tuple[Finding, ...]) -> Planne
     return Planned(title, {"restart": restart, "unheld": unheld}, sh=sh)
 
 
-def _effect(node: Node, args: Mapping[str, Any]) -> Node:
+def _effect(node: Node, args: object) -> Node:
     facts = facts_of(node, EtcdFacts)
     return replace(node, etcd=replace(facts, blocked=Blocked(user=facts.blocked.user), log_tail=(), log_previous=()))
 

@@ -2,9 +2,9 @@
 
 from __future__ import annotations
 
-from collections.abc import Mapping, Sequence
+from collections.abc import Sequence
 from dataclasses import replace
-from typing import Any, TypedDict
+from typing import TypedDict
 
 from ..._diagnose.etcd.etcd_access import no_reference
 from ..._diagnose.etcd.etcd_corruption import agreement, alarmed
@@ -86,7 +86,7 @@ def _free(node: Node) -> int | None:
     return disk.free if disk else None
 
 
-def _effect(node: Node, args: Mapping[str, Any]) -> Node:
+def _effect(node: Node, args: object) -> Node:
     if node.etcd is None or node.etcd.status is None:
         return node
     return replace(node, etcd=replace(node.etcd, status=node.etcd.status.disarmed("NOSPACE")))

@@ -2,9 +2,8 @@
 
 from __future__ import annotations
 
-from collections.abc import Mapping
 from dataclasses import replace
-from typing import Any, NotRequired, TypedDict
+from typing import NotRequired, TypedDict
 
 from ..._diagnose.etcd import etcd_membership
 from ..._diagnose.host.file_systems import disk_with
@@ -158,7 +157,7 @@ def _plan_swap(node: Node, cluster: Cluster, findings: tuple[Finding, ...]) -> P
     return Planned(title, {"names": names, "units": list(host.swap_units)})
 
 
-def _effect_swap(node: Node, args: Mapping[str, Any]) -> Node:
+def _effect_swap(node: Node, args: object) -> Node:
     host = facts_of(node, HostFacts)
     return replace(node, host=replace(host, swaps=(), active_swaps=(), fstab_swaps=(), swap_units=()))
 

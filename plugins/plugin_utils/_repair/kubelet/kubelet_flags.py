@@ -3,9 +3,7 @@
 from __future__ import annotations
 
 import re
-from collections.abc import Mapping
 from dataclasses import replace
-from typing import Any
 
 from ..._diagnose.kubelet.kubelet_exit import rejected_driver, rejected_flag
 from ..._inspect.kubelet.kubelet import KubeletFacts
@@ -92,6 +90,6 @@ def _plan_driver(node: Node, kubelet: KubeletFacts, driver: str) -> Planned:
     return Planned(f"let the kubelet use the cgroup driver of Docker ({driver})", args)
 
 
-def effect_flags(node: Node, args: Mapping[str, Any]) -> Node:
+def effect_flags(node: Node, args: object) -> Node:
     """Predict the node without the logged error that kept the kubelet from starting."""
     return replace(node, kubelet=replace(facts_of(node, KubeletFacts), log_tail=()))

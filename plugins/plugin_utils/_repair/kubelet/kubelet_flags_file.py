@@ -4,9 +4,7 @@ from __future__ import annotations
 
 import ipaddress
 import re
-from collections.abc import Mapping
 from dataclasses import replace
-from typing import Any
 
 from ..._diagnose.controllers.leases import kubelet_version
 from ..._diagnose.network.lost_addresses import POD_INTERFACES
@@ -112,7 +110,7 @@ def _address_near(other: str, addresses: list[str]) -> str:
     raise Refuse(f"it is unknown which address of this node corresponds to its --node-ip: {_BY_HAND}")
 
 
-def effect_flags_file(node: Node, args: Mapping[str, Any]) -> Node:
+def effect_flags_file(node: Node, args: object) -> Node:
     """Predict the node with a complete flags file, and without the errors logged about the damaged one."""
     kubelet = facts_of(_as_certified(node), KubeletFacts)
     whole = kubelet.flags_env and replace(kubelet.flags_env, state="ok")

@@ -175,7 +175,7 @@ def _health_args(node: Node, cluster: Cluster, chosen: list[Cert]) -> dict[str, 
         **(peer_args(peer) if peer is not None else {}),
         "peers": list(peers.values()),
         "voters": [url for member in members for url in member.client_urls[:1]],
-        **_voter_args(node),
+        **voter_args(node),
         "shown": [f"{address}|{cert.path}" for address, cert in shown if cert],
     }
 
@@ -185,7 +185,7 @@ def _locks_out(cert: Cert, node: Node) -> bool:
     return (bool(cert.sans) or cert.name == "apiserver-etcd-client") and is_foreign(cert, node)
 
 
-def _voter_args(node: Node) -> dict[str, str]:
+def voter_args(node: Node) -> dict[str, str]:
     """Return the TLS files for querying etcd: those of the node's member, else those of its API server."""
     etcd, api = node.etcd, node.apiserver
     if etcd is not None and etcd.present:

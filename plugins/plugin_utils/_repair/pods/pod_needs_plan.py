@@ -2,7 +2,6 @@
 
 from __future__ import annotations
 
-from collections.abc import Mapping
 from dataclasses import replace
 from typing import Any
 
@@ -153,7 +152,7 @@ def _plan_network(node: Node, cluster: Cluster, findings: tuple[Finding, ...]) -
     return Planned(f"copy {briefly(names)} to {place} from another node", args)
 
 
-def _effect_network(node: Node, args: Mapping[str, Any]) -> Node:
+def _effect_network(node: Node, args: object) -> Node:
     needs, copied = facts_of(node, KubeletFacts).needs, _copyable(node)
     return with_needs(node, programs=tuple((place, (*there, *copied)) for place, there in needs.programs))
 
@@ -187,16 +186,12 @@ def _plan_addresses(node: Node, cluster: Cluster, findings: tuple[Finding, ...])
     return Planned("free the IP addresses of pods that no longer exist", args)
 
 
-def _effect_addresses(node: Node, args: Mapping[str, Any]) -> Node:
-    return with_needs(node, reserved=())
-
-
 StepKind(
     "pod_addresses",
     "kubelet",
     1,
     _plan_addresses,
-    _effect_addresses,
+    lambda node, args: with_needs(node, reserved=()),
     answers=("kubelet.pod_addresses_exhausted",),
     scripts="pod_addresses.sh",
     limit=120,
@@ -245,16 +240,12 @@ def _plan_files(node: Node, cluster: Cluster, findings: tuple[Finding, ...]) -> 
     return Planned(f"copy {briefly(paths)} from the other control plane nodes{or_backup(cluster)}", args)
 
 
-def _effect_files(node: Node, args: Mapping[str, Any]) -> Node:
-    return with_needs(node, files=())
-
-
 StepKind[NamedFileArgs](
     "named_file",
     "kubelet",
     4,
     _plan_files,
-    _effect_files,
+    lambda node, args: with_needs(node, files=()),
     answers=("kubelet.named_file_missing",),
     restarts=Restarts("kubelet", when=lambda args: args["restart"]),
     undo=Undoing("if_named", "a component of the control plane would not start again"),
@@ -292,16 +283,12 @@ def _plan_resolver(node: Node, cluster: Cluster, findings: tuple[Finding, ...]) 
     return Planned(f"set resolvConf to {needs.resolver_instead} in {config.path}", args, sh=sh)
 
 
-def _effect_resolver(node: Node, args: _ResolverArgs) -> Node:
-    return with_needs(node, resolver=args["value"], resolver_state="ok")
-
-
 StepKind[_ResolverArgs](
     "kubelet_resolver",
     "kubelet",
     61,
     _plan_resolver,
-    _effect_resolver,
+    lambda node, args: with_needs(node, resolver=args["value"], resolver_state="ok"),
     answers=("kubelet.resolver_missing",),
     scripts="kubelet_lib.sh kubelet_setting.sh",
     limit=180,

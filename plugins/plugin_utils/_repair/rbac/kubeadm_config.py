@@ -17,7 +17,7 @@ from ..._inspect.text.scalars import integer
 from ..._inspect.text.yaml_text import dump_yaml
 from ...codec import for_yaml
 
-__all__ = ["COMPONENTS", "KubeadmConfigError", "MasterSettings", "compare", "describe", "text_of"]
+__all__ = ["COMPONENTS", "KubeadmConfigError", "MasterSettings", "compare", "describe", "kubeadm_input", "text_of"]
 
 COMPONENTS = ("kube-apiserver", "kube-controller-manager", "kube-scheduler", "etcd")
 _IMAGE = re.compile(r"(?P<repository>.+)/(?P<name>[^/:]+):(?P<tag>[^:@]+)$")
@@ -145,15 +145,18 @@ def _etcd(seen: MasterSettings) -> dict[str, Any]:
 
 
 def text_of(config: Mapping[str, Any], seen: MasterSettings) -> str:
+    """Return kubeadm's input for the master that has these settings."""
+    port = integer(seen.flag("kube-apiserver", "secure-port", "6443"))
+    return kubeadm_input(config, seen.node, seen.flag("kube-apiserver", "advertise-address"), port)
+
+
+def kubeadm_input(config: Mapping[str, Any], name: str, address: str, port: int | None) -> str:
     """Return kubeadm's input as YAML: the ClusterConfiguration, and an InitConfiguration that is not stored."""
     node = {
-        "apiVersion": seen.api_version,
+        "apiVersion": config["apiVersion"],
         "kind": "InitConfiguration",
-        "localAPIEndpoint": {
-            "advertiseAddress": seen.flag("kube-apiserver", "advertise-address"),
-            "bindPort": integer(seen.flag("kube-apiserver", "secure-port", "6443")),
-        },
-        "nodeRegistration": {"name": seen.node},
+        "localAPIEndpoint": {"advertiseAddress": address, "bindPort": port},
+        "nodeRegistration": {"name": name},
     }
     return dump_yaml(*for_yaml([dict(config), node]))
 

@@ -3,9 +3,8 @@
 from __future__ import annotations
 
 import re
-from collections.abc import Mapping
 from dataclasses import replace
-from typing import Any, NotRequired, TypedDict
+from typing import NotRequired, TypedDict
 
 from ..._diagnose.edits.named import values_of
 from ..._diagnose.host.file_systems import FSCK, stopped_by_corruption
@@ -209,7 +208,7 @@ def plan_database(node: Node, cluster: Cluster, findings: tuple[Finding, ...]) -
     return Planned(f"start {found.crash.unit} {without}, and copy lost images of kube-system from another node", args)
 
 
-def _effect_database(node: Node, args: Mapping[str, Any]) -> Node:
+def _effect_database(node: Node, args: object) -> Node:
     if node.kubelet is not None:
         node = replace(node, kubelet=replace(node.kubelet, needs=replace(node.kubelet.needs, errors=(), pods=Pods())))
     return with_running_runtime(replace(node, runtime=replace(facts_of(node, RuntimeFacts), crashes=())))

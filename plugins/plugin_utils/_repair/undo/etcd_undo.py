@@ -4,7 +4,6 @@ from __future__ import annotations
 
 from collections.abc import Iterator
 from contextlib import suppress
-from typing import Any
 
 from ansible.errors import AnsibleError
 
@@ -58,7 +57,7 @@ def find(work: Work, run: str, cluster: Cluster) -> dict[str, str]:
     for node in sorted(nodes, key=lambda n: n is first):
         if reason := exclusion(node):
             raise StepRefused("excluded", f"{node.name} is not changed: {reason}")
-        answer = work.pipe(_UNDO, {**_args(node), "do": "find", "id": run}, 60, at=node.name)
+        answer = work.pipe(_UNDO, {**own_args(node), **api_args(node), "do": "find", "id": run}, 60, at=node.name)
         if part := work.outcome(answer, f"find the earlier etcd data of {node.name}").failed:
             raise StepRefused("unknown", part)
         if node is not first and node.etcd and node.etcd.status and answer.values.get("at") == _place(node):
@@ -76,7 +75,7 @@ def apply(work: Work, run: str, cluster: Cluster) -> Iterator[Part]:
     judged = find(work, run, cluster)
     first = list(judged)[-1]
     note = f"restoring {run} etcd is to be restored from the data on {first}"
-    args = {name: {**_args(cluster.node(name)), "id": run} for name in judged}
+    args = {node.name: {**own_args(node), **api_args(node), "id": run} for node in map(cluster.node, judged)}
     held: list[str] = []
     try:
         for name in judged:
@@ -102,10 +101,6 @@ def apply(work: Work, run: str, cluster: Cluster) -> Iterator[Part]:
         yield did(False, f"etcd on {', '.join(lost)} is kept from starting: its data was lost before the run, too")
     if others := [n.name for n in cluster.masters if n.name not in judged and n.apiserver is not None]:
         yield did(False, f"restart kube-apiserver on {', '.join(others)}, which may wait for changes that are lost")
-
-
-def _args(node: Node) -> dict[str, Any]:
-    return {**own_args(node), **api_args(node)}
 
 
 def _place(node: Node) -> str:

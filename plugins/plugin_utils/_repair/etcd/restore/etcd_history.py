@@ -9,6 +9,7 @@ from collections.abc import Iterator
 from itertools import islice
 
 from ...._inspect.etcd import etcd_gateway as gateway
+from ...._salvage.wire import coded
 from ...step_report import Part
 from ...work import StepRefused
 from ..etcd_client import EtcdClient, did
@@ -109,12 +110,5 @@ def _changed(key: dict[str, str]) -> int:
 
 def _record(change: dict[str, str]) -> bytes:
     """Return the bytes by which a change is found in a database file: fields 1 to 4 of mvccpb.KeyValue."""
-    stored = bytearray(base64.b64decode(change["key"]))
-    for tag, field in ((0x10, "create_revision"), (0x18, "mod_revision"), (0x20, "version")):
-        stored.append(tag)
-        number = int(change[field])
-        while number > 0x7F:
-            stored.append(number & 0x7F | 0x80)
-            number >>= 7
-        stored.append(number)
-    return bytes(stored)
+    numbers = (int(change[name]) for name in ("create_revision", "mod_revision", "version"))
+    return base64.b64decode(change["key"]) + b"".join(coded(field, each) for field, each in enumerate(numbers, 2))

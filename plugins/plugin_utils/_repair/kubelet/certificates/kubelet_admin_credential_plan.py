@@ -2,9 +2,7 @@
 
 from __future__ import annotations
 
-from collections.abc import Mapping
 from dataclasses import replace
-from typing import Any
 
 from ...._diagnose.file_owners import leaked
 from ...._inspect.kubelet.kubelet import KubeletFacts
@@ -21,7 +19,7 @@ def plan_admin(node: Node, cluster: Cluster, findings: tuple[Finding, ...]) -> P
     return Planned(f"move {len(paths)} cluster-admin credentials out of {kubelet.cert_dir}", {"paths": paths})
 
 
-def effect_admin(node: Node, args: Mapping[str, Any]) -> Node:
+def effect_admin(node: Node, args: object) -> Node:
     """Predict the node without cluster-admin credentials in the kubelet's files."""
     return replace(node, kubelet=replace(facts_of(node, KubeletFacts), admin_credentials=()))
 

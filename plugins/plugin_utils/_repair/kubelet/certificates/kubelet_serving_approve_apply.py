@@ -6,11 +6,10 @@ import base64
 import hashlib
 import json
 import time
-from collections.abc import Collection, Iterator, Mapping
+from collections.abc import Collection, Iterator
 from contextlib import suppress
 from dataclasses import dataclass
 from datetime import datetime, timezone
-from typing import Any
 
 from ...._diagnose.kubelet.serving_csr import Expected, approval, newest_approvable, objection, requests_of
 from ...._inspect.kubelet.csr import ServingRequest, read_request
@@ -18,6 +17,7 @@ from ....model import Step
 from ...etcd.etcd_client import PartFailed
 from ...step_report import Part
 from ...work import StepRefused, Work
+from .kubelet_serving_plan import ApproveArgs
 
 with suppress(ImportError):  # ansible-core depends on it; only ansible-test imports this file without
     from cryptography import x509
@@ -42,23 +42,23 @@ class _Pending:
     why: str
 
 
-def apply(work: Work, step: Step) -> Iterator[Part]:
+def apply(work: Work, step: Step[ApproveArgs]) -> Iterator[Part]:
     """Approve the kubelet's CSR and verify the certificate. Restart a kubelet that has no approvable CSR first."""
     args, title = step.args, step.title
-    asked = _ask(work, args, title, name=str(args.get("request", "")))
+    asked = _ask(work, args, title, name=args.get("request", ""))
     if asked.request is None and args.get("request"):  # the kubelet may have made another one since
         asked = _ask(work, args, title)
     request, line = asked.request, asked.line
     if request is None:
-        again = {**_args_of(args), "why": ", so that it requests a serving certificate"}
+        again = {**args, "why": ", so that it requests a serving certificate"}
         yield work.outcome(work.pipe("kubelet_lib.sh kubelet_again.sh", again), title)
         request, line = _ask_again(work, args, title, asked.seen)
     yield _approve(work, title, args, request, line)
-    proven = {**_args_of(args), "public": _public(request)}
+    proven = {**args, "public": _public(request)}
     yield work.outcome(work.pipe("kubelet_lib.sh kubelet_serving_prove.sh", proven), title)
 
 
-def _ask_again(work: Work, args: Mapping[str, Any], title: str, seen: Collection[str]) -> tuple[ServingRequest, str]:
+def _ask_again(work: Work, args: ApproveArgs, title: str, seen: Collection[str]) -> tuple[ServingRequest, str]:
     """Wait for a new approvable CSR, and return it parsed and as JSON. Refuse if none comes."""
     until = time.monotonic() + _PATIENCE
     while (asked := _ask(work, {**args, "began": 0}, title, seen)).request is None:
@@ -69,7 +69,7 @@ def _ask_again(work: Work, args: Mapping[str, Any], title: str, seen: Collection
     return asked.request, asked.line
 
 
-def _ask(work: Work, args: Mapping[str, Any], title: str, seen: Collection[str] = (), name: str = "") -> _Pending:
+def _ask(work: Work, args: ApproveArgs, title: str, seen: Collection[str] = (), name: str = "") -> _Pending:
     """Read the kubelet's pending CSRs, or only the one called `name`, and choose the one to approve."""
     sent = {**args["api"], "node_name": args["node_name"], "name": name}
     answer = work.pipe("api.sh x509.sh admin.sh list.sh rows.sh kubelet_serving_ask.sh", sent, at=args["asker"])
@@ -82,12 +82,12 @@ def _ask(work: Work, args: Mapping[str, Any], title: str, seen: Collection[str] 
     began = datetime.fromtimestamp(int(args["began"]), timezone.utc) if args.get("began") else None
     chosen = newest_approvable(requests, _expected(args), began, datetime.now(timezone.utc), seen)
     line = next((line for line, request in read.items() if chosen is not None and request == chosen), "")
-    new = [r for r in requests_of(str(args["node_name"]), requests) if r.name not in seen]
+    new = [r for r in requests_of(args["node_name"], requests) if r.name not in seen]
     why = "; ".join(f"{r.name}: {objection(r, _expected(args)) or 'too old'}" for r in new) or "there is no new CSR"
     return _Pending(chosen, line, frozenset(r.name for r in requests), why)
 
 
-def _approve(work: Work, title: str, args: Mapping[str, Any], request: ServingRequest, line: str) -> Part:
+def _approve(work: Work, title: str, args: ApproveArgs, request: ServingRequest, line: str) -> Part:
     why = objection(request, _expected(args))  # checked again directly before it is approved
     if why:
         raise StepRefused("request", f"{request.name}: {why}")
@@ -103,14 +103,9 @@ def _approve(work: Work, title: str, args: Mapping[str, Any], request: ServingRe
     return work.outcome(answer, title)
 
 
-def _args_of(args: Mapping[str, Any]) -> dict[str, Any]:
-    """Return the arguments for the scripts on the node, without those for the API server."""
-    return {name: value for name, value in args.items() if name != "api"}
-
-
-def _expected(args: Mapping[str, Any]) -> Expected:
+def _expected(args: ApproveArgs) -> Expected:
     """Return the node name, DNS names and addresses that a request is checked against."""
-    return Expected(str(args["node_name"]), tuple(args["names"]), tuple(args["addresses"]))
+    return Expected(args["node_name"], tuple(args["names"]), tuple(args["addresses"]))
 
 
 def _public(request: ServingRequest) -> str:

@@ -15,7 +15,7 @@ from ...lists import need_lists
 from ...registry import Planned, Refuse, Restarts, StepKind, Undoing
 from ..kubelet_start_plan import NO_RESTART, plan_start
 
-__all__: list[str] = []
+__all__ = ["ApproveArgs"]
 
 _HALF = timedelta(days=182)  # half of the year for which the kubelet's self-signed certificate is valid
 

@@ -11,11 +11,11 @@ from typing import Any
 from ...._inspect.backup import BACKUP
 from ...._inspect.etcd.etcd_gateway import coded
 from ...._inspect.text.manifests import ManifestUnreadable, address_pattern, image_of, pod_of
-from ...._inspect.text.yaml_text import dump_yaml, load_yaml
-from ....codec import for_yaml
+from ...._inspect.text.yaml_text import load_yaml
 from ...encryption.encryption_client import EncryptionClient, NotRead
 from ...etcd.etcd_args import PeerArgs
 from ...etcd.etcd_client import EtcdClient
+from ...rbac.kubeadm_config import kubeadm_input
 from ...transfer.archived import archived
 from ...transfer.node_files import read
 from ...work import StepRefused, Work
@@ -102,16 +102,8 @@ def _stored_configuration(work: Work, of: LostManifest) -> dict[str, Any]:
 
 def _generated(work: Work, of: LostManifest, config: dict[str, Any]) -> str:
     """Return the manifest that the node's kubeadm generates from the ClusterConfiguration."""
-    node = {
-        "apiVersion": config["apiVersion"],
-        "kind": "InitConfiguration",
-        "localAPIEndpoint": {"advertiseAddress": of["address"], "bindPort": of["port"]},
-        "nodeRegistration": {"name": of["name"]},
-    }
-    args = {
-        "config": coded(dump_yaml(*for_yaml([config, node]))),
-        "etcd": "yes" if of["component"] == "etcd" else "",
-    }
+    text = kubeadm_input(config, of["name"], of["address"], of["port"])
+    args = {"config": coded(text), "etcd": "yes" if of["component"] == "etcd" else ""}
     answer = work.pipe("kubeadm_config_try.sh", args)
     if of["component"] not in answer.values:
         raise StepRefused("not_generated", answer.why)

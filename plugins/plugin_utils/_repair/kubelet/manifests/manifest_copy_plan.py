@@ -11,6 +11,7 @@ from ...._inspect.kubelet.kubelet import KubeletFacts
 from ....model import Cluster, Finding, Node, facts_of
 from ...apiserver.apiserver_plan import asking_args, kubelet_reset_args, refuse_if_last_keys
 from ...etcd.etcd_args import member_of
+from ...pki.pki_plan import voter_args
 from ...pki.trust.keys_reload_plan import Quorum, quorum_args
 from ...registry import Case, Conditions, Planned, Refuse, Restarts, StepKind, Undoing, critical, with_sh
 
@@ -72,13 +73,7 @@ def _etcd_args(shadow: Shadow, node: Node, cluster: Cluster) -> dict[str, Any]:
     facts = member_of(node)
     if facts.manifest is not None and "force-new-cluster" in facts.manifest.content:
         raise Refuse(f"with --force-new-cluster in {own.path}, etcd would start a cluster of its own: remove that flag")
-    voter = {
-        "voter": facts.endpoint,
-        "voter_ca": facts.ca_file,
-        "voter_cert": facts.cert_file,
-        "voter_key": facts.key_file,
-    }
-    return {**voter, **quorum_args(node, cluster)}
+    return {"voter": facts.endpoint, **voter_args(node), **quorum_args(node, cluster)}
 
 
 def _effect(node: Node, args: ShadowArgs) -> Node:

@@ -56,13 +56,11 @@ def _load(text: str) -> Any:
     yaml = _yaml()
     try:
         return yaml.load(text)
-    except ComposerError as error:
-        if "single document" in str(error):
+    except YAMLError as error:
+        if isinstance(error, ComposerError) and "single document" in str(error):
             raise ManifestError(
                 "it has several YAML documents, but the kubelet only reads the first: remove the others"
             ) from None
-        raise ManifestError(" ".join(str(error).split())) from None
-    except YAMLError as error:
         raise ManifestError(" ".join(str(error).split())) from None
 
 

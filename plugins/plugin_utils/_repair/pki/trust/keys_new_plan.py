@@ -2,8 +2,7 @@
 
 from __future__ import annotations
 
-from collections.abc import Mapping
-from typing import Any, TypedDict
+from typing import TypedDict
 
 from ...._diagnose.node_gates import briefly
 from ...._diagnose.pki.certificates import authority_of, managed
@@ -94,7 +93,7 @@ def _is_due(finding: Finding, node: Node, cluster: Cluster) -> bool:
     return finding.code == "pki.account_key_lost" or bool(beyond_restore(node, cluster))
 
 
-def _effect(node: Node, args: Mapping[str, Any]) -> Node:
+def _effect(node: Node, args: object) -> Node:
     """Predict only the mark: the effects of keys that do not exist yet are unknown."""
     return with_mark(node, NEW_KEYS)
 
