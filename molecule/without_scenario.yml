@@ -9,6 +9,7 @@
     - apiserver.not_ready
     - controllers.crash_loop_backoff
     - controllers.down
+    - controllers.garbage_not_collected
     - controllers.kubeconfig_rewritten
     - controllers.lease_stale
     - etcd.member_unreachable
@@ -17,6 +18,7 @@
     - kubelet.bootstrap_kubeconfig_missing
     - kubelet.endpoint_unreachable
     - node.canary_failed
+    - node.logs_unavailable
     - pki.tokens_rejected
     - runtime.down
 - reason: Only arises during or after a repair, or because the operator asks for something.

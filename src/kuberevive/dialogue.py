@@ -48,8 +48,11 @@ class Terminal:
         return answer.strip().lower()
 
 
-def repair(run: _Run, given: Sequence[str], terminal: Terminal) -> Result:
-    """Preview the repair, ask for consents and confirmation, then run it. Return the last playbook's result."""
+def repair(run: _Run, given: Sequence[str], terminal: Terminal, *, has_canaries: bool = False) -> Result:
+    """Preview the repair, ask for consents and confirmation, then run it. Return the last playbook's result.
+
+    With `has_canaries`, the playbook is worth running even if the preview is healthy: a preview starts no canary.
+    """
     allow, asked, has_run = list(given), set[str](), False
     while True:
         terminal.say("The preview again, with your consent." if asked else "First a preview, which changes nothing.")
@@ -61,12 +64,13 @@ def repair(run: _Run, given: Sequence[str], terminal: Terminal) -> Result:
             continue
         changes = _changes(result)
         terminal.say()
-        if not changes:
+        if not changes and (result.exit_code or not has_canaries):
             terminal.say("There is nothing that this command would change.")
             return result
         for change in () if terminal.shows_report else changes:
             terminal.say(change, "  ")
-        if terminal.ask("Make these changes now? [y/N]") not in ("y", "yes"):
+        question = "Make these changes now?" if changes else "Start canary pods, and repair what they reveal?"
+        if terminal.ask(f"{question} [y/N]") not in ("y", "yes"):
             terminal.say("Nothing more was changed." if has_run else "Nothing was changed.")
             return result
         result, has_run = run(allow), True

@@ -84,7 +84,7 @@ def _run(command: Command, words: Sequence[str]) -> dict[str, Any]:
         if found and (found.exit_code or command.name == "make-inventory"):
             result = found
         elif command.repairs and may_ask:
-            result = repair(playbooks.run, own.allow, terminal)
+            result = repair(playbooks.run, own.allow, terminal, has_canaries=command.playbook == "recover-power-loss")
         else:
             result = playbooks.run(own.allow)
             if may_ask and (public := offer_key(result, terminal)):

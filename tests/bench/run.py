@@ -7,6 +7,7 @@ fleet     diagnose of 100 inventory hosts ÷ `ansible -m raw -a true` of the sam
 calendar  certificate-report of the same 100 hosts ÷ the same
 healthy   recover-power-loss of a healthy 3+1 ÷ one `raw` of them
           (these three also ÷ one raw task that sends the probe's text)
+functions  on a healthy 1+1: diagnose ÷ that of commit 455b6be1, which asks no pod; recover-power-loss ÷ one_pod.sh
 recovery  recover-power-loss after incident.power_loss ÷ oracle.sh, and ÷ by_the_book.sh: see repairs.py
 renewal   renew-certificates of a living 3+1 (pki.certs_near_expiry) ÷ oracle_renewal.sh, to the same finish line
 dead_ends  recover-power-loss that can repair nothing ÷ diagnose of the same fault: see dead_ends.py
@@ -44,6 +45,7 @@ ROOT = Path(__file__).resolve().parents[2]
 BIN = ROOT / ".venv" / "bin"
 HERE = Path(__file__).resolve().parent
 LAB = "bench"
+_WITHOUT_FUNCTIONS = "455b6be1"
 # The sections named, all where none is.
 _PROBE = (
     "import sys; "
@@ -216,6 +218,37 @@ def healthy(folder: Path, runs: int, profile: str) -> list[str]:
     return [line(title, took["recover"], took[name], name) for name in ("raw", "raw of the probe")]
 
 
+def functions(folder: Path, runs: int, profile: str) -> list[str]:
+    """Time what the proof of a healthy cluster's functions costs. The targets are 1.25 and 2."""
+    lab("down")
+    lab("up", "--profile", profile, "--masters", "1", "--workers", "1")
+    path, old = inventory(folder, 2), folder / "old"
+    run(["git", "archive", "--prefix=old/", "-o", folder / "old.tar", _WITHOUT_FUNCTIONS])
+    run(["tar", "-C", folder, "-xf", folder / "old.tar"])
+    former = [BIN / "ansible-playbook", "-i", path, "-f", 20, "-e", f"kuberevive_report_dir={old}"]
+    settings = {"ANSIBLE_CONFIG": f"{old}/ansible.cfg", "ANSIBLE_COLLECTIONS_PATH": f"{old}/collections"}
+    contenders: dict[str, Callable[[], object]] = {
+        "recover": partial(_proving, 9, path, "recover_power_loss.yml", folder),
+        "script": partial(run, [HERE / "one_pod.sh", ssh_config(folder)]),
+        "diagnose": partial(_proving, 5, path, "diagnose.yml", folder),
+        "former": partial(run, [*former, old / "playbooks" / "diagnose.yml"], env=settings),
+    }
+    took = rounds(runs, contenders)
+    lab("down")
+    return [
+        line("diagnose, healthy 1+1", took["diagnose"], took["former"], f"that of {_WITHOUT_FUNCTIONS}"),
+        line("recover-power-loss, healthy 1+1", took["recover"], took["script"], "one_pod.sh"),
+    ]
+
+
+def _proving(count: int, path: Path, book: str, folder: Path) -> None:
+    """Run a playbook that must prove so many functions: one that leaves a test out would be too fast."""
+    playbook(path, book, folder)
+    rows = json.loads((folder / "report.json").read_text(encoding="utf-8"))["functions"]
+    if sum(row["state"] == "works" for row in rows) < count:
+        raise SystemExit(f"{book} proved fewer than {count} functions: {rows}")
+
+
 def ssh_config(folder: Path) -> Path:
     """The same logins for the yardsticks."""
     data = yaml.safe_load(lab("inventory"))
@@ -330,6 +363,7 @@ BENCHES: dict[str, Callable[[Path, int, str], list[str]]] = {
     "fleet": fleet,
     "calendar": calendar,
     "healthy": healthy,
+    "functions": functions,
     "simulated": simulated,
     "output": output,
     "judging": judging,

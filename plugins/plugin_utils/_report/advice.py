@@ -101,6 +101,8 @@ _ADVICE = {
     "node.none_schedulable": Advice("start the controller that removes the taint named above", _PODS),
     "node.missing": Advice("start that machine, or delete its Node object if it is gone", "kubectl get nodes -o wide"),
     "node.pod": Advice("remove the cause of the warnings about its pods", _EVENTS),
+    "node.pod_network_broken": Advice("check kube-proxy, DNS and the network plugin", _PODS),
+    "node.logs_unavailable": Advice("let the API server reach this kubelet and log in to it", "ss -ltnp sport 10250"),
     "node.canary_failed": Advice("remove the cause of the warnings about its pods", _EVENTS),
     "addon.change_unfinished": Advice("finish the change on all nodes", "ls /var/lib/kuberevive/*/unfinished-*"),
     "addon.": Advice("remove the cause of the error that is quoted above, or of the warnings about its pods", _EVENTS),

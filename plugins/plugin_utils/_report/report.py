@@ -294,6 +294,9 @@ def _seen(cluster: Cluster) -> str:
 
 def _untested(cluster: Cluster) -> str:
     """Return the verdict's remark if new pods or DNS were not tested, or ""."""
-    states = {row.function: row.state for row in table(cluster, ())}
-    untested = [words for name, words in (("start_pod", "new pods"), ("dns", "DNS")) if states[name] == "not_tested"]
+    canaries = cluster.pod_canaries.values()
+    untested = ["new pods"] if not canaries or any(each.untried for each in canaries) else []
+    has_dns = any(row.function == "dns" and row.state == "works" for row in table(cluster, ()))
+    if not has_dns and (untested or not all(each.resolved for each in canaries)):
+        untested.append("DNS")
     return f"; {' and '.join(untested)} not tested" if untested else ""

@@ -4,6 +4,7 @@ from __future__ import annotations
 
 from collections.abc import Collection
 
+from .._diagnose.controllers.leases import heartbeats
 from .._diagnose.functions.answers import failed_questions
 from .._diagnose.functions.functions import broken_by, shown_by
 from .._diagnose.functions.ring import sample
@@ -22,10 +23,18 @@ _BRIEFLY = 15  # seconds
 
 
 def canary_hosts(judgement: Judgement, cluster: Cluster, inside: Collection[str]) -> list[str]:
-    """Return the nodes that were repaired or have a finding, and a sample of the others."""
+    """Return the nodes that were repaired or have a finding, and a sample of the others.
+
+    Unless it was repaired, a node is left out if it is cordoned, or if its kubelet or runtime is down.
+    """
+    beats = heartbeats(cluster)
+    repaired = {host for __, host in cluster.attempts}
+    idle = {each.host for each in judgement.critical if each.code in ("kubelet.down", "runtime.down")}
+    idle |= {n.name for n in cluster.nodes if beats and (there := beats.object(n)) and there.is_cordoned}
+    idle -= repaired
     hosts = [n.name for n in cluster.nodes if n.name in inside and n.reachable and not n.distribution]
-    wanted = {*(each.host for each in judgement.findings), *(host for __, host in cluster.attempts)}
-    return sample(hosts, wanted, _SAMPLE)
+    wanted = repaired | {each.host for each in judgement.findings}
+    return sample([host for host in hosts if host not in idle], wanted, _SAMPLE)
 
 
 def failing_hosts(cluster: Cluster) -> list[str]:

@@ -12,7 +12,7 @@ kuberevive_settle_seconds: 240 # noqa: var-naming[no-role-prefix]
 kuberevive_time_factor: 1 # noqa: var-naming[no-role-prefix]
 # Path of an etcd snapshot of the last ten minutes on a control plane node. A repair that needs one takes it instead of a new one.
 kuberevive_fresh_snapshot: "" # noqa: var-naming[no-role-prefix]
-# Whether a canary pod is run on each repaired node at the end.
+# Whether canary pods are run at the end, on each repaired node and, in a recovery, on a sample of the others.
 kuberevive_canary_pods: true # noqa: var-naming[no-role-prefix]
 # Whether the data of the etcd members is compared at any size, although none of them was started within the last day.
 kuberevive_etcd_compare: false # noqa: var-naming[no-role-prefix]

@@ -30,7 +30,7 @@ argument_specs:
         type: str
         default: ""
       kuberevive_canary_pods:
-        description: Whether a canary pod is run on each repaired node at the end.
+        description: Whether canary pods are run at the end, on each repaired node and, in a recovery, on a sample of the others.
         type: bool
         default: true
       kuberevive_etcd_compare:

@@ -85,6 +85,18 @@ def test_no_question_about_what_this_playbook_does_not_repair() -> None:
     assert cluster.runs == []
 
 
+@pytest.mark.parametrize(("answer", "runs"), [("y", 1), ("", 0)])
+def test_a_healthy_preview_offers_the_canaries(answer: str, runs: int) -> None:
+    previews = []
+
+    def run(allow: Sequence[str], *, check: bool = False) -> Result:
+        previews.append(check)
+        return Result(0, {"done": []})
+
+    repair(run, [], Operator(answer), has_canaries=True)
+    assert previews.count(False) == runs
+
+
 def test_no_repair_without_a_report() -> None:
     with pytest.raises(UsageError, match="kuberevive_report_dir"):
         repair(lambda allow, check=False: Result(2, actions={"judge": {}}), [], Operator())

@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import os
+import re
 from collections.abc import Collection, Mapping, Sequence
 from dataclasses import replace
 from datetime import datetime, timezone
@@ -30,6 +31,8 @@ _READS = "api.sh list.sh pod_reads.sh"
 _SAMPLE = 20  # nodes that ask, besides those with a finding or a canary
 _AT_ONCE = 10
 _LIMIT = 60  # seconds
+# The answers to a request for a log that say something about the node, and not about the pod or our own request.
+_OF_THE_NODE = re.compile(r"200|5..|40[13](?!.*resource pods/log)|000 curl: \(28\) Operation")
 _BEGUN = "asking"  # the note of when the newest round began, and with which canaries
 _LOGS = ""  # among the hosts, this name stands for the job that reads the logs
 
@@ -127,12 +130,12 @@ class _Round:
         return Asked(questions, untried, forward_policy=answer.values.get("forward_policy", ""))
 
     def _logs(self, places: Mapping[str, Place]) -> dict[str, str]:
-        """Map hosts to "ok", or to the error of their log. HTTP 400, 404 and 429 say nothing about the node."""
+        """Map hosts to "ok", or to the error of their log."""
         pods = {host: [pod.name for pod in place.all_pods if pod.ready == "1/1"] for host, place in places.items()}
         hosts = {f"/api/v1/namespaces/{of[0].replace('/', '/pods/')}/log": host for host, of in pods.items() if of}
         rows = (line.split(" ", 3) for line in self._read("logs", list(hosts)).rest)
         return {
             hosts[row[1]]: "ok" if row[2] == "200" else "".join(row[3:]) or f"HTTP {row[2]}"
             for row in rows
-            if len(row) > 2 and row[1] in hosts and row[2] not in ("400", "404", "429")
+            if len(row) > 2 and row[1] in hosts and _OF_THE_NODE.match(" ".join(row[2:]))
         }

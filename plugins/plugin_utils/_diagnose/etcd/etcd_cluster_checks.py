@@ -43,7 +43,13 @@ def _unasked(node: Node) -> Verdict:
     return CouldNotTell(why) if why else NotApplicable("this etcd member does not answer")
 
 
-@check("etcd.no_space", on="control_plane", needs=("etcd",), reported_by=partial(_witness, alarm="NOSPACE"))
+@check(
+    "etcd.no_space",
+    on="control_plane",
+    needs=("etcd",),
+    reported_by=partial(_witness, alarm="NOSPACE"),
+    breaks=("write",),
+)
 def no_space(node: Node, cluster: Cluster) -> Verdict:
     """etcd has raised the NOSPACE alarm: it rejects all writes, leases expire, and all nodes become NotReady. A warning
     before that, if its data takes more than 80% of the quota.

@@ -55,6 +55,7 @@ _CONDITIONS = {
     "kubelet.pods_stuck",
     needs=("kubelet",),
     explained_by=("network.config_wrong", "network.plugin_removed", *_NO_SANDBOX, *_NO_PLUGIN),
+    breaks=("start_pod@here",),
 )
 def _stuck(node: Node, cluster: Cluster) -> Verdict:
     """Pods do not start on a node whose kubelet is healthy, for a reason that is the node's: they get no sandbox, or

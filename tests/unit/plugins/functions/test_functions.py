@@ -71,6 +71,15 @@ def test_canaries_start_on_a_sample_and_on_every_node_with_a_finding():
     assert {"w7", "w499"} < set(hosts)
 
 
+def test_a_cordoned_node_gets_a_canary_only_after_its_repair():
+    def cordoned(facts):
+        return facts and replace(facts, nodes=tuple(replace(each, is_cordoned=True) for each in facts.nodes))
+
+    cluster = replace(asked(), nodes=tuple(replace(n, controllers=cordoned(n.controllers)) for n in asked().nodes))
+    cluster = replace(cluster, attempts={("swap_off", "w1"): "done"})
+    assert proving.canary_hosts(Judgement((), (), (), ()), cluster, ["m1", "w1"]) == ["w1"]
+
+
 def test_a_cluster_that_never_had_dns_or_a_proxy_has_them_not_tested():
     master = asked().node("m1")
     master = replace(master, rbac=None, controllers=replace(master.controllers, workloads=()))

@@ -97,7 +97,7 @@ def test_pods_and_policies_are_listed_and_no_annotation_or_log_leaves_the_node(s
             "GET /bad": [(500, '{"message":"Get \\"x\\": i/o timeout"}')],
         }
     )
-    (conf := tmp_path / "login.conf").write_text("users: []")
+    conf = tmp_path / "admin.conf"
     one_by_one = 'kr_as() { curl "$4"; }'
     lists = machine.run(
         READS, one_by_one, do="lists", confs=conf, paths="\n".join(listing.paths(["w1"], with_policies=True))
