@@ -36,8 +36,6 @@ SECOND: dict[str, int] = {
     "addon_node": 20,
     "addon_objects": 30,
     "clients": 25,
-    "addon_node": 20,
-    "addon_objects": 30,
     "packets": 40,
 }
 # Time limit for finding the node's paths, which comes first. If that times out, the probe reports no section.
