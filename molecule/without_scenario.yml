@@ -102,3 +102,7 @@
     - addon.storage_broken
     - node.daemon_pod_down
     - node.storage_driver_missing
+- reason: Unit tests judge these. In wrong-dns-address, the pods become a finding once the kubelets are repaired.
+  codes:
+    - network.hosts_line_wrong
+    - network.pod_resolver_outdated
