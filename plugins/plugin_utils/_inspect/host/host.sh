@@ -182,7 +182,6 @@ kr_host_audit() {
 
 # kr_host_full MOUNT: report what could be freed on the file system, and its largest files.
 kr_host_full() {
-  kr_host_audit
   kr_ladder "$1" 3 | awk -F '\t' -v mount="$1" '
     { count[$1]++; sum[$1] += $2 }
     END { for (rung in count) printf "val\tfreeable\t%s %d %.0f %s\n", rung, count[rung], sum[rung], mount }'
@@ -279,6 +278,7 @@ kr_section_host() {
     *" ext"[234]" ro$NL"* | *" xfs ro$NL"* | *" btrfs ro$NL"*)
       kr_out kernel kr_limit 3 sh -c "dmesg 2>/dev/null | grep -E '$KR_DISK_ERRORS' | tail -n 20" ;;
   esac
+  kr_host_audit
   kr_host_low "$KR_DF" | while read -r kr_m; do kr_host_full "$kr_m"; done
   kr_host_low "$KR_DF_INODES" | while read -r kr_m; do
     kr_host_inodes "$kr_m"
