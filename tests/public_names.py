@@ -87,7 +87,7 @@ def _in_code() -> Iterator[str]:
     yield from (f"key certificates.csv {name}" for name in columns)
     # The reports among the fixtures have no such rows.
     for key, row in (("done", StepReport), ("refused", Refusal)):
-        yield from (f"key report.json {key}.{field.name}" for field in fields(row))
+        yield from (f"key report.json {key}.{field.name}" for field in fields(row) if not field.metadata)
 
 
 def _in_files(root: Path) -> Iterator[str]:

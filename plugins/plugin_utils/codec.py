@@ -11,15 +11,17 @@ from datetime import datetime
 from functools import cache
 from typing import Any, TypeVar
 
-__all__ = ["for_yaml", "from_plain", "to_plain"]
+__all__ = ["INTERNAL", "for_yaml", "from_plain", "to_plain"]
 
 T = TypeVar("T")
+# The metadata of a field that only decisions read: to_plain leaves the field out of reports and stored data.
+INTERNAL = {"internal": True}
 
 
 def to_plain(value: Any) -> Any:
     """Convert a value to plain dicts, lists, strings, numbers, booleans and None."""
     if dataclasses.is_dataclass(value) and not isinstance(value, type):
-        return {f.name: to_plain(getattr(value, f.name)) for f in dataclasses.fields(value)}
+        return {f.name: to_plain(getattr(value, f.name)) for f in dataclasses.fields(value) if f.metadata != INTERNAL}
     if isinstance(value, datetime):
         return value.isoformat()
     if isinstance(value, dict):

@@ -30,7 +30,7 @@ from ._inspect.pki.pki import PkiFacts
 from ._inspect.pods.canary import PodCanary
 from ._inspect.rbac.rbac import RbacFacts
 from ._inspect.runtime.runtime import RuntimeFacts
-from .codec import from_plain
+from .codec import INTERNAL, from_plain
 
 __all__ = [
     "LAYERS",
@@ -98,6 +98,8 @@ class Node:
     is_bare: bool = False
     # The roles that the inventory gives the node, if they differ from the machine's real roles.
     listed_as: tuple[str, ...] = ()
+    # Missing tools without which no layer could be inspected.
+    lacks: tuple[str, ...] = ()
     # What the second look read about failed connections; None if none concerns this node.
     traces: Traces | None = None
     # What the second look has read about add-ons since the last inspection; None if nothing called for that.
@@ -305,6 +307,8 @@ class Finding:
     settling: bool = False
     # The name of the add-on or the component, where one code stands for several.
     about: str = ""
+    # The summary as the check gave it, if a hint at recent edits was added since.
+    own_summary: str = field(default="", metadata=INTERNAL)
 
     @property
     def id(self) -> str:
@@ -387,6 +391,8 @@ class Refusal:
     diff: tuple[str, ...] = ()
     # No manual action by the operator can make the repair possible.
     is_final: bool = False
+    # A backup would supply what the repair lacks.
+    wants_backup: bool = field(default=False, metadata=INTERNAL)
 
 
 @dataclass(frozen=True)

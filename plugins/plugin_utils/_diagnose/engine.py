@@ -3,9 +3,9 @@
 from __future__ import annotations
 
 import importlib
-import re
 from collections.abc import Callable, Iterable, Iterator, Mapping
 from dataclasses import dataclass, field, replace
+from typing import Literal
 
 from .._inspect.distributions import foreign
 from ..model import LAYERS, Cluster, Finding, Node, Outcome, Severity, once
@@ -52,6 +52,17 @@ class CouldNotTell:
     why: str
     # Overrides Check.vital, for a check that is vital only in this situation.
     vital: str = ""
+    # Missing tools that kept the check from an answer.
+    lacks: tuple[str, ...] = ()
+    # The hosts that lack those tools; by default the checked node.
+    on: tuple[str, ...] = ()
+
+    @classmethod
+    def from_masters(cls, why: str, cluster: Cluster, layer: Literal["controllers", "rbac"]) -> CouldNotTell:
+        """Return the verdict for what no master could read from the API, with the tools that the masters lack."""
+        lacks = {m.name: tools for m in cluster.masters if (tools := (getattr(m, layer) or m).lacks)}
+        on = tuple(lacks) if layer == "controllers" else ()  # only the reason for unread leases names each master
+        return cls(why, lacks=tuple(tool for tools in lacks.values() for tool in tools), on=on)
 
 
 @dataclass(frozen=True)
@@ -122,8 +133,6 @@ _ORDER = """
 """
 _MODULES = [f"{__package__}.{name}_checks" for name in _ORDER.split()]
 CHECKS: list[Check] = []
-# How every check and parser words a missing tool. A host comes first if it is not the one being checked.
-_TOOL = re.compile(r"(?:([\w.-]+): )?there is no ([a-z0-9]+) on (?:the|this) node")
 
 
 def check(
@@ -180,7 +189,6 @@ def judge(cluster: Cluster, layers: Iterable[str] = LAYERS) -> tuple[tuple[Findi
     wanted = set(layers)
     findings: list[Finding] = []
     outcomes: list[Outcome] = []
-    names = {node.name for node in cluster.hosts}
     for node in cluster.hosts:
         if not node.reachable:
             findings.append(_unreachable(node, cluster))
@@ -189,7 +197,7 @@ def judge(cluster: Cluster, layers: Iterable[str] = LAYERS) -> tuple[tuple[Findi
     for each in sorted((c for c in CHECKS if c.layer in wanted), key=_rank):
         for node in _concerned(cluster, each.on, each.unseen):
             for verdict in _run(each, node, cluster):
-                outcomes.append(_outcome(each, node, verdict, names))
+                outcomes.append(_outcome(each, node, verdict))
                 if isinstance(verdict, Found):
                     findings.append(_finding(each, node, verdict))
     linked = with_changes(link(with_hops(tuple(findings), cluster), cluster, causes()), cluster)
@@ -230,7 +238,9 @@ def _run(each: Check, node: Node, cluster: Cluster) -> Iterator[Verdict]:
     """Yield a check's verdicts for one node. Missing facts or an exception yield "could not tell"."""
     for layer in each.needs:
         if getattr(node, layer) is None or node.sections.get(layer, "ok") != "ok":
-            yield _NotRun(f"layer {layer} was not inspected: {node.sections.get(layer, 'not requested')}")
+            yield _NotRun(
+                f"layer {layer} was not inspected: {node.sections.get(layer, 'not requested')}", lacks=node.lacks
+            )
             return
     try:
         reporter = each.reported_by(cluster) if each.reported_by is not None else None
@@ -246,14 +256,13 @@ def _run(each: Check, node: Node, cluster: Cluster) -> Iterator[Verdict]:
         yield _NotRun(f"the check itself failed: {type(error).__name__}: {error}")
 
 
-def _outcome(each: Check, node: Node, verdict: Verdict, names: set[str]) -> Outcome:
-    """Convert a verdict to an Outcome, noting any missing tools that its reason names."""
+def _outcome(each: Check, node: Node, verdict: Verdict) -> Outcome:
+    """Convert a verdict to an Outcome."""
     if isinstance(verdict, Found):
         return Outcome(verdict.code or each.code, node.name, "found")
     if isinstance(verdict, CouldNotTell):
-        tools = _TOOL.findall(verdict.why)
-        lacks = " and ".join(dict.fromkeys(tool for __, tool in tools))
-        on = tuple(dict.fromkeys(host if host in names else node.name for host, __ in tools))
+        lacks = " and ".join(dict.fromkeys(verdict.lacks))
+        on = (verdict.on or (node.name,)) if lacks else ()
         vital, has_run = verdict.vital or each.vital, not isinstance(verdict, _NotRun)
         return Outcome(each.code, node.name, "could_not_tell", verdict.why, vital, lacks, on, has_run=has_run)
     if isinstance(verdict, NotApplicable):

@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 from collections.abc import Iterable
-from dataclasses import replace
+from dataclasses import asdict, replace
 
 from .._diagnose.etcd.etcd_split import wrong_cluster
 from .._diagnose.node_gates import clock_problem, exclusion, is_blank
@@ -73,7 +73,7 @@ def _decide_all(
             steps.append(_decide(registry.KINDS[kind], node, cluster, grouped))
         except Refuse as first:
             no = _with_consent(first, registry.KINDS[kind], node, cluster, grouped)[0]
-            refusals.append(Refusal(kind, host, _codes(grouped), no.reason, no.consent, no.later, no.diff, no.is_final))
+            refusals.append(Refusal(kind, host, _codes(grouped), **asdict(no)))
     return steps, refusals
 
 
@@ -103,6 +103,7 @@ def _with_consent(
         if not then.consent:
             return then, None
         both = Refuse(f"{no.reason}; {then.reason}", f"{no.consent} {then.consent}", diff=no.diff or then.diff)
+        both.wants_backup = no.wants_backup or then.wants_backup
         return _with_consent(both, kind, node, cluster, findings)
 
 

@@ -94,23 +94,25 @@ class Planned(Generic[Args_co]):
             raise Refuse(f"a value that may be a secret was not read, so do this manually: {self.title}")
 
 
+@dataclass(eq=False)
 class Refuse(Exception):
-    """The step must not be applied: why, and what would be needed."""
+    """The step must not be applied: why, and what would be needed. See model.Refusal for the fields."""
 
-    def __init__(
-        self, reason: str, consent: str = "", *, later: bool = False, diff: tuple[str, ...] = (), is_final: bool = False
-    ) -> None:
-        """Store the fields of a model.Refusal. `consent` may hold several names, separated by spaces."""
-        super().__init__(reason)
-        self.reason = reason
-        self.consent = consent
-        self.later = later
-        self.diff = diff
-        self.is_final = is_final
+    reason: str
+    # May hold several names, separated by spaces.
+    consent: str = ""
+    later: bool = False
+    diff: tuple[str, ...] = ()
+    is_final: bool = False
+    wants_backup: bool = False
+
+    def __post_init__(self) -> None:
+        """Make the reason the exception's message."""
+        super().__init__(self.reason)
 
     def after(self, words: str) -> Refuse:
         """Return a copy with these words before the reason, for a repair that depends on the refused one."""
-        return Refuse(f"{words}: {self.reason}", self.consent, later=self.later, diff=self.diff, is_final=self.is_final)
+        return replace(self, reason=f"{words}: {self.reason}")
 
 
 # (node, cluster, the findings it is to repair) -> what to do; raises Refuse. Pure.

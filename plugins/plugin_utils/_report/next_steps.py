@@ -7,7 +7,7 @@ from typing import NamedTuple
 
 from .._diagnose.log_lines import tidy
 from .._diagnose.node_gates import is_blank
-from .._diagnose.nodes.backups import backup_hint, last_backup
+from .._diagnose.nodes.backups import last_backup
 from .._diagnose.pki.certificates import age
 from .._diagnose.site.site_findings import SiteFinding
 from .._diagnose.sizes import grouped
@@ -122,7 +122,7 @@ def _from_backup(stopped: Stopped, cluster: Cluster, again: Collection[str]) -> 
 
 
 def _lacks_backup(no: Refusal, cluster: Cluster) -> bool:
-    return cluster.backup is None and backup_hint(cluster) in no.reason
+    return cluster.backup is None and no.wants_backup
 
 
 def _root_causes(

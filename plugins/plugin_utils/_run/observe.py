@@ -102,7 +102,7 @@ def _lacking(
     Without those tools, many files would wrongly look empty or missing.
     """
     why = " and ".join(f"there is no {tool} on the node to inspect it with" for tool in lacks)
-    return Node(name, groups, received, True, why, True, dict.fromkeys(asked, why))
+    return Node(name, groups, received, True, why, True, dict.fromkeys(asked, why), lacks=lacks)
 
 
 def merge(old: Node | None, new: Node) -> Node:

@@ -156,7 +156,7 @@ def not_ready(node: Node, cluster: Cluster) -> Verdict:
     if not facts.listening:
         return NotApplicable("kube-apiserver is not listening")
     if not facts.asked:
-        return CouldNotTell(facts.ask_error)
+        return CouldNotTell(facts.ask_error, lacks=facts.lacks)
     if facts.readyz == 200:
         return Ok()
     where = f"https://{facts.endpoint}/readyz"

@@ -59,7 +59,7 @@ def probe_unauthorized(node: Node, cluster: Cluster) -> Verdict:
     if not probes:
         return Ok()
     if facts.listening and not facts.asked:
-        return CouldNotTell(facts.ask_error)
+        return CouldNotTell(facts.ask_error, lacks=facts.lacks)
     if facts.listening and facts.anonymous:
         return CouldNotTell(
             "the running kube-apiserver still accepts anonymous requests: "

@@ -77,6 +77,8 @@ def _unavailable(node: Node, cluster: Cluster) -> Verdict:
 def _ok_if_read(cluster: Cluster, *lists: str) -> Verdict:
     """Return the verdict of a check without a finding: Ok only if the webhooks and these lists were read."""
     why = why_unknown(cluster, *lists)
+    if reporting_master(cluster) is None:
+        return CouldNotTell.from_masters(why, cluster, "rbac")
     return CouldNotTell(why) if why else Ok()
 
 

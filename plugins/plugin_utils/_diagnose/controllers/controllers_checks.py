@@ -39,7 +39,7 @@ def unauthorized(node: Node, cluster: Cluster) -> Verdict:
     out = [c for c in facts.controllers if is_rejected(c, facts.now)]
     old = [c for c in facts.controllers if outdated(c, node.pki) and c not in out]
     if not out and not old:
-        return Ok() if facts.api_answers else CouldNotTell(_why_no_leases(facts, cluster))
+        return Ok() if facts.api_answers else _why_no_leases(facts, cluster)
     evidence = [f"{c.name}: {excerpt(c.unauthorized_line)}" for c in out]
     evidence += [
         f"{c.name}: running since {_clock(c.started)}, {c.kubeconfig} was modified {_clock(c.kubeconfig_mtime)}"
@@ -60,11 +60,12 @@ def unauthorized(node: Node, cluster: Cluster) -> Verdict:
     )
 
 
-def _why_no_leases(facts: ControllersFacts, cluster: Cluster) -> str:
+def _why_no_leases(facts: ControllersFacts, cluster: Cluster) -> CouldNotTell:
     """Return why the leases could not be read here. A rejection only shows once the API server is back."""
     if heartbeats(cluster) is None:
-        return unread(cluster)
-    return f"the leases could not be read through kube-apiserver on this node: {facts.api_error or 'no answer'}"
+        return CouldNotTell.from_masters(unread(cluster), cluster, "controllers")
+    why = f"the leases could not be read through kube-apiserver on this node: {facts.api_error or 'no answer'}"
+    return CouldNotTell(why, lacks=facts.lacks)
 
 
 @check("controllers.kubeconfig_rewritten", on="masters", needs=("controllers",))
@@ -281,7 +282,7 @@ def lease_stale(node: Node, cluster: Cluster) -> Iterator[Verdict]:
     """
     beats = heartbeats(cluster)
     if beats is None:
-        yield CouldNotTell(unread(cluster))
+        yield CouldNotTell.from_masters(unread(cluster), cluster, "controllers")
         return
     for name in COMPONENTS:
         pulse = beats.component(name)

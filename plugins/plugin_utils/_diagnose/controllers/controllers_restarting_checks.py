@@ -82,7 +82,7 @@ def leader_unstable(node: Node, cluster: Cluster) -> Iterator[Verdict]:
     """
     beats = heartbeats(cluster)
     if beats is None:
-        yield CouldNotTell(unread(cluster))
+        yield CouldNotTell.from_masters(unread(cluster), cluster, "controllers")
         return
     for name in COMPONENTS:
         pulse = beats.component(name)

@@ -322,7 +322,7 @@ def _not_asked(node: Node, cluster: Cluster, facts: EtcdFacts) -> Verdict:
         return found
     if facts.manifest is not None and facts.parses and "--listen-client-urls" not in facts.manifest.content:
         return CouldNotTell("its manifest has no --listen-client-urls, at which the member could be queried")
-    return CouldNotTell("there is no curl on this node to query the member with")
+    return CouldNotTell("there is no curl on this node to query the member with", lacks=("curl",))
 
 
 @check("etcd.start_overdue", on="control_plane", needs=("etcd",))

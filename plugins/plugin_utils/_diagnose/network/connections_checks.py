@@ -23,7 +23,13 @@ def _port_blocked(node: Node, cluster: Cluster) -> Verdict:
     if not failed:
         untried = _untried(cluster)
         return (
-            CouldNotTell(f"{untried}: there is no curl on this node to connect to the others with") if untried else Ok()
+            CouldNotTell(
+                f"{untried}: there is no curl on this node to connect to the others with",
+                lacks=("curl",),
+                on=(untried,),
+            )
+            if untried
+            else Ok()
         )
     ports = ", ".join(str(port) for port in sorted({each.to.port for each in failed}))
     names = ", ".join(dict.fromkeys(each.by for each in failed))

@@ -62,7 +62,11 @@ def _unreachable(node: Node, cluster: Cluster) -> Verdict:
     failed = dead_endpoints(cluster).get(node.name)
     if failed is None:
         untried = [to for to in facts_of(node, KubeletFacts).unreached if not to.how]
-        return CouldNotTell("there is no curl on this node to connect to the API server with") if untried else Ok()
+        return (
+            CouldNotTell("there is no curl on this node to connect to the API server with", lacks=("curl",))
+            if untried
+            else Ok()
+        )
     ready = tuple(
         f"kube-apiserver is ready at {n.apiserver.endpoint} ({n.name})" for n in serving(cluster) if n.apiserver
     )

@@ -111,7 +111,11 @@ def node_missing(node: Node, cluster: Cluster) -> Iterator[Verdict]:
         yield NotApplicable("its node name is unknown (kubelet.node_name_taken)")
         return
     if beats is None or why_unlisted(cluster, "nodes"):
-        yield CouldNotTell(unread(cluster) if beats is None else why_unlisted(cluster, "nodes"))
+        yield (
+            CouldNotTell.from_masters(unread(cluster), cluster, "controllers")
+            if beats is None
+            else CouldNotTell(why_unlisted(cluster, "nodes"))
+        )
         return
     lost = {
         there.name: was

@@ -83,7 +83,7 @@ def node_not_ready(node: Node, cluster: Cluster) -> Verdict:
     if node.name in expected_down(cluster.settings):
         return NotApplicable("it is expected down")
     if beats is None:
-        return CouldNotTell(unread(cluster))
+        return CouldNotTell.from_masters(unread(cluster), cluster, "controllers")
     if (name := names_unseen(cluster).get(node.name)) is not None:
         if not name:
             return _judge_unmatched_host(cluster)
@@ -229,13 +229,15 @@ def node_gone(node: Node, cluster: Cluster) -> Iterator[Verdict]:
         return
     beats = heartbeats(cluster)
     if beats is None:
-        yield CouldNotTell(unread(cluster))
+        yield CouldNotTell.from_masters(unread(cluster), cluster, "controllers")
         return
     left = left_objects(cluster)
     for name in gone:
         there = left.get(name)
         if there is None:
-            yield Ok() if beats.listed else CouldNotTell(why_unlisted(cluster, "nodes") or unread(cluster))
+            why = why_unlisted(cluster, "nodes")
+            unknown = CouldNotTell(why) if why else CouldNotTell.from_masters(unread(cluster), cluster, "controllers")
+            yield Ok() if beats.listed else unknown
             continue
         yield Found(
             "warning",

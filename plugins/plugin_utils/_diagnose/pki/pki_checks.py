@@ -225,7 +225,9 @@ def cert_unreadable(node: Node, cluster: Cluster) -> Verdict:
             tuple(broken(c) for c in bad),
         )
     if certs and not facts_of(node, PkiFacts).openssl:
-        return CouldNotTell("there is no openssl on the node, so it is unknown whether keys and certificates match")
+        return CouldNotTell(
+            "there is no openssl on the node, so it is unknown whether keys and certificates match", lacks=("openssl",)
+        )
     return ok_if_inspected(node, certs)
 
 
@@ -314,7 +316,7 @@ def served_cert_stale(node: Node, cluster: Cluster) -> Verdict:
     """
     facts = facts_of(node, PkiFacts)
     if not facts.openssl:
-        return CouldNotTell("there is no openssl on the node to check the served certificates")
+        return CouldNotTell("there is no openssl on the node to check the served certificates", lacks=("openssl",))
     stale = []
     for served in facts.served:
         cert = facts.cert(served.file)

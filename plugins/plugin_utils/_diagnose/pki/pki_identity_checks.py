@@ -69,7 +69,7 @@ def account_key_differs(node: Node, cluster: Cluster) -> Verdict:
     Repair: `keys_restore`; with consent if the right one is not proven, or if several nodes have the same wrong one.
     """
     if not facts_of(node, PkiFacts).openssl:
-        return CouldNotTell("there is no openssl on the node to read the service account keys")
+        return CouldNotTell("there is no openssl on the node to read the service account keys", lacks=("openssl",))
     signs = account_files(node, "signs")
     if not signs:
         return NotApplicable("no component on this node uses a service account key")
@@ -95,7 +95,11 @@ def shared_key_damaged(node: Node, cluster: Cluster) -> Verdict:
     facts = facts_of(node, PkiFacts)
     files = [file for file in damaged(node) if file.role != "certificate"]
     if not files:
-        return Ok() if facts.openssl else CouldNotTell("there is no openssl on the node to read the keys of the CAs")
+        return (
+            Ok()
+            if facts.openssl
+            else CouldNotTell("there is no openssl on the node to read the keys of the CAs", lacks=("openssl",))
+        )
     is_read = any(file.name == ACCOUNTS or file.path == facts.signing_key for file in files)
     effect = "the control plane does not start again" if is_read else "certificates cannot be renewed"
     summary = f"{effect} on {node.name}: {briefly([file.path for file in files])} cannot be used"

@@ -44,7 +44,7 @@ def _seen(cluster: Cluster) -> RbacView | Verdict:
     """Return the comparison with the defaults, or the verdict if there is none or RBAC is disabled."""
     seen = view(cluster)
     if isinstance(seen, str):
-        return CouldNotTell(seen)
+        return CouldNotTell(seen) if reporting_master(cluster) else CouldNotTell.from_masters(seen, cluster, "rbac")
     return seen if seen.facts.enforced else NotApplicable("RBAC is not enabled (--authorization-mode)")
 
 
@@ -222,7 +222,9 @@ def extension_auth_config(node: Node, cluster: Cluster) -> Verdict:
     facts = node.rbac
     where = "ConfigMap kube-system/extension-apiserver-authentication"
     if facts is None or facts.source != "api":
-        return CouldNotTell(f"{where} could not be read: {facts.why if facts else 'not inspected'}")
+        return CouldNotTell(
+            f"{where} could not be read: {facts.why if facts else 'not inspected'}", lacks=(facts or node).lacks
+        )
     if why := facts.unread.get("auth_config"):
         return CouldNotTell(f"{where} could not be read: {why}")
     config = facts.auth_config

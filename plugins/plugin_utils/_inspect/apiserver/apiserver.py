@@ -75,6 +75,8 @@ class ApiserverFacts:
     asked: bool = False
     # why there was no answer: curl's message
     ask_error: str = ""
+    # missing tools that kept the node from asking the API server
+    lacks: tuple[str, ...] = ()
     # epoch seconds on the node when the section ran
     now: int = 0
     # epoch seconds the running process started; 0: none runs
@@ -135,11 +137,7 @@ def parse(section: Section) -> ApiserverFacts:
     manifest = section.file(path) if path else None
     flags, parse_error = _flags(manifest)
     log = last_log_lines(section, "kube-apiserver")
-    health = (
-        _health(section.outputs["health"].text)
-        if "health" in section.outputs
-        else {"ask_error": _why_not_queried(section)}
-    )
+    health = _health(section.outputs["health"].text) if "health" in section.outputs else _not_queried(section)
     unit = section.value("unit")
     started = section.number("started")
     return ApiserverFacts(
@@ -222,15 +220,13 @@ def _health(text: str) -> dict[str, Any]:
     }
 
 
-def _why_not_queried(section: Section) -> str:
-    """Return why a listening API server was not asked for its health, or ""."""
+def _not_queried(section: Section) -> dict[str, Any]:
+    """Return the ApiserverFacts fields that say why a listening API server was not asked for its health."""
     if section.value("listening") != "yes":
-        return ""
-    return (
-        "there is no curl on the node to query it with"
-        if section.value("tool") == "none"
-        else "kube-apiserver did not answer in time"
-    )
+        return {}
+    if section.value("tool") == "none":
+        return {"ask_error": "there is no curl on the node to query it with", "lacks": ("curl",)}
+    return {"ask_error": "kube-apiserver did not answer in time"}
 
 
 def _flags(manifest: FileFact | None) -> tuple[tuple[str, ...], str]:

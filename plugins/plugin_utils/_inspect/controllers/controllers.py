@@ -166,6 +166,8 @@ class ControllersFacts:
     unread: dict[str, str] = field(default_factory=dict)
     # seconds between the request for the leases and the end of the inspection
     leases_ago: int = 0
+    # missing tools that kept the node from asking the API server
+    lacks: tuple[str, ...] = ()
 
     def controller(self, name: str) -> Controller | None:
         """Return the facts of kube-controller-manager or kube-scheduler, or None."""
@@ -185,6 +187,7 @@ def parse(section: Section) -> ControllersFacts:
         controllers=tuple(_controller(section, name) for name in section.all("controller")),
         api_answers=answers,
         api_error=error,
+        lacks=("curl",) if section.value("api") == "no_tool" else (),
         leases=tuple(_leases(section.text("leases"))) if answers else (),
         nodes=_with_reasons(_nodes(nodes), section.outputs.get("conditions"), lists["hanging"]) if answers else (),
         scope=scope,

@@ -86,6 +86,8 @@ class RbacFacts:
     source: str = ""
     # why it is not read through the API
     why: str = ""
+    # missing tools that kept the node from asking the API server
+    lacks: tuple[str, ...] = ()
     # "<kubeconfig>: @code=403" for each kubeconfig that was rejected
     refused: tuple[str, ...] = ()
     # kube-apiserver's version without "v", if reported
@@ -137,7 +139,8 @@ def parse(section: Section) -> RbacFacts:
     failure = section.value("unanswered").removeprefix("@code=000 ").replace("@code=", "HTTP ")
     first = f"kube-apiserver did not send the roles: {failure}" if failure else _WHY.get(state, state)
     why = "" if state == "asked" else "; ".join([first, *refused])
-    return RbacFacts(refused=refused, modes=modes, why=why, skipped=state == "skipped", **values)
+    lacks = ("curl",) if state == "no_tool" else ()
+    return RbacFacts(refused=refused, lacks=lacks, modes=modes, why=why, skipped=state == "skipped", **values)
 
 
 def _lists(section: Section, name: str, count: int) -> list[Listed]:

@@ -46,7 +46,8 @@ def _plan(node: Node, cluster: Cluster, findings: tuple[Finding, ...]) -> Planne
                 f" keeps its data and moves to new keys; {reason}"
             )
             consents.insert(0, TO_NEW)
-        raise Refuse(reason, " ".join(each for each in consents if each not in cluster.allow))
+        missing = " ".join(each for each in consents if each not in cluster.allow)
+        raise Refuse(reason, missing, wants_backup=TO_NEW in consents)
     there = {pod.path for pod in kubelet.pods}
     # etcd comes first, because its data may be refused. The finding stays until kube-apiserver has its manifest.
     paths = sorted(texts.keys() - there, key=lambda path: ("/kube-apiserver." in path, "/etcd." not in path, path))
@@ -76,10 +77,15 @@ def _mirrored(node: Node, cluster: Cluster) -> dict[str, str]:
         if name == "etcd" and node.etcd is not None and node.etcd.unit:
             continue
         if name not in stored:
-            raise Refuse(f"no mirror pod of {name} was found in the data of etcd on this node: {instead}")
+            raise Refuse(
+                f"no mirror pod of {name} was found in the data of etcd on this node: {instead}", wants_backup=True
+            )
         text = manifest_of(stored[name][0], name, "")
         if "blanked" in text or "--force-new-cluster" in text:
-            raise Refuse(f"the mirror pod of {name} has a value that may be secret, or starts a new cluster: {instead}")
+            raise Refuse(
+                f"the mirror pod of {name} has a value that may be secret, or starts a new cluster: {instead}",
+                wants_backup=True,
+            )
         texts[f"{facts_of(node, KubeletFacts).manifests}/{name}.yaml"] = text
     return texts
 

@@ -77,7 +77,8 @@ def _plan(node: Node, cluster: Cluster, findings: tuple[Finding, ...]) -> Planne
         lacks = ", and the backup does not have it" if cluster.backup is not None else ""
         raise Refuse(
             f"no node of the same role is left to rebuild {node.name} from,"
-            f" or none has the keys of the CAs{lacks}{backup_hint(cluster)}"
+            f" or none has the keys of the CAs{lacks}{backup_hint(cluster)}",
+            wants_backup=True,
         )
     args = with_sh(_peer_args(node, peer, cluster, keeps_etcd), sh)
     return Planned(f"rebuild {node.name} like {peer.name}, with certificates of its own", args, _consent(node, cluster))

@@ -296,11 +296,12 @@ def _best(node: Node, cluster: Cluster, snapshot_only: bool) -> Source:
         "copy one to a control plane node, and set kuberevive_etcd_snapshot to its path"
     )
     if snapshot_only and not is_empty:
-        raise Refuse(f"{why}{backup_hint(cluster)}")
+        raise Refuse(f"{why}{backup_hint(cluster)}", wants_backup=True)
     if START_EMPTY not in cluster.allow:
         raise Refuse(
             f"{why}{backup_hint(cluster)}. If nothing is left anywhere, the cluster can begin anew, without any object",
             START_EMPTY,
+            wants_backup=True,
         )
     return Source(node, "database", "", 0, 0)
 

@@ -62,7 +62,11 @@ def _plan(node: Node, cluster: Cluster, findings: tuple[Finding, ...]) -> Planne
             refusals.append(no)
     reasons = "; ".join(dict.fromkeys(no.reason for no in refusals))
     if not files:
-        raise Refuse(reasons or "nothing is left to restore", next((no.consent for no in refusals if no.consent), ""))
+        raise Refuse(
+            reasons or "nothing is left to restore",
+            next((no.consent for no in refusals if no.consent), ""),
+            wants_backup=any(no.wants_backup for no in refusals),
+        )
     names = ", ".join(each["path"].removeprefix(f"{facts_of(node, PkiFacts).directory}/") for each in files)
     hosts = briefly(list(dict.fromkeys(each["host"] for each in files)))
     title = f"restore {names} from {hosts}" + (f"; not the rest: {reasons}" if reasons else "")
@@ -216,6 +220,7 @@ def _source(node: Node, cluster: Cluster, file: SharedFile, key: str) -> _Source
         f"no control plane node has a {file.path} that is known to be right: restore it from a backup, and do not"
         f" restart the control plane before{backup_hint(cluster)}{anew * is_certain}",
         TO_NEW * is_certain,
+        wants_backup=True,
     )
 
 
