@@ -8,6 +8,7 @@ from .._diagnose.controllers.leases import heartbeats
 from .._diagnose.functions.answers import failed_questions
 from .._diagnose.functions.functions import broken_by, shown_by
 from .._diagnose.functions.ring import sample
+from .._diagnose.scheduling.closed_nodes import closed_hosts
 from .._repair.registry import KINDS
 from ..model import Cluster, Judgement, Step
 from . import settling
@@ -38,11 +39,11 @@ def canary_hosts(judgement: Judgement, cluster: Cluster, inside: Collection[str]
 
 
 def failing_hosts(cluster: Cluster) -> list[str]:
-    """Return the nodes at either end of a failed question, and those without logs or a running canary."""
+    """Return the nodes at either end of a failed question, without logs or a running canary, or closed by a taint."""
     hosts = [host for each in failed_questions(cluster) for host in (each.host, each.destination_host) if host]
     hosts += [host for host, each in cluster.asked.items() if each.log not in ("", "ok")]
     hosts += [host for host, each in cluster.pod_canaries.items() if each.not_started or each.garbage == "left"]
-    return list(dict.fromkeys(hosts))
+    return list(dict.fromkeys((*closed_hosts(cluster), *hosts)))
 
 
 def late_steps(judgement: Judgement, cluster: Cluster) -> list[Step]:

@@ -282,7 +282,8 @@ def aggregated_api_down(node: Node, cluster: Cluster) -> Verdict:
         return Ok()
     return Found(
         "warning",
-        f"{len(down)} aggregated APIs do not answer: {short_list(tuple(api.name for api in down))}",
+        f"{counted(down, 'aggregated API does', 'aggregated APIs do')} not answer: "
+        f"{short_list(tuple(api.name for api in down))}",
         (
             *(f"APIService {api.name}: service {api.service}, Available: {api.available}" for api in down[:SHOWN]),
             *(

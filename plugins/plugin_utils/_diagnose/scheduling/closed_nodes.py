@@ -12,7 +12,7 @@ from ..controllers.leases import heartbeats
 from ..object_edits import Field, ObjectEdit
 from ..rbac.rbac import reporting_master
 
-__all__ = ["Admission", "is_needed", "is_owned", "opening_edits", "pending_pods", "wrongly_closed"]
+__all__ = ["Admission", "closed_hosts", "is_needed", "is_owned", "opening_edits", "pending_pods", "wrongly_closed"]
 
 _CORDON = "node.kubernetes.io/unschedulable"
 _OF_A_ROLE = re.compile(r"node-role\.kubernetes\.io/(control-plane|master|etcd)|CriticalAddonsOnly")
@@ -134,6 +134,13 @@ def wrongly_closed(cluster: Cluster) -> tuple[Admission, ...]:
 def _is_idle_pool(node: Admission) -> bool:
     """Tell whether a node without pods may be a pool that waits for its work: nothing has driven pods from it."""
     return bool(node.stray) and all(each.effect == "NoSchedule" for each in node.stray)
+
+
+def closed_hosts(cluster: Cluster) -> list[str]:
+    """Return the hosts whose stray taints close them, first those with consent. Only a host itself reads its taints."""
+    beats, closed = heartbeats(cluster), {each.name for each in wrongly_closed(cluster) if each.stray}
+    names = {n.name: there.name for n in cluster.nodes if beats and (there := beats.object(n)) and there.name in closed}
+    return sorted(names, key=lambda host: ObjectEdit(f"/api/v1/nodes/{names[host]}").consent not in cluster.allow)
 
 
 def opening_edits(finding: Finding, cluster: Cluster) -> list[ObjectEdit]:

@@ -67,8 +67,9 @@ kr_pods_tenants() (
 # Under pressure the kubelet deletes images, so the disk may not look full while the cause is still there.
 kr_pods_overgrown() {
   kr_pick "$KUBELET_TEXT" root-dir /var/lib/kubelet
-  kr_mount=$(kr_limit 2 df -P "$KR_PICK" | awk 'NR == 2 && NF == 6 { print $6 }')
-  kr_ladder "$kr_mount" 2 | awk -F '\t' -v mount="$kr_mount" '$3 == "empty" && n++ < 20 { print $2, mount, $4 }'
+  # The kubelet may bind its directory onto itself, so devices are compared, and not mount points.
+  kr_mount=$(kr_limit 2 df -P "$KR_PICK" /var/log | awk 'NR == 3 && $1 == device { print $6 } { device = $1 }')
+  kr_ladder "$kr_mount" 3 | awk -F '\t' -v mount="$kr_mount" '$3 == "empty" && n++ < 20 { print $2, mount, $4 }'
 }
 
 # kr_pods_log: print the recent start errors of the running kubelet only: a repair of the cause restarts it.

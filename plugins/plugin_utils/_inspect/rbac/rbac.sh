@@ -65,7 +65,7 @@ KR_UNBOUND='resourceVersion=0&fieldSelector=spec.nodeName%3D,status.phase%3DPend
 # shellcheck disable=SC2016 # fields of awk
 KR_RBAC_TOLD='
   function tell(text) { print text >"/dev/stderr" }
-  list == 15 && /^[{]/ { if (++unbound == 1) tell("@unbound"); else if (unbound == 501) tell("@crowd"); next }
+  list == 15 && /^[{]"/ { if (++unbound == 1) tell("@unbound"); else if (unbound == 501) tell("@crowd"); next }
   { print }
   /^@code=/ { if (!list++) tell($0 (/=40[13]/ ? "" : why)); next }
   /^curl: / { if (!list) tell($0); next }

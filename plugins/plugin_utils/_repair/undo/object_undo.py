@@ -15,6 +15,7 @@ __all__ = ["ObjectChange", "object_changes"]
 _OF_THE_SERVER = ("uid", "resourceVersion", "generation", "creationTimestamp", "managedFields", "selfLink")
 _SIGNATURE = "jws-kubeconfig-"  # kube-controller-manager keeps one for each bootstrap token in cluster-info
 _REVISION = "deployment.kubernetes.io/revision"
+_CORDON = "node.kubernetes.io/unschedulable"  # the taint that kube-controller-manager gives a cordoned Node
 _OF_CONTROLLERS = ("status", "secrets")  # until 1.23, each ServiceAccount got a Secret
 
 
@@ -91,4 +92,7 @@ def _fingerprint(whole: Mapping[str, Any]) -> str:
     data = {key: value for key, value in (whole.get("data") or {}).items() if not key.startswith(_SIGNATURE)}
     content = {key: value for key, value in _content(whole).items() if key not in _OF_CONTROLLERS}
     content["metadata"]["annotations"] = {**(whole["metadata"].get("annotations") or {}), _REVISION: ""}
+    if whole.get("kind") == "Node":
+        spec = whole.get("spec") or {}
+        content["spec"] = {**spec, "taints": [each for each in spec.get("taints") or () if each["key"] != _CORDON]}
     return json.dumps({**content, "data": data}, sort_keys=True)

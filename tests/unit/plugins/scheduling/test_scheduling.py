@@ -25,7 +25,9 @@ from ansible_collections.kuberevive.cluster.plugins.plugin_utils._inspect.pods.s
     pending,
 )
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._inspect.rbac.rbac import AggregatedApi
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._repair.undo.object_undo import ObjectChange
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._run.judgement import judged
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._run.proving import failing_hosts
 
 ROLE = Taint("node-role.kubernetes.io/control-plane", "NoSchedule")
 GPU, STRAY = Taint("gpu", "NoSchedule"), Taint("upgrade", "NoSchedule", "yes")
@@ -86,6 +88,17 @@ def test_only_the_node_with_consent_is_opened():
     (step,) = judged(replace(cluster, allow=frozenset({"object.change=node/w1"}))).steps
     taints = '- spec.taints: [{"key": "upgrade", "value": "yes", "effect": "NoSchedule"}]'
     assert [each["diff"] for each in step.args["requests"]] == [["node/w1", "- spec.unschedulable: true", taints]]
+
+
+def test_a_trial_reads_the_taints_of_a_closed_worker_again():
+    assert failing_hosts(cluster_with(w1=pods(STRAY))) == ["w1"]
+
+
+@pytest.mark.parametrize(("key", "is_untouched"), [("node.kubernetes.io/unschedulable", True), ("gpu", False)])
+def test_the_taint_that_follows_a_cordon_does_not_prevent_the_undo(key, is_untouched):
+    node = {"kind": "Node", "metadata": {"uid": "1"}, "spec": {}}
+    now, __, written = ObjectChange(node, {**node, "spec": {"taints": [{"key": key}]}}, node).fingerprints
+    assert (now == written) is is_untouched
 
 
 def test_the_taint_of_a_controller_is_reported_and_stays():
