@@ -341,7 +341,8 @@ class Outcome:
 if TYPE_CHECKING:
     import typing_extensions
 
-    Args_co = typing_extensions.TypeVar("Args_co", bound=Mapping[str, Any], default=Mapping[str, Any], covariant=True)
+    _Untyped = Mapping[str, object]
+    Args_co = typing_extensions.TypeVar("Args_co", bound=_Untyped, default=_Untyped, covariant=True)
 else:
     Args_co = TypeVar("Args_co", covariant=True)
 
