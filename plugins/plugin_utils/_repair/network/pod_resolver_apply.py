@@ -15,4 +15,4 @@ __all__ = ["apply"]
 
 def apply(work: Work, step: Step[NetworkPodArgs]) -> Iterator[Part]:
     """Replace the pods that the step names."""
-    yield from Replacer(work, step.args, step.args["master"]).replace_all()
+    yield from Replacer(work, step.args, step.args["master"]).replace_all(step.args["replaces"])
