@@ -84,7 +84,7 @@ class Machine:
             (self.root / "fed").write_bytes(b"".join(feed))
             output += f"\nexec 5<{self.root}/fed; rm {self.root}/fed"
         api = {"address": "10.0.0.1", "port": "6443", "ca": "/ca.crt", "cert": "", "key": "", "ca_key": ""}
-        values = {**api, "conf_dir": self.root, **args}
+        values = {**api, "conf_dir": self.root, "admin_conf": self.root / "admin.conf", **args}
         head = [f"KR_ARG_{name.upper()}={shlex.quote(str(value))}" for name, value in values.items()]
         text = joined(scripts, ["KR_RUN=run1", "KR_STEP=try@m1", *head], str(args.get("runtime", "")))
         guard, last = (read_script(sh_file(name)) for name in ("watchdog.sh", scripts.rsplit(maxsplit=1)[-1]))

@@ -49,7 +49,7 @@ kr_admin() {
   kr_no=
   # shellcheck disable=SC2016 # said when asked
   kr_try 'kr_health "$KR_ARG_CA" 8 "$KR_ARG_CERT" "$KR_ARG_KEY" "$KR_URL/readyz"' # the CA to trust is now known
-  for KR_CONF in "${KR_ARG_ADMIN_CONF:-$KR_ARG_CONF_DIR/admin.conf}" "$KR_ARG_CONF_DIR/super-admin.conf"; do
+  for KR_CONF in "$KR_ARG_ADMIN_CONF" "$KR_ARG_CONF_DIR/super-admin.conf"; do
     [ -s "$KR_CONF" ] || continue
     kr_may && return 0
     [ -z "${KR_NSS:-}" ] && kr_nss && kr_may && return 0

@@ -4,8 +4,8 @@
 # The apiserver's certificate is always verified. A key goes through a pipe, never into an argument or a file.
 # The URL of the node's kube-apiserver has the advertised KR_ARG_ADDRESS and KR_ARG_PORT. The connection goes to the
 # local listen address KR_ARG_AT, if set, because the advertised address may be a NAT address, or a virtual IP that
-# another master holds. KR_ARG_CA is the first CA tried; see kr_trust for KR_ARG_TLS and KR_ARG_CONF_DIR.
-# Optional: address admin_conf at ca cert conf_dir key port tls
+# another master holds. KR_ARG_CA is the first CA tried; see kr_trust for KR_ARG_TLS and KR_ARG_ADMIN_CONF.
+# Optional: address admin_conf at ca cert key port tls
 
 # kr_ports: set KR_PORTS to the listening TCP ports, as " PORT=PLACES ". A place is "any", "four" or "six" (loopback),
 # or "other". Set KR_FAR to the IPv4 servers that this node is connected to, as " ADDRESS:PORT " in the kernel's hex.
@@ -194,7 +194,7 @@ kr_nss() {
 # address, one of its names goes into KR_ARG_ADDRESS and KR_URL.
 kr_trust() {
   [ -z "${KR_TRUST:-}" ] || return 1 # once is enough
-  kr_t_conf=${KR_ARG_ADMIN_CONF:-${KR_ARG_CONF_DIR:-}/admin.conf}
+  kr_t_conf=${KR_ARG_ADMIN_CONF:-}
   kr_t_ca=$(kr_conf_word "$kr_t_conf" certificate-authority)
   if [ -n "$kr_t_ca" ]; then kr_t_ca=$(kr_beside "$kr_t_conf" "$kr_t_ca"); else kr_t_ca=conf:$kr_t_conf; fi
   kr_t_name=$KR_ARG_ADDRESS kr_t_said=@code=000

@@ -93,7 +93,7 @@ class ApiserverFacts:
     probes: tuple[Probe, ...] = ()
     # ports that other containers of the pod name; None if there are no other containers
     beside: tuple[int, ...] | None = None
-    # the manifest's other ports that have a listener
+    # the node's other ports that have a listener
     open_ports: tuple[int, ...] = ()
     # paths open to anonymous requests; None: all (subject to RBAC)
     open_paths: tuple[str, ...] | None = None

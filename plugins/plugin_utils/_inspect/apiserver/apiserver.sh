@@ -54,21 +54,8 @@ kr_probe_lines() {
       }' | tail -n 6
 }
 
-# kr_open_ports MANIFEST: report which of the manifest's ports, other than the secure port, have a listener.
-kr_open_ports() {
-  kr_seen=" $KR_ARG_PORT "
-  for kr_n in $(awk '{
-      gsub(/[,{}]/, "\n"); gsub(/["\047]/, "")
-      for (n = split($0, part, "\n"); n; n--)
-        if (match(part[n], /[pP]ort: *[0-9][0-9]?[0-9]?[0-9]?[0-9]? *$/)) {
-          port = substr(part[n], RSTART); gsub(/[^0-9]/, "", port); print port
-        }
-    }' "$1" 2>/dev/null); do
-    case $kr_seen in *" $kr_n "*) continue ;; esac
-    kr_seen="$kr_seen$kr_n "
-    ! kr_listens "$kr_n" || kr_val open_port "$kr_n"
-  done
-}
+# kr_open_ports: report the ports that have a listener, other than the secure port.
+kr_open_ports() { for kr_n in $KR_PORTS; do [ "${kr_n%=*}" = "$KR_ARG_PORT" ] || kr_val open_port "${kr_n%=*}"; done; }
 
 # kr_apiserver_config: report the manifest (also one that a run moved away) or unit, and the settings in the flags.
 kr_apiserver_config() {
@@ -81,7 +68,7 @@ kr_apiserver_config() {
   kr_own_api
   kr_val tls_file "$KR_ARG_TLS"
   kr_val client_ca "$KR_ARG_CA"
-  [ ! -f "$kr_m" ] || kr_open_ports "$kr_m"
+  [ ! -f "$kr_m" ] || kr_open_ports
   kr_pick "$kr_api_flags" etcd-servers
   kr_val etcd_servers "$KR_PICK"
   kr_pick "$kr_api_flags" authentication-config

@@ -1,7 +1,7 @@
 # shellcheck shell=sh
 # How this node's own kube-apiserver is asked, for the sections that do (see api.sh).
 
-# kr_own_api: set KR_ARG_ADDRESS, _PORT, _CA, _CERT, _KEY, _TLS, _CONF_DIR and KR_URL from kube-apiserver's flags.
+# kr_own_api: set KR_ARG_ADDRESS, _PORT, _CA, _CERT, _KEY, _TLS, _ADMIN_CONF and KR_URL from kube-apiserver's flags.
 # shellcheck disable=SC2034 # for api.sh
 kr_own_api() {
   kr_pick "$APISERVER_TEXT" secure-port
@@ -20,7 +20,7 @@ kr_own_api() {
   KR_ARG_KEY=${KR_PICK:-$KR_PKI/apiserver-kubelet-client.key}
   kr_pick "$APISERVER_TEXT" tls-cert-file
   KR_ARG_TLS=${KR_PICK:-$KR_PKI/apiserver.crt}
-  KR_ARG_CONF_DIR=$KR_CONF_DIR KR_ARG_ADMIN_CONF=$KR_ADMIN_CONF
+  KR_ARG_ADMIN_CONF=$KR_ADMIN_CONF
   kr_own_url
 }
 

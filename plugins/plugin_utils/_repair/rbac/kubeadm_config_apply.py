@@ -3,29 +3,30 @@
 from __future__ import annotations
 
 import base64
-from collections.abc import Iterator
+from collections.abc import Iterator, Mapping
 from typing import Any
 
 from ..._inspect.etcd.etcd_gateway import coded
 from ..._transport.answer import Answer
 from ...model import Step
 from ..step_report import Part
+from ..transfer.keyring import Keyring, KeyringError
 from ..work import StepRefused, Work
 from .kubeadm_config import COMPONENTS, KubeadmConfigError, MasterSettings, compare, describe, text_of
 from .rbac_plan import KubeadmArgs
 
 __all__ = ["apply"]
 
+_SCRIPTS = {"seen": "seal.sh kubeadm_config_seen.sh", "try": "seal.sh kubeadm_config_try.sh"}
+
 
 def apply(work: Work, step: Step[KubeadmArgs]) -> Iterator[Part]:
     """Read the manifests, complete a configuration until kubeadm generates the same from it, and save it."""
     args = step.args
-    shown = work.pipe("api.sh kubeadm_config_seen.sh", args)
-    yield work.outcome(shown, step.title)
-    values = shown.values
+    values = _fetch(work, "seen", args)
     seen = MasterSettings(
         values.get("version", ""),
-        _manifests(shown),
+        _manifests(values),
         work.host,
         values.get("server", ""),
         values.get("domain", "") or "cluster.local",
@@ -33,7 +34,7 @@ def apply(work: Work, step: Step[KubeadmArgs]) -> Iterator[Part]:
         args["has_own_dns"],
     )
     try:
-        config, lost = _proven(work, seen, args, step.title)
+        config, lost = _proven(work, seen, args)
     except KubeadmConfigError as error:
         raise StepRefused("not_reconstructed", str(error)) from None
     done = work.outcome(
@@ -47,15 +48,12 @@ def apply(work: Work, step: Step[KubeadmArgs]) -> Iterator[Part]:
     yield done.then(Part(lines=tuple(f"{note}: {'; '.join(items)}" for note, items in notes.items() if items)))
 
 
-def _proven(work: Work, seen: MasterSettings, args: KubeadmArgs, title: str) -> tuple[dict[str, Any], tuple[str, ...]]:
+def _proven(work: Work, seen: MasterSettings, args: KubeadmArgs) -> tuple[dict[str, Any], tuple[str, ...]]:
     """Return a configuration from which kubeadm generates the running manifests, and the settings it cannot hold."""
     config = describe(seen)
     lacked: tuple[str, ...] = ()
     for __ in range(2):
-        made = work.pipe("kubeadm_config_try.sh", _with(args, config, seen))
-        outcome = work.outcome(made, title)
-        if outcome.failed:
-            raise KubeadmConfigError(outcome.failed)
+        made = _fetch(work, "try", _with(args, config, seen))
         config, lacked, lost = compare(config, seen, _manifests(made))
         if not lacked:
             return config, lost
@@ -64,8 +62,18 @@ def _proven(work: Work, seen: MasterSettings, args: KubeadmArgs, title: str) -> 
     )
 
 
-def _manifests(answer: Answer) -> dict[str, str]:
-    return {c: base64.b64decode(answer.values[c]).decode() for c in COMPONENTS if c in answer.values}
+def _fetch(work: Work, script: str, args: Mapping[str, object]) -> dict[str, str]:
+    """Run a script that seals its manifests, and return all its values. Raise StepRefused if it sends none."""
+    keyring = Keyring()
+    try:
+        answer = keyring.fetch(work.host, lambda cert: work.pipe(_SCRIPTS[script], {**args, "cert": cert}))
+        return answer.values | Answer(0, keyring.content(work.host, "/dev/fd/4").decode(), "").values
+    except KeyringError as error:
+        raise StepRefused("not_reconstructed", str(error)) from None
+
+
+def _manifests(values: dict[str, str]) -> dict[str, str]:
+    return {c: base64.b64decode(values[c]).decode() for c in COMPONENTS if c in values}
 
 
 def _with(args: KubeadmArgs, config: dict[str, Any], seen: MasterSettings) -> dict[str, Any]:

@@ -1,13 +1,14 @@
 # shellcheck shell=sh
-# Reports this master's manifests and the settings from which kubeadm-config is reconstructed. Needs api.sh.
-# Optional: conf_dir kubelet_config manifests server
+# Reports this master's manifests and the settings from which kubeadm-config is reconstructed.
+# Needs seal.sh: flags and variables in a manifest may be secret.
+# Optional: admin_conf kubelet_config manifests server
 kr_have kubeadm || kr_refuse no_kubeadm "there is no kubeadm on this node to generate manifests for the comparison"
 kr_version=$(kr_limit 20 kubeadm config print init-defaults 2>/dev/null | sed -n 's/^apiVersion: *//p' | head -n 1)
 kr_value version "$kr_version"
-kr_value server "${KR_ARG_SERVER:-$(kr_conf_word "$KR_ARG_CONF_DIR/admin.conf" server)}"
+kr_value server "${KR_ARG_SERVER:-$(kr_conf_word "$KR_ARG_ADMIN_CONF" server)}"
 kr_lookup "$(kr_yaml "$KR_ARG_KUBELET_CONFIG")" clusterDomain
 # shellcheck disable=SC2153 # kr_lookup sets KR_PICK
 kr_value domain "$KR_PICK"
-for kr_c in kube-apiserver kube-controller-manager kube-scheduler etcd; do
+kr_seal_text "$(for kr_c in kube-apiserver kube-controller-manager kube-scheduler etcd; do
   [ ! -s "$KR_ARG_MANIFESTS/$kr_c.yaml" ] || kr_value "$kr_c" "$(base64 <"$KR_ARG_MANIFESTS/$kr_c.yaml" | tr -d '\n')"
-done
+done)"

@@ -1,7 +1,8 @@
 # shellcheck shell=sh
 # Reports the manifests that kubeadm generates from KR_ARG_CONFIG (base64); etcd's too if KR_ARG_ETCD is yes. An old
 # kubeadm can only write into the manifests directory, so an empty one is mounted there in a private namespace.
-# Optional: config etcd
+# With KR_ARG_CERT, the manifests are sealed (seal.sh).
+# Optional: cert config etcd
 kr_have unshare ||
   kr_refuse no_unshare "there is no unshare on this node, so the kubelet would see the manifests that kubeadm generates"
 
@@ -12,8 +13,7 @@ kr_generate='
   mkdir "$dir/kubeadm" && cat >"$dir/kubeadm/config" || exit 1
   phase() {
     kubeadm init phase "$@" --config "$dir/kubeadm/config" >"$dir/kubeadm/said" 2>&1 && return 0
-    printf "@refused not_generated kubeadm cannot generate manifests from the configuration: %s\n" \
-      "$(tail -n 2 "$dir/kubeadm/said" | tr "\n" " ")"
+    tail -n 2 "$dir/kubeadm/said" | tr "\n" " "
     exit 3
   }
   phase control-plane all
@@ -21,8 +21,9 @@ kr_generate='
   for c in kube-apiserver kube-controller-manager kube-scheduler etcd; do
     [ ! -e "$dir/$c.yaml" ] || printf "@value %s %s\n" "$c" "$(base64 <"$dir/$c.yaml" | tr -d "\n")"
   done'
-printf %s "$KR_ARG_CONFIG" | base64 -d | kr_limit 120 unshare -m sh -c "$kr_generate" sh "$KR_ARG_ETCD"
+kr_said=$(printf %s "$KR_ARG_CONFIG" | base64 -d | kr_limit 120 unshare -m sh -c "$kr_generate" sh "$KR_ARG_ETCD")
 case $? in
-  0 | 3) ;;
+  0) if [ -n "${KR_ARG_CERT:-}" ]; then kr_seal_text "$kr_said"; else printf '%s\n' "$kr_said"; fi ;;
+  3) kr_refuse not_generated "kubeadm cannot generate manifests from the configuration: $kr_said" ;;
   *) kr_refuse no_place "no private directory could be created for the manifests that kubeadm generates" ;;
 esac

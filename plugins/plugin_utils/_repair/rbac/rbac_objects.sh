@@ -2,8 +2,8 @@
 # Makes objects that kubeadm once made: KR_ARG_PATHS and KR_ARG_BODIES, lists of the same length (where, and the JSON);
 # KR_ARG_INFO: also kube-public/cluster-info; KR_ARG_KUBELET_MAP: also this ConfigMap of
 # kube-system, from KR_ARG_KUBELET_CONFIG. Needs object_lib.sh.
-# Requires: bodies ca conf_dir info kubelet_config kubelet_map paths
-# Optional: server
+# Requires: bodies ca info kubelet_config kubelet_map paths
+# Optional: admin_conf server
 
 kr_line() { printf '%s\n' "$1" | sed -n "${2}p"; }
 
@@ -28,9 +28,9 @@ kr_map() {
 
 # kr_cluster_info: recreate cluster-info, from which joining nodes get the server and its CA. It holds no secret.
 kr_cluster_info() {
-  kr_server=${KR_ARG_SERVER:-$(kr_conf_word "$KR_ARG_CONF_DIR/admin.conf" server)}
+  kr_server=${KR_ARG_SERVER:-$(kr_conf_word "$KR_ARG_ADMIN_CONF" server)}
   [ -n "$kr_server" ] || kr_refuse no_server \
-    "$KR_ARG_CONF_DIR/admin.conf has no server address, so cluster-info cannot be recreated"
+    "$KR_ARG_ADMIN_CONF has no server address, so cluster-info cannot be recreated"
   kr_text=$(base64 <"$KR_ARG_CA" | tr -d '\n')
   kr_text="apiVersion: v1\\nclusters:\\n- cluster:\\n    certificate-authority-data: $kr_text\\n"
   kr_text="$kr_text    server: $kr_server\\n  name: \\\"\\\"\\ncontexts: null\\ncurrent-context: \\\"\\\"\\n"

@@ -22,3 +22,6 @@ kr_seal() {
   [ -n "$kr_sealed" ] || kr_fail "openssl could not encrypt the files for the transfer"
   kr_value sealed "$kr_sealed"
 }
+
+# kr_seal_text TEXT: encrypt and print a text, as the file /dev/fd/4.
+kr_seal_text() { printf '%s\n' "$1" | { exec 4<&0; kr_seal /dev/fd/4; } || exit; }

@@ -95,7 +95,7 @@ def test_flags_and_mounts_are_read_in_every_form(shell: list[str], tmp_path: Pat
       done
       kr_val pki "$(kr_mounted '{path}' /etc/kubernetes/pki/ca.crt)"
       kr_val ssl "$(kr_mounted '{path}' /etc/ssl/x)"
-      KR_ARG_PORT=6443; kr_listens() {{ [ "$1" = 7443 ]; }}; kr_open_ports '{path}'"""
+      KR_ARG_PORT=6443; KR_PORTS=' 6443=any 7443=four '; kr_open_ports"""
     seen = probe_section(shell, script)
     flags = [seen.value(name) for name in ("secure-port", "advertise-address", "v", "none")]
     assert flags == ["7443", "fd00::1", "4", "-"]

@@ -169,6 +169,7 @@ def test_of_two_cas_an_administrator_is_signed_by_the_keys_own(host: Host, signe
         "cert": "",
         "key": "",
         "conf_dir": host.root,
+        "admin_conf": host.root / "admin.conf",
     }
     waits = 'kr_may_not() { kr_with 8 GET /x; return 1; }\nkr_admin\nkr_wait 1 "what never comes" kr_may_not'
     done = host.run_text(f"{text}\n{waits}", ca_key=cas[signer].with_suffix(".key"), **args)

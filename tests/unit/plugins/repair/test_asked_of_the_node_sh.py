@@ -4,9 +4,12 @@ from __future__ import annotations
 
 import base64
 from pathlib import Path
+from types import SimpleNamespace
 
 import pytest
 from builders.small_steps import AT_ONCE, Machine
+
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._repair.rbac import kubeadm_config_apply
 
 # Each unit has a directory with its states, as systemd names them.
 SYSTEMCTL = """
@@ -108,6 +111,19 @@ def test_a_record_is_in_no_command_line(machine: Machine) -> None:
     assert "hunter2" not in (machine.root / "bin" / "curl.words").read_text()
 
 
+def unsealed(machine, part, scripts, args):
+    """Return the values that the repair reads from scripts that show no manifest in their answer."""
+
+    def pipe(sent, values):
+        answer = machine.run(sent, **values)
+        assert (sent, "kube-apiserver" in answer.values, answer.rest) == (scripts, False, [])
+        return answer
+
+    values = kubeadm_config_apply._fetch(SimpleNamespace(host="m1", pipe=pipe), part, args)
+    del values["sealed"]
+    return values
+
+
 def test_what_a_master_shows_of_its_cluster(machine: Machine) -> None:
     machine.program("kubeadm", "echo apiVersion: kubeadm.k8s.io/v1beta3; echo apiVersion: other")
     (machine.root / "admin.conf").write_text("clusters: [{name: k, cluster: {server: 'https://api:6443'}}]\n")
@@ -115,8 +131,7 @@ def test_what_a_master_shows_of_its_cluster(machine: Machine) -> None:
     (machine.root / "kube-apiserver.yaml").write_text("kind: Pod\n")
     (machine.root / "etcd.yaml").write_text("")
     args = {"manifests": machine.root, "kubelet_config": machine.root / "config.yaml"}
-    answer = machine.run("api.sh kubeadm_config_seen.sh", **args)
-    assert answer.values == {
+    assert unsealed(machine, "seen", "seal.sh kubeadm_config_seen.sh", args) == {
         "version": "kubeadm.k8s.io/v1beta3",
         "server": "https://api:6443",
         "domain": "cluster.example",
@@ -150,6 +165,7 @@ def test_kubeadm_generates_where_kubelet_does_not_see_it(machine: Machine) -> No
     assert (live.read_text(), [path.name for path in live.parent.iterdir()]) == ("live", [live.name])
     assert (machine.root / "bin" / "kubeadm.saw").read_text() == "kubeadm\n"
     assert (machine.root / "bin" / "kubeadm.config").read_text() == "kind: ClusterConfiguration\n"
+    assert unsealed(machine, "try", "seal.sh kubeadm_config_try.sh", {"config": "", "etcd": ""}) == values
 
 
 @pytest.mark.parametrize("mount", ["exit 1", ":"])

@@ -23,3 +23,7 @@ def test_only_kr_etcd_request_gives_curl_the_certificates_of_etcd():
 
 def test_the_limits_for_hashes_come_from_the_controller():
     assert files_with(r"KR_ETCD_\w+=\d") == []
+
+
+def test_no_step_guesses_the_path_of_admin_conf():
+    assert set(files_with(r"/admin\.conf")) == {"discover.sh", "pki.sh"}

@@ -22,7 +22,4 @@ for kr_request in $KR_ARG_REQUESTS; do
   [ "$kr_failures" -lt 5 ] || break
   kr_progress
 done
-printf '%s\n' "$kr_replies" | {
-  exec 4<&0
-  kr_seal /dev/fd/4
-} || exit
+kr_seal_text "$kr_replies"
