@@ -6,8 +6,9 @@
 # component will listen) and, for etcd, KR_ARG_WAL_N (where the write-ahead log must be).
 # KR_ARG_UNIT: empty for a static pod. KR_ARG_PROGRAM: the name of its process. KR_ARG_SOCKET: of the runtime.
 # KR_ARG_HEALTHZ: of the kubelet. KR_ARG_ADDRESS … KR_ARG_KEY: as in kr_health.
-# Writes only: the component's own manifest, unit and configuration.
-# Optional: component contents_ healthz paths port port_ program runtime sums title_ unit wal_ ways
+# KR_ARG_POD: the UID of a static pod whose manifest stays, so that the kubelet would not restart it.
+# Writes only: the component's own manifest, unit and configuration, or the file at which its connection fails.
+# Optional: component contents_ healthz paths pod port port_ program runtime sums title_ unit wal_ ways
 
 KR_STEADY=12 # seconds for which one process must work: longer than the pause before systemd or the kubelet restarts it
 
@@ -39,7 +40,7 @@ kr_give_content() {
   [ "$(kr_content "$1")" != "$2" ] || return 0
   if [ "$2" = none ]; then rm -f "$1" && kr_wrote "$1"; return; fi
   kr_rights=$(kr_nth "$KR_RIGHTS" "$kr_number") kr_how=kr_put
-  [ -n "$KR_ARG_UNIT" ] || kr_how=kr_put_manifest
+  [ -n "$KR_ARG_UNIT${KR_ARG_POD:-}" ] || kr_how=kr_put_manifest
   printf %s "${2#=}" | base64 -d | "$kr_how" "$1" "${kr_rights% *}" "${kr_rights#* }" || return
   # A file that is as it was gets its time back, or the next run would take it for a recent edit.
   kr_model=$(kr_kept "$(readlink -f "$1")" || kr_kept "$1") || return 0
@@ -54,6 +55,7 @@ kr_give_contents() {
   [ -z "$KR_ARG_UNIT" ] || kr_systemctl stop "$KR_ARG_UNIT.service"
   kr_each_file "$1" kr_give_content
   kr_written=$?
+  [ -z "${KR_ARG_POD:-}" ] || kr_restart_in_pod "$KR_ARG_PROGRAM" "$KR_ARG_POD"
   [ -n "$KR_ARG_UNIT" ] || return "$kr_written"
   kr_systemctl daemon-reload
   kr_rt_before_start
@@ -127,6 +129,7 @@ kr_has_data() {
 # kr_record: journal what an undo has to know. An undo does not restart Docker, which may stop all containers.
 kr_record() {
   [ "$KR_ARG_COMPONENT" != etcd ] || kr_journal "stops etcd"
+  [ -z "${KR_ARG_POD:-}" ] || kr_journal "restart-in-pod $KR_ARG_PROGRAM $KR_ARG_POD"
   case $KR_ARG_UNIT in '' | docker) ;; *) kr_journal "try-restart $KR_ARG_UNIT.service" ;; esac
 }
 

@@ -75,3 +75,14 @@ kr_credential_good() {
   [ "$(kr_subject <"$1")" = "CN=system:node:$2,O=system:nodes" ] || return 1
   kr_chains "$3" -purpose sslclient <"$1"
 }
+
+# kr_restart_in_pod PROGRAM UID: end the program in that static pod, so that the kubelet starts it with its files as
+# they are now. The first process of a container ignores TERM unless it has a handler.
+kr_restart_in_pod() {
+  kr_ending=
+  for kr_one in $(kr_own_pids "$1" static); do
+    ! grep -qsF "pod$2" "/proc/$kr_one/cgroup" || kr_ending="$kr_ending $kr_one"
+  done
+  # shellcheck disable=SC2086 # a list of pids
+  [ -z "$kr_ending" ] || { kill $kr_ending; sleep 2; kill -9 $kr_ending; } 2>/dev/null || :
+}
