@@ -9,7 +9,7 @@ from typing import NamedTuple
 from ...model import Cluster, Finding, Node
 from ..causes import COMPONENTS_OF
 from ..sizes import counted
-from .changes import CHANGED_BEFORE, Difference, changes_of
+from .changes import Difference, changes_of
 from .failure import RUNTIME, broken, failure_of
 from .peers import troubled_hosts
 
@@ -65,7 +65,8 @@ def with_changes(findings: tuple[Finding, ...], cluster: Cluster) -> tuple[Findi
             others = (each for each in others if each in own or _LAYERS[edit.component] != ("controllers",))
             about = next(chain(filter(edit.is_in, grave), others), None)
             if about and about not in told:
-                told[about] = replace(about, summary=f"{about.summary}{CHANGED_BEFORE}{_describe_edit(edit)}")
+                hinted = f"{about.summary}; changed shortly before: {_describe_edit(edit)}"
+                told[about] = replace(about, summary=hinted, own_summary=about.summary)
     return tuple(told.get(finding, finding) for finding in findings)
 
 

@@ -17,9 +17,8 @@ from .mirror_manifest import is_unknown_to_mirror, manifest_of, with_command
 from .recent import DAY, is_recent, last_good_start
 from .setting_lines import Line, is_yaml
 
-__all__ = ["CHANGED_BEFORE", "Changes", "ConfigFile", "Difference", "Event", "Reference", "changes_of", "files_of"]
+__all__ = ["Changes", "ConfigFile", "Difference", "Event", "Reference", "changes_of", "files_of"]
 
-CHANGED_BEFORE = "; changed shortly before: "  # in the summary of a finding, followed by the lines
 Source = Literal["mirror_pod", "container", "backup", "configmap", "peer", "archive"]
 _OF_EACH_NODE = ("address", "containerRuntimeEndpoint", "resolvConf")  # installers add them to what the ConfigMap says
 _STEP = 5  # seconds between our backup of a file and the writing of the new one

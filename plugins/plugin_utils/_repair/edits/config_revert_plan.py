@@ -5,7 +5,7 @@ from __future__ import annotations
 import re
 from typing import Any, TypedDict
 
-from ..._diagnose.edits.changes import CHANGED_BEFORE, changes_of
+from ..._diagnose.edits.changes import changes_of
 from ..._diagnose.edits.components import failed_component, unit_of
 from ..._diagnose.edits.failure import COMPONENTS, RUNTIME, failure_of
 from ..._diagnose.kubelet.kubelet_exit import needed_to_start
@@ -147,7 +147,7 @@ def _is_suspect(cluster: Cluster, finding: Finding, component: str) -> bool:
 def _is_named(cluster: Cluster, finding: Finding, component: str) -> bool:
     """Return whether the finding names a value that a revert of the component's files would remove."""
     # Our own hint names each recent flag, whether or not it has anything to do with the problem.
-    summary = finding.summary.partition(CHANGED_BEFORE)[0] if finding.code in _IF_NAMED else finding.summary
+    summary = finding.own_summary if finding.own_summary and finding.code in _IF_NAMED else finding.summary
     said = " ".join((summary, *finding.evidence))
     for way in _ways(cluster, finding.host, component):
         for path, text in way.texts.items():
