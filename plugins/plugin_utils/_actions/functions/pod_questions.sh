@@ -96,6 +96,7 @@ kr_question() {
 # kr_names SERVERS NAME: ask the pod's own servers if the kubelet gave it those of the cluster, then the other SERVERS.
 kr_names() {
   # The pod can write this file, so only addresses and a domain are taken from it.
+  # shellcheck disable=SC2016 # fields of awk
   kr_own=$(kr_limit 2 awk -v new="$1" -v name="$2" '
     NR > 50 { exit }
     $1 == "nameserver" && $2 ~ /^([0-9.]+|[0-9a-f]*:[0-9a-f:.]+)$/ && n++ < 3 { servers = servers " " $2 }
