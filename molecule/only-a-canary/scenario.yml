@@ -1,17 +1,18 @@
 ---
 says: >-
   New pods of a worker resolve no names, and no running pod can show it. A recovery plans nothing. Its canary reveals
-  the failure, and the same run finds the rule and repairs it.
+  the failure, and the same run finds the setting and repairs it.
 profile: v1.31
 topology: "1+1"
 breaks:
-  - {fault: network.dns_dropped_unseen}
+  - {fault: kubelet.cluster_dns_unseen}
+settle: 40
 canary: diagnosis
-allow: [network.open_path]
+allow: [config.connection]
 finds:
-  network.packets_lost: [w1]
-also: [packet_path] # a preview starts no canary
+  kubelet.cluster_dns_wrong: [w1]
+also: [connection_setting] # a preview starts no canary
 shows: ['No problems found.*Repairs in this run']
 prove:
-  - {at: w1, sh: "! iptables -t raw -S PREROUTING 1 | grep DROP"}
+  - {at: w1, sh: "grep -qF 10.96.0.10 /var/lib/kubelet/config.yaml"}
 everyday: false # only in make test-all: unit tests choose the repairs that follow the canaries

@@ -4,7 +4,7 @@ from __future__ import annotations
 
 import os
 import re
-from collections.abc import Collection, Mapping, Sequence
+from collections.abc import Callable, Collection, Mapping, Sequence
 from dataclasses import replace
 from datetime import datetime, timezone
 from typing import Literal
@@ -67,6 +67,14 @@ def ask_pods(
         return store.asked()[1]
 
 
+def _answer(ask: Callable[[], Answer]) -> Answer:
+    """Return the answer of a script, or an incomplete one with the error of the connection."""
+    try:
+        return ask()
+    except AnsibleError as error:
+        return Answer(-1, "", str(error))
+
+
 class _Round:
     """One round of questions. `nodes` maps the hosts to the names of their Node objects."""
 
@@ -100,15 +108,9 @@ class _Round:
             for host, each in asked.items()
         }
 
-    def _pipe(self, script: str, args: dict[str, object], host: str) -> Answer:
-        try:
-            return self.work.pipe(script, args, _LIMIT, host)
-        except AnsibleError as error:
-            return Answer(-1, "", str(error))
-
     def _read(self, do: str, paths: list[str]) -> Answer:
         args = {**asking_args(self.master), "do": do, "confs": self.confs, "paths": paths}
-        return self._pipe(_READS, args, self.master.name)
+        return _answer(lambda: self.work.pipe(_READS, args, _LIMIT, self.master.name))
 
     def _list(self, *, with_policies: bool) -> Listing:
         answer = self._read("lists", listing.paths(self.nodes.values(), with_policies=with_policies))
@@ -122,7 +124,8 @@ class _Round:
             return Listing(Services(unread=f"the list of pods was not understood: {error}"))
 
     def _ask(self, host: str, due: list[ring.Due]) -> Asked:
-        answer = self._pipe("pod_questions.sh", {"questions": [each.line(n) for n, each in enumerate(due)]}, host)
+        lines = [each.line(n) for n, each in enumerate(due)]
+        answer = _answer(lambda: self.work.pipe("pod_questions.sh", {"questions": lines}, _LIMIT, host))
         if not answer.done:
             return Asked(untried=answer.why)
         questions = ring.answered(host, due, answer.rest)
