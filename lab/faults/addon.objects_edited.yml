@@ -1,7 +1,7 @@
 ---
 says: |
   The Service of DNS got a selector that matches no pod, kube-proxy a node selector that matches no node, and a worker a CNI file of
-  another network that comes before the right one.
+  another network that comes before the right one. No pod has used that file yet.
 nodes: [m1]
 steps:
   - sh: |

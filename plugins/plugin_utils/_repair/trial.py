@@ -4,6 +4,7 @@ from __future__ import annotations
 
 from collections.abc import Callable, Collection, Iterable, Iterator, Mapping
 
+from .._diagnose.addons.roles import CODES, OF_FILES
 from .._diagnose.functions.functions import FUNCTIONS, Proof
 from .._transport.waiting import wait
 from .step_report import Part
@@ -42,7 +43,8 @@ def on_trial(
 
     A change that breaks a working function is taken back, too. If nothing failed before, that is the only test.
     """
-    before = work.proofs_known()
+    # Only the second look finds these causes. A trial does not repeat that look, so their absence proves nothing.
+    before = [each for each in work.proofs_known() if each.finding not in (*CODES, *OF_FILES)]
     done = Part()
     for part in change():
         done = done.then(part)

@@ -146,7 +146,7 @@ def _looked_up(path: Path) -> set[str]:
             given += [node.left] if node.comparators[0].attr == "allow" else []
         if isinstance(node, ast.Attribute) and node.attr == "replace":  # a consent that names a host or a run
             word = constants.get(node.value.id) if isinstance(node.value, ast.Name) else None
-            given += [word] if isinstance(word, ast.Constant) and re.search("=(HOST|RUN|TIME)", str(word.value)) else []
+            given += [word] if isinstance(word, ast.Constant) and re.search("=([A-Z]+)", str(word.value)) else []
     found = [constants.get(v.id) if isinstance(v, ast.Name) else v for v in given]
     return {str(v.value) for v in found if isinstance(v, ast.Constant)}
 

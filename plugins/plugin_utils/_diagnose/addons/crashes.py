@@ -16,7 +16,7 @@ from . import corefile
 from .suspects import Down
 from .workloads import Addon, Cause, Mounted, applied, changed_at
 
-__all__ = ["Crash", "crash_of", "in_arguments", "in_files"]
+__all__ = ["Crash", "complaint_of", "crash_of", "in_arguments", "in_files"]
 
 _OF_A_SERVER = ("server_unreachable", "server_untrusted", "server_hangs_up", "waited_in_vain", "client_rejected")
 _QUOTED = re.compile(r"""(?<!\w)["']([^"'\s]{2,})["']|(\d+\.\d+\.\d+\.\d+(?:/\d+)?)""")
@@ -68,6 +68,12 @@ def crash_of(down: Down, facts: AddonFacts) -> Crash | None:
             is_first = "back-off 10s" in (dig(status, "state", "waiting", "message") or "")
             return Crash(down, status["name"], ends[0].text, ends[0].at, len(ends) > 1 or not is_first)
     return None
+
+
+def complaint_of(down: Down) -> str:
+    """Return the last error in the pod's newest log, or ""."""
+    words = down.node.addons.words if down.node.addons else ()
+    return next((_fatal(each.lines).text for each in words if each.pod == down.pod.name), "")
 
 
 def _restarted(pod: ApiObject) -> Iterator[ApiObject]:

@@ -15,7 +15,7 @@ from ..pods.network_files import FileFault, file_fault, removed_plugin
 from ..pods.pods import pods_of
 from . import corefile
 from .addons import may_be_replaced
-from .crashes import Crash, crash_of, in_arguments, in_files
+from .crashes import Crash, complaint_of, crash_of, in_arguments, in_files
 from .revisions import reverted
 from .roles import DNS, NETWORK, PROXY, Role, role_of
 from .serving import domain_of, in_corefile, in_service
@@ -99,7 +99,8 @@ def last_words(cluster: Cluster, workload: str) -> tuple[str, ...]:
     if crash := _crash(cluster, workload):
         return (f"{crash.down.pod.name} on {crash.down.node.name}: {crash.said}",)
     pods = down_pods(cluster).get(workload, ())
-    return tuple(f"{each.pod.name} on {each.node.name}: {_stage(each)[1]}" for each in pods[:1])
+    told = ((each, said) for each in pods[:1] for said in (_stage(each)[1], complaint_of(each)) if said)
+    return tuple(f"{each.pod.name} on {each.node.name}: {said}" for each, said in told)
 
 
 def _has_failed(role: Role, cluster: Cluster) -> bool:
@@ -156,6 +157,8 @@ def _is_new_failure(addon: Addon, down: Down) -> bool:
     statuses = dig(pod, "status", "containerStatuses") or ()
     if _stage(down)[0] in ("image", "volume"):
         return pod is not None and not all(each.get("imageID") for each in statuses)
+    if _stage(down)[0] == "readiness" and search(complaint_of(down), "server_unreachable"):
+        return False
     reasons = {dig(each, key, "terminated", "reason") for each in statuses for key in ("state", "lastState")}
     return pod is not None and not reasons & {"Unknown", "Error"}
 
@@ -184,7 +187,10 @@ def _without_pods(addon: Addon, cluster: Cluster) -> Cause | None:
         return addon.cause(f"{addon.title} has replicas: 0", Field("/spec/replicas", 0, count))
     selector = addon.pod.get("nodeSelector") or {}
     said = f"no node matches its nodeSelector {json.dumps(selector)}, affinity and tolerations"
-    return reverted(addon, "placement", said, cluster.now) or addon.cause(f"{addon.title} has no pod: {said}")
+    # With the usual selector, a DaemonSet only lacks pods because there is no Node.
+    is_narrow = addon.pod.get("affinity") or set(selector.values()) - {"linux"}
+    unexplained = addon.cause(f"{addon.title} has no pod: {said}") if is_narrow else None
+    return reverted(addon, "placement", said, cluster.now) or unexplained
 
 
 def _is_missed(addon: Addon, cluster: Cluster) -> bool:

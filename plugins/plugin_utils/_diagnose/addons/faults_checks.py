@@ -9,7 +9,7 @@ from ..engine import CouldNotTell, Found, Ok, Verdict, check
 from ..node_gates import briefly
 from ..pods.pods import daemons_down, unregistered_drivers
 from .faults import Fault, cause_of, faults, last_words, network_fault
-from .roles import CODES, NETWORK, STORAGE, role_of, workload_of
+from .roles import CODES, NETWORK, OF_FILES, STORAGE, role_of, workload_of
 
 __all__: list[str] = []
 
@@ -72,7 +72,7 @@ def _found(fault: Fault) -> Found:
     layer="kubelet",
     needs=("kubelet",),
     also={"network.plugin_removed": ()},
-    breaks=dict.fromkeys(("network.config_wrong", "network.plugin_removed"), NETWORK.functions),
+    breaks=dict.fromkeys(OF_FILES, NETWORK.functions),
 )
 def _files(node: Node, cluster: Cluster) -> Verdict:
     """The first CNI file of a node shadows the right one, hands out another subnet than the node's, or was changed

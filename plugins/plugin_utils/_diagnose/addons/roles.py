@@ -7,7 +7,7 @@ from dataclasses import dataclass
 
 from ..._inspect.pods.pods import WaitingPod
 
-__all__ = ["CODES", "DNS", "NETWORK", "PROXY", "STORAGE", "Role", "role_of", "workload_of"]
+__all__ = ["CODES", "DNS", "NETWORK", "OF_FILES", "PROXY", "STORAGE", "Role", "role_of", "workload_of"]
 
 
 @dataclass(frozen=True)
@@ -44,6 +44,8 @@ _ROLES = (
 )
 # The code of each finding about an add-on -> the functions that it breaks.
 CODES = {role.code: role.functions for role in _ROLES}
+# The codes of the findings about a CNI file.
+OF_FILES = ("network.config_wrong", "network.plugin_removed")
 
 
 def role_of(workload: str) -> Role | None:

@@ -270,6 +270,8 @@ def test_an_add_on_without_pods():
     world = World("", "kube-proxy").revised(pod={"nodeSelector": {"pool": "blue"}})
     world.workload["status"]["desiredNumberScheduled"] = 0
     assert world.diff() == ['- spec.template.spec.nodeSelector: {"pool": "blue"}']
+    world.revisions, world.pod["nodeSelector"] = [], {"kubernetes.io/os": "linux"}
+    assert world.judged() is None
 
 
 @pytest.mark.parametrize("edit", [{"port": 54}, {"targetPort": 5353}, {"selector": {"a": "b"}}, {"selector": None}])

@@ -44,7 +44,7 @@ def test_all_is_taken_back_unless_it_helps(monkeypatch, after, refused, ready, v
         monkeypatch.setattr(module, "wait", lambda seconds, attempt: attempt())
     work = Work(answers)
     work.proofs_known = lambda: [Proof("dns", "w1", "fails", "")]
-    work.proofs_now = lambda functions: [Proof("dns", "w1", after, "")]
+    work.proofs_now = lambda: [Proof("dns", "w1", after, "")]
     requests = [_request(ObjectEdit(PATH, (Field(f"/spec/f{n}", n, n + 1),), awaits="a/dns")) for n in (1, 3)]
     step = planned("object_change", {"master": "m1", "requests": requests, "functions": ["dns"]})
     parts = list(object_change_apply.apply(work, step))
