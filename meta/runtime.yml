@@ -82,6 +82,7 @@ plugin_routing:
     node_rebuild: {redirect: kuberevive.cluster.step}
     node_register: {redirect: kuberevive.cluster.step}
     object_change: {redirect: kuberevive.cluster.step}
+    packet_path: {redirect: kuberevive.cluster.step}
     pod_addresses: {redirect: kuberevive.cluster.step}
     pod_resolver: {redirect: kuberevive.cluster.step}
     pod_tokens: {redirect: kuberevive.cluster.step}

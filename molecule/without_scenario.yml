@@ -106,3 +106,6 @@
   codes:
     - network.hosts_line_wrong
     - network.pod_resolver_outdated
+- reason: This symptom follows from its cause in packets-lost and forward-dropped.
+  codes:
+    - node.pod_network_broken

@@ -50,6 +50,7 @@ RUNBOOKS = {
     "no-route-to-host": "host.balancer_stopped kubelet.endpoint_unreachable network.blocked network.kubelet_blocked",
     "no-space-left-on-device": "host.disk_full host.inodes_exhausted",
     "node-is-not-ready": "node.not_ready",
+    "packets-are-lost": "network.packets_lost network.service_rules_missing",
     "pods-have-no-network": "host.bridge_unfiltered host.ip_forward_off host.ipv6_forward_off node.pod_network_broken",
     "pods-stay-pending": "controllers.lease_stale controllers.unauthorized",
     "no-nodes-are-available": "node.none_schedulable node.pods_pending node.pressure_lingers node.takes_no_pods",

@@ -138,9 +138,13 @@ CONSENTS: dict[str, str] = {
         "evict the listed pod of the network plugin on a node where no pod gets a network. Running pods of that node "
         "may lose their connections until the new one is ready, which may have to pull its image"
     ),
+    "network.open_path": (
+        "make the listed changes to interfaces, routes, sysctls and firewall rules, although somebody may have blocked "
+        "the cluster's packets on purpose, or replace the listed pod of kube-proxy or the network plugin"
+    ),
     "network.open_ports": (
-        "open the ports of etcd, kube-apiserver and the kubelet for the nodes of the cluster, if the firewall of a "
-        "node blocks them"
+        "open the ports of etcd, kube-apiserver, the kubelet and the pods' tunnel for the nodes of the cluster, if "
+        "the firewall of a node blocks them"
     ),
     "kubelet.manifest_missing": (
         "recreate missing static pod manifests, and so start components that somebody may have stopped on purpose"

@@ -67,6 +67,15 @@ kr_own_process() {
   echo "${KR_PIDS%% *}"
 }
 
+# kr_login: print SSH_CONNECTION of this session, or nothing. Ask the parent processes, because sudo drops the variable.
+kr_login() (
+  kr_p=$$
+  while [ "${kr_p:-0}" -gt 1 ]; do
+    ! { tr '\000' '\n' <"/proc/$kr_p/environ"; } 2>/dev/null | sed -n 's/^SSH_CONNECTION=//p' | grep . || break
+    kr_p=$(sed -n 's/^PPid:[[:space:]]*//p' "/proc/$kr_p/status" 2>/dev/null)
+  done
+)
+
 # kr_is_own NAME PID RUNS: succeed if the process meets the conditions of kr_find_own.
 kr_is_own() {
   # shellcheck disable=SC3013 # every shell of a node has -ef

@@ -74,10 +74,16 @@ def to_ask(cluster: Cluster) -> dict[str, tuple[Connection, ...]]:
     asked: dict[str, dict[Connection, None]] = {}
     for first in (each for each in failed_connections(cluster) if each.host in clients):
         for each in filter(None, (first, onward(cluster, first))):
-            for host in (each.host, each.to_host, working_peer(cluster, first)):
+            for host in (each.host, each.to_host, working_peer(cluster, first), *_backends(cluster, each)):
                 if host and cluster.node(host).reachable:
                     asked.setdefault(host, {})[each] = None
     return {host: tuple(connections) for host, connections in asked.items()}
+
+
+def _backends(cluster: Cluster, connection: Connection) -> list[str]:
+    """Return nodes that a Service may lead to. A control plane node comes first: it knows the network of the pods."""
+    count = {"pod": 1, "service": 3, "dns": 6, "webhook": 6}.get(connection.server, 0)
+    return [n.name for n in sorted(cluster.nodes, key=lambda n: (not n.reachable, not n.is_master))[:count]]
 
 
 @once

@@ -7,6 +7,7 @@ from dataclasses import replace
 
 from ..._inspect.network.traces import Connection
 from ...model import Cluster, Finding, once
+from ..packets.kernel_hops import kernel_hops
 from .balancers import balancer_hop
 from .client_side import facts_on, trial_of
 from .connections import blocked, kubelets_tried
@@ -101,14 +102,10 @@ def _network(cluster: Cluster, connection: Connection) -> Iterator[Hop]:
         return
     there = connection.to_host
     ports = [each.to.port for each in (*blocked(cluster).get(there, ()), kubelets_tried(cluster).get(there)) if each]
-    for hop in _in_kernel(cluster, connection):
+    for hop in kernel_hops(cluster, connection):
         # network.blocked reports the firewall of a server's node, and opens it for all nodes at once.
         is_firewall = (hop.kind, hop.host) == ("filter", there) and connection.port in ports
         yield replace(hop, code="", remedy=None) if is_firewall else hop
-
-
-def _in_kernel(cluster: Cluster, connection: Connection) -> tuple[Hop, ...]:
-    return (Hop("network", connection.host, "unread", "routes and rules were not read"),)
 
 
 def _at_the_server(cluster: Cluster, connection: Connection) -> Iterator[Hop]:
@@ -126,7 +123,7 @@ def _at_the_server(cluster: Cluster, connection: Connection) -> Iterator[Hop]:
     if connection.server == "apiserver" and (balancer := balancer_hop(cluster, connection)):
         yield balancer
         if trial.result == "closed" and (second := onward(cluster, connection)):
-            yield from _in_kernel(cluster, second)
+            yield from kernel_hops(cluster, second)
     if trial.result == "answers":
         yield Hop("TLS", host, "passes", "the cluster's CA verifies the server")
     elif trial.result == "closed":

@@ -6,6 +6,7 @@ from collections.abc import Callable, Iterable, Mapping
 from dataclasses import dataclass, field
 from typing import Any
 
+from ..packets import packets as packets_facts
 from ..records import Section
 from .clients import ClientFacts
 from .clients import parse as parse_clients
@@ -55,10 +56,11 @@ class Traces:
     # Section -> why it is unread.
     unread: dict[str, str] = field(default_factory=dict)
     clients: ClientFacts | None = None
+    packets: packets_facts.Dumps | None = None
 
 
 # The sections of this look. Each has a field of Traces with its name, and a time limit in probe_script.SECOND.
-PARSERS: dict[str, Callable[[Section], object]] = {"clients": parse_clients}
+PARSERS: dict[str, Callable[[Section], object]] = {"clients": parse_clients, "packets": packets_facts.parse}
 
 
 def rows(host: str, asked: Iterable[Connection]) -> str:

@@ -1,11 +1,23 @@
 # shellcheck shell=sh
 # Accept TCP connections from KR_ARG_SOURCES (IPv4 addresses) to KR_ARG_PORTS, with the tool that is in charge of this
 # node's firewall, also after the next boot. Nothing is removed, flushed, stopped or restarted.
+# KR_ARG_TUNNELS are UDP ports to open as well.
 # Writes only: the rules that are read at boot.
 # Requires: ports sources
+# Optional: tunnels
 kr_ignore_changes # this script decides by the present content of the files
 KR_LIST=$(printf %s "$KR_ARG_PORTS" | tr ' \n' ',,')
+KR_UDP=$(printf %s "${KR_ARG_TUNNELS:-}" | tr ' \n' ',,')
+# The words of KR_SETS are PROTOCOL:PORTS, and those of KR_WANTED are SOURCE/PROTOCOL:PORTS.
+KR_SETS="tcp:$KR_LIST ${KR_UDP:+udp:$KR_UDP}"
+KR_WANTED=$(for kr_set in $KR_SETS; do for kr_s in $KR_ARG_SOURCES; do echo "$kr_s/$kr_set"; done; done)
 KR_COMMENT='Kubernetes, by Kuberevive'
+
+# kr_wanted WORD: set kr_from, kr_by and kr_to to the source, the protocol and the ports of a word of KR_WANTED.
+kr_wanted() {
+  kr_from=${1%/*} kr_by=${1#*/} kr_to=${1#*:}
+  kr_by=${kr_by%:*}
+}
 
 # kr_by_firewalld: open the ports in every active zone, and in the default zone, which filters interfaces without one.
 # Skip the zone of Docker's bridge: nodes do not connect through it.
@@ -19,9 +31,10 @@ kr_by_firewalld() {
 kr_zone_opened() {
   kr_in=$1
   set --
-  for kr_s in $KR_ARG_SOURCES; do
-    for kr_p in $KR_ARG_PORTS; do
-      set -- "$@" "--add-rich-rule=rule family=ipv4 source address=$kr_s port port=$kr_p protocol=tcp accept"
+  for kr_s in $KR_WANTED; do
+    kr_wanted "$kr_s"
+    for kr_p in $(echo "$kr_to" | tr , ' '); do
+      set -- "$@" "--add-rich-rule=rule family=ipv4 source address=$kr_from port port=$kr_p protocol=$kr_by accept"
     done
   done
   { kr_limit 120 firewall-cmd -q --zone="$kr_in" "$@" &&
@@ -30,19 +43,20 @@ kr_zone_opened() {
 }
 
 kr_by_ufw() {
-  for kr_s in $KR_ARG_SOURCES; do
+  for kr_s in $KR_WANTED; do
+    kr_wanted "$kr_s"
     # Insert the rule first, because another rule may refuse. Without any rule, inserting fails: then add it.
-    set -- allow proto tcp from "$kr_s" to any port "$KR_LIST" comment "$KR_COMMENT"
+    set -- allow proto "$kr_by" from "$kr_from" to any port "$kr_to" comment "$KR_COMMENT"
     kr_limit 30 ufw insert 1 "$@" >/dev/null 2>&1 || kr_limit 30 ufw "$@" >/dev/null ||
       kr_fail "ufw rejected the rule for $kr_s"
   done
 }
 
-# kr_rule SOURCE: print the iptables rule, in words that suit both a command and a rules file.
-kr_rule() { echo "-s $1/32 -p tcp -m multiport --dports $KR_LIST -j ACCEPT"; }
+# kr_rule WORD: print the iptables rule, in words that suit both a command and a rules file.
+kr_rule() { kr_wanted "$1"; echo "-s $kr_from/32 -p $kr_by -m multiport --dports $kr_to -j ACCEPT"; }
 
 kr_by_iptables() {
-  for kr_s in $KR_ARG_SOURCES; do
+  for kr_s in $KR_WANTED; do
     # shellcheck disable=SC2046 # words of a rule
     kr_limit 20 iptables -w -C INPUT $(kr_rule "$kr_s") 2>/dev/null ||
       kr_limit 20 iptables -w -I INPUT 1 $(kr_rule "$kr_s") || kr_fail "iptables rejected the rule for $kr_s"
@@ -50,7 +64,7 @@ kr_by_iptables() {
   for kr_f in /etc/iptables/rules.v4 /etc/sysconfig/iptables; do
     [ -f "$kr_f" ] || continue
     kr_lasting=$kr_f
-    kr_new=$(for kr_s in $KR_ARG_SOURCES; do
+    kr_new=$(for kr_s in $KR_WANTED; do
       sed 's/^\[[0-9:]*\] //' "$kr_f" | grep -qxF -- "-A INPUT $(kr_rule "$kr_s")" || echo "-A INPUT $(kr_rule "$kr_s")"
     done)
     [ -n "$kr_new" ] || continue
@@ -127,15 +141,22 @@ kr_chain_words() { printf %s "$kr_chain" | tr ':' ' '; }
 # shellcheck disable=SC2046 # three words
 kr_chain_rules() { kr_limit 20 nft list chain $(kr_chain_words) 2>/dev/null; }
 
-# kr_by_nftables: insert the rule first in each closed chain. Its comment tells it from a rule for other nodes or ports.
-kr_by_nftables() {
-  kr_new="ip saddr { $(printf %s "$KR_ARG_SOURCES" | tr ' \n' ',,') } tcp dport { $KR_LIST } accept"
+# kr_nft_rule PROTOCOL:PORTS: set kr_new to the rule, and kr_mark to a comment that tells it from any other rule.
+kr_nft_rule() {
+  kr_new="ip saddr { $(printf %s "$KR_ARG_SOURCES" | tr ' \n' ',,') } ${1%:*} dport { ${1#*:} } accept"
   kr_sum=$(printf %s "$kr_new" | cksum)
   kr_mark="comment \"$KR_COMMENT ${kr_sum%% *}\""
-  for kr_chain in $kr_chains; do
-    kr_chain_rules | grep -qF "$kr_mark" ||
-      kr_limit 20 nft "insert rule $(kr_chain_words) $kr_new $kr_mark" ||
-      kr_fail "nftables rejected the rule for its chain $(kr_chain_words)"
+}
+
+# kr_by_nftables: insert the rules first in each closed chain.
+kr_by_nftables() {
+  for kr_set in $KR_SETS; do
+    kr_nft_rule "$kr_set"
+    for kr_chain in $kr_chains; do
+      kr_chain_rules | grep -qF "$kr_mark" ||
+        kr_limit 20 nft "insert rule $(kr_chain_words) $kr_new $kr_mark" ||
+        kr_fail "nftables rejected the rule for its chain $(kr_chain_words)"
+    done
   done
   kr_nftables_lasting
 }
@@ -156,7 +177,8 @@ kr_nftables_lasting() {
     kr_at=$(kr_chain_words)
     case "$kr_made " in
       *"table ${kr_at% *} "*"chain ${kr_at##* } "*)
-        printf '%s\n' "add table ${kr_at% *}" "add chain $kr_at" "insert rule $kr_at $kr_new $kr_mark" ;;
+        printf '%s\n' "add table ${kr_at% *}" "add chain $kr_at"
+        for kr_set in $KR_SETS; do kr_nft_rule "$kr_set"; echo "insert rule $kr_at $kr_new $kr_mark"; done ;;
     esac
   done)
   if [ -n "$kr_lines" ]; then
@@ -192,6 +214,6 @@ kr_no_obstacle
 for kr_tool in $kr_tools; do
   "kr_by_$kr_tool"
   [ "$kr_tool" != nftables ] || kr_tool="nftables, $(printf %s "$kr_chains" | tr ':\n' ' ,')"
-  kr_journal "$kr_tool: ports $KR_LIST opened"
-  kr_did "opened ports $KR_LIST for the nodes of the cluster ($kr_tool)"
+  kr_journal "$kr_tool: ports $KR_LIST${KR_UDP:+ and UDP $KR_UDP} opened"
+  kr_did "opened ports $KR_LIST${KR_UDP:+ and UDP $KR_UDP} for the nodes of the cluster ($kr_tool)"
 done

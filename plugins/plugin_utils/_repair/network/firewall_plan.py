@@ -5,6 +5,8 @@ from __future__ import annotations
 import ipaddress
 from collections.abc import Iterator
 
+from ..._diagnose.packets.kernel_hops import world_of
+from ..._diagnose.packets.walk import overlays
 from ..._inspect.network.connections import KUBELET_PORT
 from ...model import Cluster, Finding, Node
 from ..registry import Case, Planned, Refuse, StepKind, Undoing
@@ -21,7 +23,13 @@ def _plan(node: Node, cluster: Cluster, findings: tuple[Finding, ...]) -> Planne
     if not sources:
         raise Refuse("the nodes have no IPv4 addresses: open the ports by hand")
     title = f"open ports {', '.join(map(str, ports))} of {node.name} for the nodes of the cluster"
-    return Planned(title, {"ports": ports, "sources": sources})
+    kernel = world_of(cluster).kernels.get(node.name)
+    tunnels = sorted(set(overlays(kernel).values())) if kernel else []
+    if tunnels:
+        title += f", and UDP port {', '.join(map(str, tunnels))} of the pods' tunnel"
+    if kernel and any(each.device == "tunl0" for each in kernel.own.addresses):
+        title += "; Calico also needs IP protocol 4 and TCP port 179, which this does not open"
+    return Planned(title, {"ports": ports, "sources": sources}, sh={"tunnels": tunnels} if tunnels else None)
 
 
 def _ports(node: Node) -> set[int]:
@@ -76,7 +84,8 @@ StepKind(
     doc="""Open the ports of Kubernetes on a node for the nodes of the cluster.
 
 Adds rules that accept connections from the nodes and their load balancer to the ports of etcd, kube-apiserver and the
-kubelet, with firewalld, ufw, iptables or nftables, whichever is in charge, now and after a reboot.
+kubelet, with firewalld, ufw, iptables or nftables, whichever is in charge, now and after a reboot. The UDP port of the
+network plugin's VXLAN or Geneve tunnel is opened, too.
 
 With nftables, the rules come first in each chain that refuses connections. They are added again after a reboot if
 nftables.service loads the file that creates the chain; otherwise the result says so.

@@ -163,6 +163,8 @@ def apply(work: Work, step: Step[UndoArgs], cluster: Cluster) -> Iterator[Part]:
         args = {name: getattr(undo, name) for name in _FIELDS}
         args["healthz"] = node.kubelet.healthz_at if node.kubelet else ""
         yield work.outcome(work.pipe(SCRIPTS, {"do": "undo", "id": run, **args}), step.title)
+    if undo.kernel:
+        yield work.outcome(work.pipe("packet_path.sh", {"make": "", "take_back": undo.kernel}), step.title)
     if undo.modes:
         yield work.outcome(work.pipe("key_mode.sh", {"rows": undo.modes}), step.title)
     if undo.etcd:
@@ -197,6 +199,7 @@ def describe_changes(undo: Undo) -> list[str]:
     found += [f"set {each.replace(' ', ' to ')}" for each in undo.settings]
     found += [f"change the host name to {undo.host_name}"] if undo.host_name else []
     found += [f"remove the address {each.replace(' ', ' from ')}" for each in undo.addresses]
+    found += ["unless the node has booted, run " + " ".join(each.split()[1:]) for each in undo.kernel]
     found += ["set the mode of {2} to {1}".format(*each.split("|", 2)) for each in undo.modes]
     return found + ([f"put the earlier etcd data of {', '.join(undo.etcd)} back"] if undo.etcd else [])
 

@@ -131,15 +131,8 @@ kr_switch() {
   kr_did "$*"
 }
 
-# kr_came_to ADDRESS: succeed if this SSH session came to ADDRESS. Ask the parent processes: sudo drops SSH_CONNECTION.
-kr_came_to() {
-  kr_p=$$
-  while [ "${kr_p:-0}" -gt 1 ]; do
-    ! { tr '\000' '\n' <"/proc/$kr_p/environ"; } 2>/dev/null | grep -q "^SSH_CONNECTION=[^ ]* [^ ]* $1 " || return 0
-    kr_p=$(sed -n 's/^PPid:[[:space:]]*//p' "/proc/$kr_p/status" 2>/dev/null)
-  done
-  return 1
-}
+# kr_came_to ADDRESS: succeed if this SSH session came to ADDRESS.
+kr_came_to() { kr_login | grep -q "^[^ ]* [^ ]* $1 "; }
 
 # kr_spare "ADDRESS/PREFIX INTERFACE": refuse if the node needs the address, or if removing it would remove others.
 kr_spare() {

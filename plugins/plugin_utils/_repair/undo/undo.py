@@ -88,6 +88,8 @@ class Undo:
     etcd: tuple[str, ...] = ()
     # Addresses to remove, as ADDRESS/PREFIX INTERFACE.
     addresses: tuple[str, ...] = ()
+    # Changes of the kernel's network, the last one first, as packet_path.sh takes them back.
+    kernel: tuple[str, ...] = ()
     # File modes of private keys, as NOW|BEFORE|PATH.
     modes: tuple[str, ...] = ()
     # API objects with their paths, the last changed first.
@@ -212,6 +214,7 @@ def undo_of(
         certificates=bool(differing.get(CERTIFICATES)),
         host_name=next((m[1] for text in texts if (m := re.fullmatch(r"host name \S+, was (\S+)", text))), ""),
         addresses=tuple(f"{m[1]} {m[2]}" for text in texts if (m := re.fullmatch(r"address (\S+) dev (\S+)", text))),
+        kernel=tuple(text.removeprefix("kernel ") for text in reversed(texts) if text.startswith("kernel ")),
         modes=tuple(
             f"{m[2]}|{m[3]}|{m[1]}" for text in texts if (m := re.fullmatch(r"mode (/.+) ([0-7]+), was ([0-7]+)", text))
         ),

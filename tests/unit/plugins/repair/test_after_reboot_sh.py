@@ -211,6 +211,17 @@ def nftables(machine: Machine, accepts: str = "true") -> Path:
 NFT_RULE = "ip saddr { 10.0.0.1,10.0.0.2 } tcp dport { 2380,6443 } accept comment"
 
 
+def test_the_port_of_the_pods_tunnel_is_opened_too(machine: Machine) -> None:
+    boot = nftables(machine)
+    assert machine.run("firewall_open.sh", **WANTED, tunnels="4789").done
+    for file in (machine.root / "rules/inet.filter.input", boot.with_name("kuberevive.nft")):
+        assert NFT_RULE in file.read_text()
+        assert "ip saddr { 10.0.0.1,10.0.0.2 } udp dport { 4789 } accept" in file.read_text()
+    machine.program("ufw", f'[ "$1" = status ] && echo "Status: active" || echo "$*" >>{machine.root}/told')
+    assert machine.run("firewall_open.sh", **WANTED, tunnels="4789").done
+    assert "allow proto udp from 10.0.0.2 to any port 4789 " in (machine.root / "told").read_text()
+
+
 def test_chains_of_nftables_accept_before_they_refuse_and_do_so_after_the_next_boot(machine: Machine) -> None:
     boot = nftables(machine)
     for _ in range(2):

@@ -1,0 +1,24 @@
+---
+says: >-
+  A route, a filter rule and flushed NAT rules each lose the packets of a worker's pods. One step opens the path; the rule stays for other
+  packets, and the line that repeats it at boot is named.
+profile: v1.31
+topology: 1+1
+breaks:
+  - {fault: network.packets_lost}
+allow: [network.open_path]
+finds:
+  network.packets_lost: [w1]
+  network.service_rules_missing: [w1]
+follows: [node.pod_network_broken]
+evidence:
+  network.packets_lost: blackhole 10.244.0.0/24
+steps:
+  packet_path: [w1]
+shows: ['/etc/iptables/rules\.v4:2']
+prove:
+  - at: w1
+    sh: |
+      ip route | grep -q '^10.244.0.0/24 via' && iptables -w 10 -C FORWARD -j REJECT &&
+        iptables -w 10 -t nat -S KUBE-SERVICES | grep -q 10.96.0.1/32
+everyday: false # only in make test-all: test_packet_walk.py breaks and repairs real kernels

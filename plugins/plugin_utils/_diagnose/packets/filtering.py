@@ -1,0 +1,301 @@
+"""Lead a packet through conntrack and the chains of iptables and nftables on one node."""
+
+from __future__ import annotations
+
+import ipaddress
+import re
+import shlex
+from dataclasses import replace
+
+from ..._inspect.packets.ip_text import version_of
+from ..._inspect.packets.netfilter import Act, Chain, Match
+from ..._inspect.packets.packets import Kernel
+from . import changes
+from .interfaces import wrong_sysctl
+from .matching import every, holds
+from .owners import FIREWALLS, POLICY, PROXY, advice, owner_of, restart
+from .routing import is_local, source_for
+from .trip import NO_RULES, Ends, Lost, Packet, Trip, Unknown
+
+__all__ = ["Passage"]
+
+_CONNTRACK, _DNAT, _SNAT = -200, -100, 100  # priorities
+_TABLE = "net/netfilter/nf_conntrack"
+_TCP_FLAGS = (0x02, 0x12, 0x10)  # by the packet's turn
+
+
+class Passage:
+    """The way of one packet through the hooks of one node."""
+
+    def __init__(self, trip: Trip, host: str, packet: Packet) -> None:
+        """Begin with the packet as it arrives. The hooks change it in place."""
+        self._trip, self._host, self._packet = trip, host, packet
+        self._world, self._kernel = trip.world, trip.world.kernels[host]
+        self._family = "ip6" if version_of(packet.daddr) == 6 else "ip"
+        self._chains = {each.key: each for each in self._kernel.chains if each.family in (self._family, "inet")}
+        self._arrived = packet.ends
+        self._leaves, self._first = trip.tracked.get((host, packet.ends), (packet.ends, packet.ends))
+        # The owners of the chains that the current base chain has led to.
+        self._met: set[str] = set()
+        self._is_tracked, self._hook = False, ""
+        # A rule that has kept the packet from the NAT rules, and belongs to no component.
+        self._bypass: tuple[Chain, int] | None = None
+
+    def hook(self, name: str) -> None:
+        """Run the base chains of a hook in their order. Raise Lost if one drops the packet."""
+        packet, self._hook = self._packet, name
+        chains = sorted((each for each in self._chains.values() if each.hook == name), key=lambda each: each.priority)
+        is_entry = name in ("prerouting", "output")
+        nat = _DNAT if is_entry else _SNAT
+        self._filter([each for each in chains if each.priority <= _CONNTRACK])
+        if is_entry:
+            self._track()
+        self._filter([each for each in chains if _CONNTRACK < each.priority <= nat])
+        if "new" in packet.state:
+            any(self._base(each) == "translated" for each in chains if each.is_nat)
+        elif "established" in packet.state and is_entry:
+            packet.daddr, packet.dport = self._leaves[2:]
+        elif "established" in packet.state and name != "forward":
+            packet.saddr, packet.sport = self._leaves[:2]
+        self._filter([each for each in chains if each.priority > nat])
+        if name in ("input", "postrouting"):
+            self._confirm()
+
+    def require_backend(self) -> None:
+        """Raise Lost or Unknown if the packet still has the address of a Service."""
+        host, address, world = self._host, self._packet.daddr, self._world
+        if not world.is_service(address) or is_local(self._kernel, address):
+            return
+        own = _service_rules(self._kernel, address)
+        if any("has no endpoints" in each for each in own):
+            raise Lost(host, "Service", f"kube-proxy on {host} knows no endpoint of the Service {address}", code="")
+        if own and self._bypass:
+            raise self._misled(*self._bypass, f"keeps {self._packet} from the rules of their Service")
+        port = rf"--dport {self._packet.dport}\b"
+        is_served = any(re.search(port, t) for k in world.kernels.values() for t in _service_rules(k, address))
+        has_proxy = any(each.name == "KUBE-FORWARD" for each in self._kernel.chains)
+        if self._kernel.gaps or not (is_served or (has_proxy and not own and address in world.services)):
+            raise Unknown(host, "Service", f"no rule that was read on {host} translates {self._packet}")
+        raise Lost(
+            *(host, "Service", f"the NAT rules of kube-proxy for the Service {address} are missing on {host}"),
+            elsewhere=lambda kernel: "".join(_service_rules(kernel, address)[:1]),
+            owner=PROXY,
+            command=restart(PROXY),
+            code=NO_RULES,
+        )
+
+    def _track(self) -> None:
+        packet, self._is_tracked = self._packet, True
+        if "untracked" in packet.state:
+            return
+        if (self._host, self._arrived) in self._trip.tracked:
+            first, last = self._first, self._trip.tracked[self._host, self._first][0]
+            words = {"established": True, "dnat": first[2:] != last[2:], "snat": first[:2] != last[:2]}
+            packet.state = frozenset(word for word, is_so in words.items() if is_so)
+        elif packet.turn != 1 or packet.protocol != "tcp":
+            packet.state = frozenset({"new"})
+            most, used = (int(self._kernel.sysctls.get(f"{_TABLE}_{name}", 0)) for name in ("max", "count"))
+            if 0 < most <= used:
+                effect = "conntrack's table is full and drops new connections"
+                raise wrong_sysctl(self._trip, self._host, f"{_TABLE}_max", str(2 * used), effect)
+
+    def _confirm(self) -> None:
+        """Remember a new connection in both directions."""
+        trip, host, first, last = self._trip, self._host, self._arrived, self._packet.ends
+        if "new" in self._packet.state:
+            trip.tracked[host, first] = last, first
+            trip.tracked[host, _reversed(last)] = _reversed(first), first
+        trip.note(host, "filter", f"no rule drops {self._packet}")
+        for gap in self._kernel.gaps:
+            trip.note(host, "filter", gap, "unread")
+
+    def _filter(self, chains: list[Chain]) -> None:
+        for chain in chains:
+            if not chain.is_nat:
+                self._base(chain)
+
+    def _base(self, chain: Chain) -> str:
+        self._met = set()
+        verdict = self._run(chain)
+        if not verdict and chain.policy == "drop":
+            raise self._dropped(chain, len(chain.rules), "drop")
+        return verdict
+
+    def _run(self, chain: Chain) -> str:
+        """Return "accept" or "translated", or "" if the packet returns from the chain."""
+        self._met.add(owner_of(chain))
+        for at, rule in enumerate(chain.rules):
+            acts = [each for each in rule.steps if isinstance(each, Act)]
+            for act in acts if acts and self._applies(chain, at) else ():
+                skips_nat = act.kind == "notrack" or (chain.is_nat and act.kind in ("accept", "return"))
+                if skips_nat and not owner_of(chain, rule.text):
+                    self._bypass = chain, at
+                verdict = self._act(chain, at, act)
+                if verdict or act.kind in ("return", "goto"):
+                    return verdict
+        return ""
+
+    def _applies(self, chain: Chain, at: int) -> bool:
+        packet = self._packet
+        fields = {
+            **vars(packet),
+            **{"family": self._family, "flags": _TCP_FLAGS[packet.turn]},
+            **{"first_daddr": self._first[2], "first_dport": self._first[3]},
+        }
+        conditions = [each for each in chain.rules[at].steps if isinstance(each, Match)]
+        for name, address in (("stype", packet.saddr), ("dtype", packet.daddr)):
+            if any(name in each.fields for each in conditions):
+                fields[name] = "local" if is_local(self._kernel, address) else "unicast"
+        certain = [each for each in conditions if each.fields != ("chance",)]
+        answer = every(holds(each, fields) for each in certain)
+        if answer is False or (answer and certain == conditions):
+            return answer
+        return self._trip.choose((self._host, chain.key, at), None if answer else self._doubt(chain, at))
+
+    def _doubt(self, chain: Chain, at: int) -> Unknown:
+        return Unknown(self._host, "filter", f"a rule on {self._host} cannot be evaluated: {_shown(chain, at)}")
+
+    def _act(self, chain: Chain, at: int, act: Act) -> str:
+        packet = self._packet
+        if act.kind in ("drop", "reject"):
+            raise self._dropped(chain, at, act.kind)
+        if act.kind in ("jump", "goto") and (target := self._chains.get((*chain.key[:3], act.value))):
+            return self._run(target)
+        if act.kind in ("dnat", "snat"):
+            (self._redirect if act.kind == "dnat" else self._disguise)(chain, at, act)
+            packet.state |= {act.kind}
+            return "translated"
+        if act.kind == "mark":
+            flip, clear = (int(each, 0) for each in act.value.split("/"))
+            packet.mark = packet.mark & ~clear ^ flip
+        elif act.kind == "notrack":
+            packet.state = packet.state if self._is_tracked else frozenset({"untracked"})
+        elif act.kind not in ("accept", "return"):
+            raise self._doubt(chain, at)
+        return "accept" * (act.kind == "accept")
+
+    def _redirect(self, chain: Chain, at: int, act: Act) -> None:
+        """Translate the destination. A hand-made rule may lead to another address of the same server."""
+        packet, world = self._packet, self._world
+        to, port = act.value or source_for(self._kernel, packet.iif or "lo", packet.saddr), act.port or packet.dport
+        home = world.home(packet.daddr)
+        # A cloud may translate a public address to that of the node.
+        is_other = port != packet.dport or (world.home(to) != home and not ipaddress.ip_address(to).is_global)
+        is_virtual = world.is_pod(packet.daddr) or world.is_service(packet.daddr)
+        is_by_hand = not owner_of(chain, chain.rules[at].text) or chain.name == "KUBE-SERVICES"
+        if is_by_hand and (is_virtual or (home and is_other)):
+            raise self._misled(chain, at, f"sends {packet} to port {port} of {to} instead")
+        self._trip.note(self._host, "NAT", f"{packet.daddr} is translated to port {port} of {to}")
+        packet.daddr, packet.dport = to, port
+
+    def _disguise(self, chain: Chain, at: int, act: Act) -> None:
+        """Translate the source."""
+        packet = self._packet
+        source = act.value or source_for(self._kernel, packet.oif, packet.daddr)
+        if not is_local(self._kernel, source) and self._world.home(source) != self._host:
+            if not self._world.home(packet.daddr):
+                raise self._doubt(chain, at)
+            raise self._misled(chain, at, f"gives {packet} the source {source}, which the node does not have")
+        packet.saddr = source
+
+    def _blamed(self, chain: Chain, at: int, kind: str, does: str) -> Lost:
+        """Name a rule, or after the last rule the chain's policy."""
+        text = chain.rules[at].text if at < len(chain.rules) else None
+        tool = "nftables" if chain.tool == "nft" else chain.tool
+        says = f"{'the policy' if text is None else 'a rule'} of the {tool} chain {chain.name} on {self._host} {does}"
+        words = re.sub(r"-m \w+|--reject-with \S+|counter|/32", "", "drop" if text is None else text).split()
+        words += [chain.name] if chain.tool != "nft" else ["policy", chain.hook] * (text is None)
+
+        def elsewhere(kernel: Kernel) -> str:
+            other = next((each for each in kernel.chains if each.key == chain.key), None)
+            if other is None:
+                return "no such chain"
+            if text is None:
+                return f"the policy {other.policy}"
+            return "no such rule" * all(each.text != text for each in other.rules)
+
+        owner = owner_of(chain, text or "")
+        if chain.hook and at >= len(chain.rules) - 1:
+            owner = owner or next((each for each in FIREWALLS if each in self._met), "")
+        command = advice(owner, self._world, self._packet) if owner else ""
+        return Lost(self._host, kind, says, (), _shown(chain, at), tuple(words), elsewhere, owner, command)
+
+    def _misled(self, chain: Chain, at: int, does: str) -> Lost:
+        """Blame a NAT rule. Delete it only if it is for the cluster's addresses, as others may need a wider rule."""
+        lost, removal = self._blamed(chain, at, "NAT", does), changes.delete_rule(chain, at)
+        if lost.owner:
+            return lost
+        if "daddr" in self._confined(chain, at):
+            return replace(lost, changes=(removal,))
+        if (chain.is_nat or chain.table == "nat") and self._world.is_service(self._packet.daddr):
+            return replace(lost, command=shlex.join(removal.do))  # an exception would skip kube-proxy's rules, too
+        return self._excepted(lost, chain, at)
+
+    def _dropped(self, chain: Chain, at: int, verb: str) -> Lost:
+        """Blame a rule or policy. Delete a rule that only concerns the cluster; otherwise add an exception."""
+        # A hop of the kind "filter" closes a port of the node, which firewall_open can open.
+        is_port = self._hook == "input" and chain.table != "mangle" and "-" not in chain.tool
+        lost = self._blamed(chain, at, "filter" if is_port else f"{self._hook} filter", f"{verb}s {self._packet}")
+        if lost.owner:
+            return lost
+        own_end = {"input": {"daddr"}, "output": {"saddr"}}.get(chain.hook, set())
+        if at < len(chain.rules) and self._confined(chain, at) | own_end == {"saddr", "daddr"}:
+            return replace(lost, changes=(changes.delete_rule(chain, at),))
+        return self._excepted(lost, chain, at)
+
+    def _confined(self, chain: Chain, at: int) -> set[str]:
+        """Return the ends, saddr and daddr, that a rule limits to the cluster. A verdict map has none."""
+        rule = chain.rules[at]
+        return {
+            each.fields[0]
+            for each in (rule.steps if rule.text and "vmap" not in rule.text else ())
+            if isinstance(each, Match) and each.fields in (("saddr",), ("daddr",)) and not each.is_negated
+            if all(self._world.is_own(row[0]) for row in each.rows) and not re.search("@|--match-set", rule.text)
+        }
+
+    def _excepted(self, lost: Lost, chain: Chain, at: int) -> Lost:
+        """Accept the cluster's packets just before the rule, unless they would then skip the network policies."""
+        packet, world = self._packet, self._world
+        has_policies = any(key[:3] == chain.key[:3] and owner_of(each) == POLICY for key, each in self._chains.items())
+        if has_policies and POLICY not in self._met and at < len(chain.rules):
+            return replace(lost, command=shlex.join(changes.delete_rule(chain, at).do))
+        pods = [each for each in (packet.saddr, packet.daddr) if world.is_pod(each)]
+        if any(world.group(each) == (each,) for each in pods):  # an exception for one pod would only hide the fault
+            return replace(lost, command=f"accept the network of the pods in the chain {chain.name}")
+        if pods and packet.iif and not is_local(self._kernel, packet.daddr) and not chain.is_nat:
+            # Pods also talk to nodes on ports that no question has tried, and API servers to webhooks.
+            inner, services, nodes = (
+                tuple(each for each in group if version_of(each) == version_of(packet.daddr))
+                for group in (world.pod_networks, () if packet.oif else world.service_networks, world.nodes)
+            )
+            out = changes.accept(chain, at, {"saddr": inner, "daddr": (*inner, *services, *nodes)})
+            back = [changes.accept(chain, at, {"saddr": nodes, "daddr": inner})] if nodes else []
+            return replace(lost, changes=(out, *back))
+        scope = {
+            name: (address,) if world.nodes.get(address) == self._host else world.group(address)
+            for name, address in (("saddr", packet.saddr), ("daddr", packet.daddr))
+        }
+        if packet.turn == 1 and "established" in packet.state:
+            scope["state"] = ("established",)
+        elif not (world.is_pod(packet.daddr) or world.is_service(packet.daddr)) or is_local(self._kernel, packet.daddr):
+            scope["protocol"] = (packet.protocol,)
+            scope |= {name: (str(port),) for name, port in (("sport", packet.sport), ("dport", packet.dport)) if port}
+        return replace(lost, changes=(changes.accept(chain, at, scope),))
+
+
+def _reversed(ends: Ends) -> Ends:
+    return ends[2], ends[3], ends[0], ends[1]
+
+
+def _shown(chain: Chain, at: int) -> str:
+    """Return a rule, or after the last rule the policy, in the words of its tool."""
+    text = chain.rules[at].text if at < len(chain.rules) else None
+    if chain.tool == "nft":
+        return f"nft chain {' '.join(chain.key[1:])}: {'policy drop' if text is None else text}"
+    return f"{chain.tool} -t {chain.table} " + (f"-P {chain.name} DROP" if text is None else f"-A {chain.name} {text}")
+
+
+def _service_rules(kernel: Kernel, address: str) -> list[str]:
+    """Return kube-proxy's iptables rules for the address of a Service."""
+    chains = (each for each in kernel.chains if each.name == "KUBE-SERVICES")
+    return [rule.text for chain in chains for rule in chain.rules if f"-d {address}/" in rule.text]

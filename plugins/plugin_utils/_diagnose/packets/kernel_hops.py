@@ -1,0 +1,79 @@
+"""Turn the walk of a cluster's failed connection into the hops of its path. Pure."""
+
+from __future__ import annotations
+
+import re
+from collections import Counter
+from dataclasses import replace
+
+from ..._inspect.network.traces import Connection
+from ..._inspect.packets.ip_text import is_within
+from ..._inspect.packets.packets import read_kernel
+from ...model import Cluster, once
+from ..network.connections import blocked, kubelets_tried
+from ..network.failed import failed_connections, working_peer
+from ..network.hops import Hop
+from .mending import at_boot, by_hand
+from .trip import LOST, Lost, World
+from .walk import walk
+
+__all__ = ["kernel_hops", "world_of"]
+
+# Interfaces whose addresses other nodes do not connect to.
+_INNER = re.compile(r"lo$|docker|br-[0-9a-f]{12}|virbr|cni|flannel|tunl|vxlan|cilium|kube-|nodelocaldns|weave|dummy")
+
+
+@once
+def world_of(cluster: Cluster) -> World:
+    """Return the cluster's network, with the kernels that the second look has dumped."""
+    dumps = {n.name: n.traces.packets for n in cluster.hosts if n.traces is not None and n.traces.packets is not None}
+    kernels = {host: read_kernel(each) for host, each in dumps.items()}
+    ranges = [net for each in dumps.values() for net in each.pod_networks]
+    ranges += [net for each in kernels.values() for net in each.subnets if not is_within(net, *ranges)]
+    services = [str(net) for n in cluster.masters if n.apiserver is not None for net in n.apiserver.service_networks]
+    of_pods = [each for each in failed_connections(cluster) if each.client == "pod"]
+    pods = {each.source: each.host for each in of_pods}
+    pods |= {each.address: each.to_host for each in of_pods if each.server == "pod"}
+    held = dict.fromkeys(
+        (address, node.name)
+        for node in cluster.hosts
+        for device, address in (node.kubelet.addresses if node.kubelet is not None else (("", node.login),))
+        if address not in pods and not _INNER.match(device) and is_within(address, "0.0.0.0/0", "::/0")
+        if not is_within(address, "fe80::/10", "127.0.0.0/8")
+    )
+    holders = Counter(address for address, __ in held)
+    nodes = {address: host for address, host in held if holders[address] == 1}
+    known = (cluster.services.api, *cluster.services.dns)
+    return World(kernels, nodes, pods, tuple(dict.fromkeys(ranges)), tuple(dict.fromkeys(services)), known)
+
+
+def kernel_hops(cluster: Cluster, connection: Connection) -> tuple[Hop, ...]:
+    """Return the hops in the kernels of both ends, up to the first that loses the connection's packets."""
+    traces = cluster.node(connection.host).traces
+    if traces is not None and (why := traces.unread.get("packets")):
+        return (Hop("network", connection.host, "unread", f"routes and rules were not read: {why}"),)
+    outcome = walk(world_of(cluster), connection)
+    return (*outcome.hops, _failing(cluster, connection, outcome.lost)) if outcome.lost else outcome.hops
+
+
+def _failing(cluster: Cluster, connection: Connection, lost: Lost) -> Hop:
+    kernels, facts = world_of(cluster).kernels, cluster.node(lost.host).host
+    if lost.code == "host.bridge_unfiltered" and not (facts and facts.unfiltered_bridge):
+        lost = replace(lost, code=LOST)
+    if lost.kind == "filter" and connection.client == "pod":  # one firewall is one finding
+        if lost.host in blocked(cluster):
+            lost = replace(lost, code="network.blocked")
+        elif kubelets_tried(cluster).get(lost.host):
+            lost = replace(lost, code="network.kubelet_blocked")
+    line = at_boot(kernels[lost.host], lost)
+    origin = (lost.culprit, lost.owner and f"{lost.owner} manages this", line and f"{line} sets this at boot")
+    others = (host for host in (working_peer(cluster, connection), *kernels) if host in kernels and host != lost.host)
+    peer = next(others, "")
+    theirs = lost.elsewhere(kernels[peer]) if peer and lost.elsewhere else ""
+    return Hop(
+        *(lost.kind, lost.host, "fails", lost.says, lost.code),
+        origin="; ".join(filter(None, origin)),
+        compared=theirs and f"{peer} has {theirs}",
+        command=by_hand(lost),
+        remedy=connection,
+    )

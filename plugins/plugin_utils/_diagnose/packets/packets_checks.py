@@ -1,0 +1,57 @@
+"""Checks of the hops in the kernel."""
+
+from __future__ import annotations
+
+from dataclasses import replace
+
+from ...model import Cluster, Node
+from ..engine import Found, Verdict, check
+from ..network.path_verdict import hop_verdict
+from ..network.paths import broken_at
+
+__all__: list[str] = []
+
+
+@check(
+    "network.packets_lost",
+    layer="host",
+    on="machines",
+    needs=("host",),
+    explained_by=(
+        "host.address_changed@any",
+        "addon.network_broken@any",
+        "network.config_wrong",
+        "network.plugin_removed",
+    ),
+)
+def _packets_lost(node: Node, cluster: Cluster) -> Verdict:
+    """A connection of the cluster fails, and the kernel of this node loses its packets or their replies: at an
+    interface, a route, an ip rule, a sysctl, a tunnel, or a rule of iptables or nftables.
+
+    Repair: `packet_path`, with consent; taken back unless the connection works then.
+    """
+    verdict = hop_verdict(node, cluster, "network.packets_lost")
+    # A network plugin that has just started may still add these.
+    may_pass = all(hop.kind in ("route", "tunnel") for __, hop in broken_at(cluster, node.name, "network.packets_lost"))
+    return replace(verdict, settling=may_pass) if isinstance(verdict, Found) else verdict
+
+
+@check(
+    "network.service_rules_missing",
+    layer="host",
+    needs=("host",),
+    explained_by=(
+        "addon.proxy_broken@any",
+        "addon.proxy_server_unreachable@any",
+        "addon.missing@any",
+        "node.not_ready",
+    ),
+)
+def _service_rules_missing(node: Node, cluster: Cluster) -> Verdict:
+    """Pods of this node do not reach a Service, because kube-proxy's NAT rules for that Service are missing, as after
+    `iptables -t nat -F`.
+
+    Repair: `packet_path`, with consent: replaces the pod of kube-proxy on this node.
+    """
+    verdict = hop_verdict(node, cluster, "network.service_rules_missing")
+    return replace(verdict, settling=True) if isinstance(verdict, Found) else verdict

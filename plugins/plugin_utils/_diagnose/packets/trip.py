@@ -1,0 +1,168 @@
+"""What the parts of a walk share: the cluster's network, a packet, and the ways in which a walk ends."""
+
+from __future__ import annotations
+
+from collections.abc import Callable, Mapping
+from dataclasses import dataclass, field
+from typing import Literal
+
+from ..._inspect.packets.ip_text import Space, is_within, version_of
+from ..._inspect.packets.packets import Kernel
+from ..network.hops import Hop
+
+__all__ = ["LOST", "NO_RULES", "Change", "Ends", "Fork", "Lost", "Packet", "Trip", "Unknown", "World"]
+
+LOST = "network.packets_lost"
+NO_RULES = "network.service_rules_missing"
+# Source address and port, destination address and port.
+Ends = tuple[str, int, str, int]
+
+
+@dataclass(frozen=True)
+class World:
+    """The nodes, as far as they are known."""
+
+    kernels: Mapping[str, Kernel]
+    # The addresses by which nodes reach each other, and those of pods, each with its node. Unread nodes are included.
+    nodes: Mapping[str, str]
+    pods: Mapping[str, str] = field(default_factory=dict)
+    pod_networks: tuple[str, ...] = ()
+    service_networks: tuple[str, ...] = ()
+    # The addresses of Services that are known to exist.
+    services: tuple[str, ...] = ()
+
+    def pod(self, host: str, address: str) -> Space | None:
+        """Return the namespace of the node's pod with this address, or None."""
+        return next((each for each in self.kernels[host].pods if each.holder(address)), None)
+
+    def home(self, address: str) -> str:
+        """Return the node that has the address, itself or in a pod, or ""."""
+        if known := self.nodes.get(address) or self.pods.get(address):
+            return known
+        found = [host for host in self.kernels if self.pod(host, address)]
+        found = found or [host for host, kernel in self.kernels.items() if kernel.own.holder(address)]
+        return found[0] if len(found) == 1 and not self.is_service(address) else ""
+
+    def is_pod(self, address: str) -> bool:
+        """Tell whether the address belongs to the network of the pods."""
+        return address not in self.nodes and (address in self.pods or is_within(address, *self.pod_networks))
+
+    def is_service(self, address: str) -> bool:
+        """Tell whether the address belongs to the network of the Services."""
+        return address not in self.nodes and is_within(address, *self.services, *self.service_networks)
+
+    def is_own(self, network: str) -> bool:
+        """Tell whether all addresses of the network are the cluster's."""
+        return is_within(network, *self.pod_networks, *self.service_networks, *self.nodes, *self.pods)
+
+    def group(self, address: str) -> tuple[str, ...]:
+        """Return all nodes for a node, the whole network for a pod or a Service, and otherwise only the address."""
+        if address in self.nodes:
+            return tuple(each for each in self.nodes if version_of(each) == version_of(address))
+        networks = (*self.pod_networks, *self.service_networks)
+        return (next((each for each in networks if is_within(address, each)), address),)
+
+
+@dataclass
+class Packet:
+    """A packet inside one node. Port 0 is the port that the client has chosen."""
+
+    protocol: str
+    saddr: str
+    sport: int
+    daddr: str
+    dport: int
+    # 0 for the first packet of a connection, 1 for the reply, 2 for the client's next packet.
+    turn: int = 0
+    iif: str = ""
+    oif: str = ""
+    mark: int = 0
+    # The words of conntrack; "invalid" until conntrack has seen the packet.
+    state: frozenset[str] = frozenset({"invalid"})
+
+    @property
+    def ends(self) -> Ends:
+        """Return the addresses and ports."""
+        return self.saddr, self.sport, self.daddr, self.dport
+
+    def __str__(self) -> str:
+        """Describe such packets for a sentence."""
+        if self.turn == 1:
+            return f"replies from {self.saddr} to {self.daddr}"
+        return f"packets from {self.saddr} to {self.protocol.upper()} port {self.dport} of {self.daddr}"
+
+
+@dataclass(frozen=True)
+class Change:
+    """A command for a node, the command that takes it back, and its effect on the dump."""
+
+    do: tuple[str, ...]
+    undo: tuple[str, ...]
+    after: Callable[[Kernel], Kernel] = field(compare=False)
+    # What the command removes or overwrites.
+    was: str = ""
+
+
+@dataclass(eq=False)
+class Lost(Exception):
+    """The packet gets no further."""
+
+    host: str
+    kind: str
+    says: str
+    changes: tuple[Change, ...] = ()
+    # The rule, route or setting at fault, as its tool prints it.
+    culprit: str = ""
+    # The words of a line that would set this at boot.
+    words: tuple[str, ...] = ()
+    # Says what another kernel has in this place, or returns "".
+    elsewhere: Callable[[Kernel], str] | None = None
+    # Without changes: the component that manages this, and what the operator can do.
+    owner: str = ""
+    command: str = ""
+    code: str = LOST
+
+
+@dataclass(eq=False)
+class Unknown(Exception):
+    """The packet cannot be followed any further."""
+
+    host: str
+    kind: str
+    says: str
+
+
+@dataclass(eq=False)
+class Fork(Exception):
+    """A rule may or may not apply, so both ways must be walked."""
+
+    key: object
+    # None if the kernel decides at random.
+    doubt: Unknown | None
+
+
+@dataclass
+class Trip:
+    """The state of one walk."""
+
+    world: World
+    # The way that this walk takes at each fork.
+    choices: Mapping[object, bool] = field(default_factory=dict)
+    hops: dict[tuple[str, str], Hop] = field(default_factory=dict)
+    # Conntrack: a node and the ends of an arriving packet -> the ends with which it leaves, and the connection's first.
+    tracked: dict[tuple[str, Ends], tuple[Ends, Ends]] = field(default_factory=dict)
+    # How often packets have left a node. The limit ends a loop.
+    crossings: int = 0
+    # What would lose large packets only.
+    narrow: Lost | None = None
+
+    def note(self, host: str, kind: str, says: str, state: Literal["passes", "unread"] = "passes") -> None:
+        """Record the first hop of each kind on a node. A doubt replaces a pass."""
+        if state == "unread" or (host, kind) not in self.hops:
+            self.hops[host, kind] = Hop(kind, host, state, says)
+
+    def choose(self, key: object, doubt: Unknown | None) -> bool:
+        """Return whether a rule applies on this walk. Raise Fork if that is still open."""
+        if key not in self.choices:
+            raise Fork(key, doubt)
+        return self.choices[key]

@@ -1,0 +1,291 @@
+"""Walk the first packets of a connection through the nodes, there and back."""
+
+from __future__ import annotations
+
+import re
+from collections.abc import Callable, Iterator, Mapping
+from dataclasses import dataclass, replace
+
+from ..._inspect.network.traces import Connection
+from ..._inspect.packets.ip_text import Link, Route, is_within, version_of, word_after
+from ..._inspect.packets.packets import Kernel
+from ..network.hops import Hop
+from . import changes
+from .filtering import Passage
+from .interfaces import attachment, check_forwarding, check_link, check_neighbour, check_source, wrong_sysctl
+from .owners import PLUGIN, restart
+from .routing import TUNNELS, best_route, is_local, route_of, source_for
+from .trip import Fork, Lost, Packet, Trip, Unknown, World
+
+__all__ = ["Outcome", "overlays", "walk"]
+
+_WALKS = 200  # for all forks of one connection
+_EBPF = ("cilium_host", "bpfin.cali")
+_OVERLAY = re.compile(r"flannel|vxlan.*\.calico|cilium_|genev_sys|vxlan_sys|vxlan-6784")
+# The node at which a packet has arrived, and that packet.
+_Arrival = tuple[str, Packet]
+
+
+@dataclass(frozen=True)
+class Outcome:
+    """The hops that a connection passes, and what loses it, if anything."""
+
+    hops: tuple[Hop, ...]
+    lost: Lost | None = None
+
+    @property
+    def is_open(self) -> bool:
+        """Tell whether the connection is known to pass."""
+        return self.lost is None and all(each.state == "passes" for each in self.hops)
+
+
+def walk(world: World, connection: Connection) -> Outcome:
+    """Follow a connection.
+
+    Each backend of a Service is tried. A rule that cannot be evaluated is tried both ways, which must end alike.
+    """
+    outcome = _explore(_converse, world, connection, {}, iter(range(_WALKS, 0, -1)))
+    if outcome.lost or outcome.is_open or connection.server != "pod":
+        return outcome
+    return replace(outcome, lost=_explore(_try_overlays, world, connection, {}, iter(range(_WALKS, 0, -1))).lost)
+
+
+def overlays(kernel: Kernel) -> dict[str, int]:
+    """Map the VXLAN and Geneve interfaces of network plugins to their UDP ports."""
+    links = (each for each in kernel.own.links.values() if each.kind in ("vxlan", "geneve"))
+    return {each.name: _port(each) for each in links if _OVERLAY.match(each.name)}
+
+
+def _port(link: Link) -> int:
+    return int(word_after(link.text, "dstport") or (8472 if link.kind == "vxlan" else 6081))
+
+
+def _explore(
+    send: Callable[[Trip, Connection], None],
+    world: World,
+    connection: Connection,
+    choices: Mapping[object, bool],
+    budget: Iterator[int],
+) -> Outcome:
+    trip = Trip(world, choices)
+    try:
+        if not next(budget, 0):
+            raise Unknown(connection.host, "filter", "the packets can take too many ways to try all")
+        send(trip, connection)
+    except Lost as lost:
+        return Outcome(tuple(hop for key, hop in trip.hops.items() if key != (lost.host, lost.kind)), lost)
+    except Unknown as unknown:
+        trip.note(unknown.host, unknown.kind, unknown.says, "unread")
+    except Fork as fork:
+        ways = [_explore(send, world, connection, {**choices, fork.key: way}, budget) for way in (True, False)]
+        if fork.doubt is None or len({each.lost and (each.lost.says, each.lost.culprit) for each in ways}) == 1:
+            return min(ways, key=lambda each: (each.lost is None, each.is_open))
+        trip.note(fork.doubt.host, fork.doubt.kind, fork.doubt.says, "unread")
+        if ways[1].lost and (own := ways[0].lost) and own.culprit and fork.doubt.says.endswith(own.culprit):
+            # The rule can only drop, so what drops the packets later does so in any case.
+            return Outcome((*ways[1].hops, trip.hops[fork.doubt.host, fork.doubt.kind]), ways[1].lost)
+    return Outcome(tuple(trip.hops.values()))
+
+
+def _kernel(trip: Trip, host: str) -> Kernel:
+    if host not in trip.world.kernels:
+        raise Unknown(host, "network", f"the routes and rules of {host} were not read")
+    return trip.world.kernels[host]
+
+
+def _converse(trip: Trip, connection: Connection) -> None:
+    """Send the first packet, the reply, and for TCP the client's next packet."""
+    host, world = connection.host, trip.world
+    kernel = _kernel(trip, host)
+    is_virtual = connection.client == "pod" or world.is_pod(connection.address) or world.is_service(connection.address)
+    if is_virtual and any(name in kernel.own.links for name in _EBPF):
+        raise Unknown(host, "eBPF", f"eBPF programs carry the packets of pods on {host}, and are not evaluated")
+    first = Packet(connection.protocol, connection.source, 0, connection.address, connection.port)
+    first.saddr = first.saddr or _source(trip, host, first)
+    server, got = _send(trip, host, replace(first))
+    __, reply = _send(trip, server, Packet(got.protocol, *got.ends[2:], *got.ends[:2], turn=1))
+    if reply.ends[:2] != first.ends[2:]:
+        path = _bridge_switch(first)
+        if server != host or kernel.sysctls.get(path) == "1":
+            raise Unknown(host, "NAT", f"the reply comes from {reply.saddr} instead of {first.daddr}")
+        effect = "the reply of a pod on the same bridge does not get the address of its Service back"
+        raise wrong_sysctl(trip, host, path, "1", effect, "host.bridge_unfiltered")
+    if first.protocol == "tcp":
+        _send(trip, host, replace(first, turn=2))
+    if trip.narrow and re.search("TLS|SSL|handshake", connection.error):  # the small packets have passed
+        raise trip.narrow
+    if trip.narrow:
+        trip.note(trip.narrow.host, "MTU", f"large packets may be lost: {trip.narrow.says}", "unread")
+
+
+def _try_overlays(trip: Trip, connection: Connection) -> None:
+    """Send a tunnel's packet each way. The nodes' firewalls see it even if eBPF has made it."""
+    host, other = connection.host, connection.to_host
+    for sender, receiver in ((host, other), (other, host)) if other not in ("", host) else ():
+        addresses = [each for each, name in trip.world.nodes.items() if name == receiver and version_of(each) == 4]
+        for name in overlays(_kernel(trip, sender)) if len(addresses) == 1 else ():
+            space = trip.world.kernels[sender].own
+            route = best_route(space, connection.address if sender == host else connection.source)
+            if route and route.device in (name, "cilium_host"):
+                _wrapped(trip, sender, space.link(name), addresses[0])
+
+
+def _bridge_switch(packet: Packet) -> str:
+    return f"net/bridge/bridge-nf-call-ip{'6' * (version_of(packet.daddr) == 6)}tables"
+
+
+def _source(trip: Trip, host: str, packet: Packet) -> str:
+    """Return the address that a process of the node sends from."""
+    kernel = trip.world.kernels[host]
+    if is_local(kernel, packet.daddr):
+        return packet.daddr
+    route = _route(trip, host, replace(packet, saddr="::" if ":" in packet.daddr else "0.0.0.0"))
+    return word_after(route.text, "src") or source_for(kernel, route.device, route.via or packet.daddr)
+
+
+def _route(trip: Trip, host: str, packet: Packet) -> Route:
+    """Return the route. An interface that is down has lost its routes, so that interface is blamed first."""
+    kernel, address = trip.world.kernels[host], packet.daddr
+    if trip.world.pod(host, address):
+        return route_of(trip, host, packet, attachment(trip, host, address, packet.saddr))
+    if trip.world.is_pod(address) and trip.world.home(address) in ("", host):
+        raise Unknown(host, "pod", f"no pod that was read has the address {address}")
+    try:
+        return route_of(trip, host, packet)
+    except Lost:
+        near = [each.device for each in kernel.own.addresses if is_within(address, each.text)]
+        for name in overlays(kernel) if trip.world.is_pod(address) else near:
+            check_link(trip, host, name)
+        raise
+
+
+def _send(trip: Trip, host: str, packet: Packet) -> _Arrival:
+    """Send a packet from a pod or a process of the node."""
+    kernel = trip.world.kernels[host]
+    if (trip.world.pod(host, packet.saddr) and trip.world.is_pod(packet.saddr)) or not is_local(kernel, packet.saddr):
+        packet.iif = attachment(trip, host, packet.saddr, packet.daddr)
+        return _receive(trip, host, packet)
+    passage = Passage(trip, host, packet)
+    packet.oif = "lo" if is_local(kernel, packet.daddr) else _route(trip, host, packet).device
+    passage.hook("output")
+    passage.require_backend()
+    if is_local(kernel, packet.daddr):
+        packet.oif = check_link(trip, host, "lo").name
+        passage.hook("postrouting")
+        packet.iif, packet.oif = "lo", ""
+        return _deliver(trip, host, packet, passage)
+    route = _route(trip, host, packet)
+    packet.oif = route.device
+    return _leave(trip, host, packet, passage, route)
+
+
+def _receive(trip: Trip, host: str, packet: Packet) -> _Arrival:
+    """Take a packet from an interface, and deliver, bridge or forward it."""
+    world, kernel = trip.world, trip.world.kernels[host]
+    is_bridge = check_link(trip, host, packet.iif).kind == "bridge"
+
+    def is_bridged() -> bool:
+        pod = world.pod(host, packet.daddr)
+        return is_bridge and pod is not None and attachment(trip, host, packet.daddr, packet.saddr) == packet.iif
+
+    is_filtered = kernel.sysctls.get(_bridge_switch(packet)) == "1"
+    if not is_filtered and is_bridged():
+        return host, packet
+    passage, asked = Passage(trip, host, packet), packet.daddr
+    passage.hook("prerouting")
+    passage.require_backend()
+    if is_filtered and is_bridged():
+        packet.oif = packet.iif
+        if asked != packet.daddr:  # the pod has sent the packet to its gateway
+            check_forwarding(trip, host, packet)
+            check_link(trip, host, _route(trip, host, packet).device, is_sending=True)
+        passage.hook("forward")
+        passage.hook("postrouting")
+        return host, packet
+    route = None
+    if not is_local(kernel, packet.daddr):
+        check_forwarding(trip, host, packet)
+        route = _route(trip, host, packet)
+        packet.oif = route.device
+    if martian := check_source(trip, host, packet):
+        _route(trip, host, Packet(packet.protocol, *packet.ends[2:], *packet.ends[:2], turn=1, iif=packet.oif))
+        raise martian
+    if route is None:
+        return _deliver(trip, host, packet, passage)
+    passage.hook("forward")
+    return _leave(trip, host, packet, passage, route)
+
+
+def _deliver(trip: Trip, host: str, packet: Packet, passage: Passage) -> _Arrival:
+    """Give a packet to a process of the node."""
+    world = trip.world
+    own, home = world.kernels[host].own.holder(packet.daddr), world.home(packet.daddr)
+    if own and world.is_pod(packet.daddr) and home in world.kernels and world.pod(home, packet.daddr):
+        says = f"the interface {own.device} of {host} has the address {packet.daddr} of a pod on {home}"
+        raise Lost(host, "address", says, (changes.delete_address(own),), words=("addr", own.text))
+    passage.hook("input")
+    if own and own.device in ("kube-ipvs0", "kube-dummy-if"):
+        raise Unknown(host, "Service", f"IPVS on {host} chooses the backend of {packet.daddr}, and is not evaluated")
+    return host, packet
+
+
+def _leave(trip: Trip, host: str, packet: Packet, passage: Passage, route: Route) -> _Arrival:
+    """Send a routed packet to a pod of the node, through a tunnel, or to the next machine."""
+    world = trip.world
+    trip.note(host, "route", f"packets to {packet.daddr} follow the route {route.text}")
+    passage.hook("postrouting")
+    link = check_link(trip, host, route.device, is_sending=True)
+    if pod := world.pod(host, packet.daddr):
+        check_neighbour(trip, host, link.name, packet.daddr, pod)
+        return host, packet
+    home, near = world.home(packet.daddr), route.via or packet.daddr
+    if home in ("", host) or trip.crossings > 20:
+        raise Unknown(host, "network", f"the packets leave {host} for {packet.daddr}, which no node that was read has")
+    trip.crossings += 1
+    far = _kernel(trip, home).own
+    if link.kind in TUNNELS:
+        device = _tunnel(trip, host, home, link, near)
+    elif entry := far.holder(near):
+        check_neighbour(trip, host, link.name, near, far)
+        device = entry.device
+    else:
+        trip.note(host, "router", f"the packets pass {near}, which is not inspected", "unread")
+        way = far.holder(packet.daddr) or (world.is_pod(packet.daddr) and best_route(far, packet.saddr))
+        if not way or not way.device:
+            raise Unknown(home, "network", f"it is unknown how packets for {packet.daddr} arrive at {home}")
+        device = way.device
+    if (mtu := far.link(device).mtu) < link.mtu and world.is_pod(packet.daddr):
+        says = f"the MTU of {device} on {home} is {mtu}, but {host} sends packets of {link.mtu} bytes"
+        trip.narrow = Lost(home, "MTU", says, words=("mtu", str(mtu)), command=f"ip link set {device} mtu {link.mtu}")
+    return _receive(trip, home, Packet(packet.protocol, *packet.ends, turn=packet.turn, iif=device))
+
+
+def _tunnel(trip: Trip, host: str, home: str, link: Link, near: str) -> str:
+    """Send the packet that wraps another, and return the interface that unwraps it."""
+    kernel, end = trip.world.kernels[host], trip.world.kernels[home].own.links.get(link.name)
+    if link.kind == "ipip" and end:
+        _wrapped(trip, host, link, near)
+        return end.name
+    if link.kind != "vxlan" or " nolearning " not in link.text or " external " in link.text or kernel.remotes is None:
+        raise Unknown(host, "tunnel", f"the tunnel {link.name} of {host} is not evaluated")
+    mac = word_after(kernel.own.neighbours.get((link.name, near), ""), "lladdr")
+    remote = kernel.remotes.get((link.name, mac), "")
+    if end is None or (_port(end), word_after(end.text, "id")) != (_port(link), word_after(link.text, "id")):
+        says = f"{home} has no interface {link.name} with the port and the ID that {host} uses"
+        raise Lost(home, "tunnel", says, owner=PLUGIN, command=restart(PLUGIN))
+    if mac != end.mac or not remote:
+        says = f"the tunnel {link.name} of {host} has no entry for {home}, whose end has the MAC address {end.mac}"
+        raise Lost(host, "tunnel", says, owner=PLUGIN, command=restart(PLUGIN))
+    _wrapped(trip, host, link, remote)
+    return end.name
+
+
+def _wrapped(trip: Trip, host: str, link: Link, remote: str) -> None:
+    """Send a tunnel's own packet. Nothing answers it, so conntrack always takes it for a new one."""
+    outer = Packet("ipencap", "", 0, remote, 0) if link.kind == "ipip" else Packet("udp", "", 0, remote, _port(link))
+    outer.saddr = _source(trip, host, outer)
+    trip.note(host, "tunnel", f"{link.name} sends {outer}")
+    try:
+        _send(replace(trip, tracked={}), host, outer)
+    except Lost as lost:
+        raise replace(lost, says=f"{lost.says} (the tunnel {link.name} of the pods)") from None

@@ -1,0 +1,148 @@
+"""Parse the JSON of `nft list ruleset`."""
+
+from __future__ import annotations
+
+import json
+import re
+from collections.abc import Iterable, Iterator, Mapping
+from functools import partial
+from typing import Any
+
+from .netfilter import Act, Chain, Match, Rule, match
+
+__all__ = ["read_nftables"]
+
+_Sets = Mapping[str, list[Any]]
+_FIELDS = {
+    **{"meta l4proto": "protocol", "meta nfproto": "family", "meta protocol": "family", "meta mark": "mark"},
+    **{"meta iif": "iif", "meta iifname": "iif", "meta oif": "oif", "meta oifname": "oif"},
+    **{"ct state": "state", "ct status": "state", "payload protocol": "protocol", "payload nexthdr": "protocol"},
+    **{f"payload {name}": name for name in ("saddr", "daddr", "sport", "dport")},
+}
+_MARK = {"meta": {"key": "mark"}}
+
+
+def read_nftables(dumped: str, listed: str, known: Iterable[Chain]) -> tuple[list[Chain], list[str]]:
+    """Return the chains that iptables has not listed, and clauses that say what cannot be evaluated."""
+    try:
+        objects = [next(iter(each.items())) for each in json.loads(dumped)["nftables"]] if dumped.strip() else []
+    except ValueError:
+        return [], ["nft has printed invalid JSON"]
+    texts, seen = _texts(listed), {each.key[1:] for each in known}
+    sets: dict[tuple[str, str], dict[str, list[Any]]] = {}
+    rules: dict[tuple[str, str, str], list[Rule]] = {}
+    for each in (each for kind, each in objects if kind in ("set", "map")):
+        sets.setdefault((each["family"], each["table"]), {})[f"@{each['name']}"] = each.get("elem", [])
+    for each in (each for kind, each in objects if kind == "rule"):
+        table, handle = (each["family"], each["table"]), each["handle"]
+        for statements in _unfolded(each["expr"], sets.get(table, {})):
+            rule = Rule(texts.get((*table, handle), ""), partial(_steps, statements, sets.get(table, {})), handle)
+            rules.setdefault((*table, each["chain"]), []).append(rule)
+    dormant = {(t["family"], t["name"]) for kind, t in objects if kind == "table" and "dormant" in str(t.get("flags"))}
+    chains, gaps = [], []
+    for each in (each for kind, each in objects if kind == "chain"):
+        key, hook = (each["family"], each["table"], each["name"]), each.get("hook", "")
+        if key in seen or key[:2] in dormant:
+            continue
+        if key[0] in ("ip", "ip6", "inet") and hook != "ingress":
+            how = (hook, each.get("prio", 0), each.get("policy", "accept"), each.get("type") == "nat")
+            chains.append(Chain("nft", *key, tuple(rules.get(key, ())), *how))
+        elif hook and (key in rules or each.get("policy") == "drop"):
+            gaps.append(f"the nftables chain {' '.join(key)} is not evaluated")
+    return chains, gaps
+
+
+def _texts(listed: str) -> dict[tuple[str, str, int], str]:
+    """Map family, table and handle to the text of a rule."""
+    tables = re.findall(r"(?ms)^table (\S+) (\S+) \{(.*?)^\}", listed)
+    return {
+        (family, table, int(handle)): text
+        for family, table, body in tables
+        for text, handle in re.findall(r"(?m)^\t\t(.*) # handle (\d+)$", body)
+    }
+
+
+def _unfolded(statements: list[Any], sets: _Sets) -> Iterator[list[Any]]:
+    """Yield a rule's statements; for a verdict map, once for each entry."""
+    vmap = statements[-1].get("vmap") if statements and isinstance(statements[-1], dict) else None
+    if not vmap:
+        yield statements
+        return
+    entries = _members(vmap["data"], sets)
+    for number, (key, verdict) in enumerate(entries, 1):
+        is_certain = "numgen" in vmap["key"] and number == len(entries)
+        condition = [] if is_certain else [{"match": {"op": "==", "left": vmap["key"], "right": key}}]
+        yield [*statements[:-1], *condition, verdict]
+
+
+def _members(value: Any, sets: _Sets) -> list[Any]:
+    if isinstance(value, str) and value.startswith("@"):
+        return sets[value]
+    inner = value.get("set", value) if isinstance(value, dict) else value
+    return inner if isinstance(inner, list) else [inner]
+
+
+def _steps(statements: list[Any], sets: _Sets) -> Iterator[Match | Act]:
+    for kind, value in (next(iter(dict(each).items())) for each in statements):
+        if kind == "match":
+            yield from _conditions(value["op"], value["left"], _members(value["right"], sets))
+        elif kind in ("accept", "drop", "reject", "return", "notrack"):
+            yield Act(kind)
+        elif kind in ("jump", "goto"):
+            yield Act(kind, value["target"])
+        elif kind in ("dnat", "redirect", "snat", "masquerade"):
+            to, port = (value or {}).get("addr", ""), (value or {}).get("port", 0)
+            is_plain = isinstance(to, str) and isinstance(port, int)
+            yield Act("dnat" if kind in ("dnat", "redirect") else "snat", to, port) if is_plain else Act("unknown")
+        elif kind == "mangle" and value["key"] == _MARK:
+            yield _marking(value["value"])
+        elif kind in ("limit", "quota", "meter") or (kind == "xt" and value and value["type"] == "match"):
+            yield match(kind)
+        elif kind not in ("counter", "log", "continue"):
+            yield Act("unknown")
+
+
+def _marking(value: Any) -> Act:
+    if isinstance(value, int):
+        return Act("mark", f"{value}/0xffffffff")
+    operator, operands = next(iter(dict(value).items()))
+    if operator in ("|", "^") and operands[0] == _MARK and isinstance(operands[1], int):
+        return Act("mark", f"{operands[1]}/{operands[1] if operator == '|' else 0}")
+    return Act("unknown")
+
+
+def _conditions(operator: str, left: Any, members: list[Any]) -> Iterator[Match]:
+    """Yield a comparison, after the condition that the packet has the header which is compared."""
+    mask = ""
+    if "&" in left and left["&"][0] == _MARK:
+        left, mask = _MARK, f"/{left['&'][1]}"
+    parts = left.get("concat", [left])
+    for header in (part["payload"].get("protocol") for part in parts if "payload" in part):
+        if header in ("ip", "ip6", "tcp", "udp", "sctp", "icmp", "icmpv6"):
+            yield match("family" if header.startswith("ip") else "protocol", header)
+    if operator not in ("==", "!=", "in"):
+        yield match(operator)
+        return
+    rows = tuple(tuple(word + mask for word in _row(each)) for each in members)
+    yield Match(tuple(map(_field, parts)), rows, operator == "!=")
+
+
+def _field(expression: Any) -> str:
+    kind, value = next(iter(expression.items()))
+    if kind == "fib" and value["result"] == "type" and value["flags"] in (["saddr"], ["daddr"]):
+        return f"{value['flags'][0][0]}type"
+    if kind not in ("meta", "ct", "payload") or value.get("protocol") == "ether":
+        return "chance" if kind == "numgen" else "expression"
+    return _FIELDS.get(f"{kind} {value.get('key') or value.get('field')}", "expression")
+
+
+def _row(value: Any) -> list[str]:
+    if not isinstance(value, dict):
+        return [str(value)]
+    if "elem" in value:
+        return _row(value["elem"]["val"])
+    if "concat" in value:
+        return [word for each in value["concat"] for word in _row(each)]
+    if "prefix" in value:
+        return [f"{value['prefix']['addr']}/{value['prefix']['len']}"]
+    return ["-".join(map(str, value.get("range", "?")))]

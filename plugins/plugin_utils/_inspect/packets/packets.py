@@ -1,0 +1,106 @@
+"""The dumps of a node's kernel. They are stored as text, and only parsed for a node that a packet visits."""
+
+from __future__ import annotations
+
+import re
+from dataclasses import dataclass, field
+
+from ..records import Section
+from .ip_text import Space, network_of, read_space
+from .iptables_text import read_iptables
+from .netfilter import Chain
+from .nft_json import read_nftables
+
+__all__ = ["Dumps", "Kernel", "parse", "read_kernel"]
+
+_WITHOUT_STATUS = ("sysctls", "cni", "pods", "boot")
+
+
+@dataclass(frozen=True)
+class Dumps:
+    """The answer of packets.sh."""
+
+    texts: dict[str, str] = field(default_factory=dict)
+    # The names of the dumps that failed.
+    failed: tuple[str, ...] = ()
+    # SSH_CONNECTION of the inspection; empty if unknown.
+    login: str = ""
+    # The controller manager's --cluster-cidr.
+    pod_networks: tuple[str, ...] = ()
+
+
+@dataclass(frozen=True)
+class Kernel:
+    """The network of one node."""
+
+    own: Space
+    pods: tuple[Space, ...]
+    chains: tuple[Chain, ...]
+    # By the path below /proc/sys.
+    sysctls: dict[str, str]
+    # The lines of `tc qdisc`.
+    qdiscs: tuple[str, ...]
+    # (VXLAN interface, MAC address) -> the other end of the tunnel. None if unread.
+    remotes: dict[tuple[str, str], str] | None
+    # What the CNI configuration names.
+    subnets: tuple[str, ...]
+    bridge: str
+    # FILE:LINE:TEXT of what may set rules, routes or sysctls at boot.
+    boot: tuple[str, ...]
+    # Clauses that say which rules are unknown.
+    gaps: tuple[str, ...]
+    login: str
+
+
+def parse(section: Section) -> Dumps:
+    """Return the dumps that are complete. Raise ValueError if interfaces or routes are not among them."""
+    texts, failed = {}, []
+    for name, output in section.outputs.items():
+        text, __, status = output.text.rpartition("\n")
+        if name in _WITHOUT_STATUS:
+            texts[name] = output.text
+        elif status == "0":
+            texts[name] = text
+        else:
+            failed.append(name)
+    if lacking := [name for name in ("links", "addresses", "routes", "rules4") if name not in texts]:
+        raise ValueError(f"the program ip did not list the node's {lacking[0].rstrip('4')}")
+    failed += [f"legacy.{tool}" for tool in section.all("legacy") if f"legacy.{tool}" not in section.outputs]
+    return Dumps(texts, tuple(failed), section.value("login"), _networks(section.value("pod_networks")))
+
+
+def _networks(text: str) -> tuple[str, ...]:
+    return tuple(str(net) for each in re.findall(r"[\da-f.:]+/\d+", text) if (net := network_of(each)))
+
+
+def read_kernel(dumps: Dumps) -> Kernel:
+    """Parse the dumps."""
+
+    def text(name: str) -> str:
+        return dumps.texts.get(name, "")
+
+    def saved(back_end: str) -> list[Chain]:
+        names = (name for name in dumps.texts if name.startswith(f"{back_end}."))
+        return [each for name in names for each in read_iptables(name.partition(".")[2], text(name), text("ipsets"))]
+
+    translated = saved("nft")
+    native, gaps = read_nftables(text("nft_json"), text("nft_text"), translated)
+    tools = [name.rpartition(".")[2].removesuffix("_json") for name in dumps.failed if re.search(r"\.|json", name)]
+    gaps += [f"the rules of {tool} could not be listed" for tool in tools]
+    if not any(name.startswith(("nft", "legacy")) for name in dumps.texts):
+        gaps.append("neither iptables nor nft has listed any rules")
+    own = "\n".join(map(text, ("links", "addresses", "routes")))
+    remotes = {(m[2], m[1]): m[3] for m in re.finditer(r"(?m)^(\S+) dev (\S+) dst (\S+)", text("fdb"))}
+    return Kernel(
+        own=read_space(own, {4: text("rules4"), 6: text("rules6")}, text("neighbours")),
+        pods=tuple(read_space(each, {}, "") for each in text("pods").split("@\n")[1:]),
+        chains=(*translated, *saved("legacy"), *native),
+        sysctls=dict(re.findall(r"(?m)^/proc/sys/(\S+):(\d+)$", text("sysctls"))),
+        qdiscs=tuple(text("qdiscs").splitlines()),
+        remotes=remotes if "fdb" in dumps.texts else None,
+        subnets=_networks(text("cni")),
+        bridge=next(iter(re.findall(r'"bridge" *: *"(\w[\w.-]*)"', text("cni"))), "cni0" if text("cni") else ""),
+        boot=tuple(text("boot").splitlines()),
+        gaps=tuple(gaps),
+        login=dumps.login,
+    )

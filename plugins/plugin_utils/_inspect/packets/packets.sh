@@ -1,0 +1,69 @@
+# shellcheck shell=sh
+# Dump what the kernel consults for a packet. Only the second look runs this section.
+
+# kr_dump NAME COMMAND…: report the command's output and, as its last line, its status. A missing program has none.
+kr_dump() {
+  kr_name=$1
+  shift
+  kr_have "$1" || return 0
+  { kr_limit 10 "$@" 2>/dev/null </dev/null; printf '\n%s' "$?"; } | kr_blob "$kr_name"
+}
+
+# kr_pod_spaces: print the interfaces, addresses and routes of each pod, after a line with "@".
+kr_pod_spaces() {
+  for kr_f in /run/netns/* /run/docker/netns/*; do
+    [ -e "$kr_f" ] && [ "${kr_f##*/}" != default ] || continue
+    kr_said=$(printf '%s\n' 'link show' 'addr show' 'route show table all' |
+      nsenter "--net=$kr_f" ip -o -batch - 2>/dev/null) && printf '@\n%s\n' "$kr_said"
+  done
+}
+
+# kr_rule_sets: dump iptables and nftables. Ask the legacy back end only if it has tables: asking loads its modules.
+kr_rule_sets() {
+  for kr_v in ip ip6; do
+    kr_tool=${kr_v}tables
+    kr_new=$kr_tool-nft kr_old=$kr_tool-legacy
+    case $(kr_limit 5 "$kr_tool" -V 2>/dev/null) in *nf_tables*) kr_new=$kr_tool ;; ?*) kr_old=$kr_tool ;; esac
+    kr_dump "nft.$kr_new" "$kr_new-save"
+    { read -r kr_w <"/proc/net/${kr_v}_tables_names"; } 2>/dev/null || continue
+    kr_val legacy "$kr_old"
+    kr_dump "legacy.$kr_old" "$kr_old-save"
+  done
+  kr_dump nft_json nft -j list ruleset
+  kr_dump nft_text nft -a -s list ruleset
+  [ ! -d /sys/module/ip_set ] || kr_dump ipsets ipset save
+}
+
+# kr_boot_lines: print FILE:LINE:TEXT for the lines that set rules, routes or sysctls at boot.
+kr_boot_lines() {
+  kr_words='^[^#]*(DROP|REJECT|NAT |REDIRECT|NOTRACK|drop|reject|nat to|blackhole|unreachable|prohibit| via |lookup'
+  kr_words="$kr_words|ip +(-[46] +)?(route|rule|link|addr|neigh)|tc +qdisc|net[./](ipv[46]|bridge)|mtu|MTU)"
+  kr_limit 8 grep -rsnIHE "$kr_words" /etc/sysctl.conf /etc/sysctl.d /usr/lib/sysctl.d /etc/ufw /etc/iptables \
+    /etc/sysconfig/ip*tables /etc/sysconfig/nftables.conf /etc/nftables* /etc/sysconfig/network-scripts/r[ou]*-* \
+    /etc/network/interfaces* /etc/network/if-up.d /etc/netplan /etc/systemd/network /etc/systemd/system /etc/rc.local \
+    /etc/rc.d/rc.local /etc/cron.d /etc/NetworkManager/dispatcher.d /etc/networkd-dispatcher /usr/local/sbin |
+    head -n 2000 | kr_redact
+}
+
+kr_section_packets() {
+  kr_dump links ip -o -d link show
+  kr_dump addresses ip -o addr show
+  kr_dump routes ip -o route show table all
+  kr_dump rules4 ip -4 rule show
+  kr_dump rules6 ip -6 rule show
+  kr_dump neighbours ip neigh show
+  kr_dump fdb bridge fdb show
+  kr_dump qdiscs tc qdisc show
+  kr_out sysctls grep -sH . /proc/sys/net/ipv4/ip_forward /proc/sys/net/ipv4/conf/*/forwarding \
+    /proc/sys/net/ipv4/conf/*/rp_filter /proc/sys/net/ipv4/conf/*/arp_ignore /proc/sys/net/ipv6/conf/all/forwarding \
+    /proc/sys/net/bridge/bridge-nf-call-ip*tables \
+    /proc/sys/net/netfilter/nf_conntrack_count /proc/sys/net/netfilter/nf_conntrack_max
+  kr_out cni grep -shoE '"(subnet|bridge)" *: *"[^"]+"|^FLANNEL_(IPV6_)?SUBNET=.*' /etc/cni/net.d/*.conf \
+    /etc/cni/net.d/*.conflist /run/flannel/subnet.env
+  kr_pod_spaces | kr_blob pods
+  kr_pick "$KCM_TEXT" cluster-cidr
+  kr_val pod_networks "$KR_PICK"
+  kr_val login "$(kr_login)"
+  kr_rule_sets
+  kr_boot_lines | kr_blob boot
+}

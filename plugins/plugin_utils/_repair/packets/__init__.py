@@ -1,0 +1,1 @@
+"""Change what loses the packets of the cluster in the kernel of a node."""

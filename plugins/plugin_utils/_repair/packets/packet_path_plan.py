@@ -1,0 +1,130 @@
+"""Repair packet_path: when it is possible and what it would change."""
+
+from __future__ import annotations
+
+import shlex
+from collections.abc import Iterator
+from typing import Any, TypedDict
+
+from ..._diagnose.network.paths import broken_at
+from ..._diagnose.node_gates import exclusion
+from ..._diagnose.packets.kernel_hops import world_of
+from ..._diagnose.packets.mending import at_boot, by_hand, mend
+from ..._diagnose.packets.owners import PLUGIN, PROXY
+from ..._diagnose.packets.trip import LOST, NO_RULES, Lost
+from ..._diagnose.pods.pod_needs import has_network_pods
+from ..._inspect.network.traces import Connection
+from ...model import Cluster, Finding, Node
+from ..registry import KINDS, Case, Planned, Refuse, StepKind, Undoing
+
+__all__ = ["KernelChange", "PacketPathArgs"]
+
+_CONSENT = "network.open_path"
+_SCOPES = {PROXY: "proxy", PLUGIN: "network"}
+
+
+class KernelChange(TypedDict):
+    """A command for a host, and the command that takes it back."""
+
+    host: str
+    do: list[str]
+    undo: list[str]
+
+
+class PacketPathArgs(TypedDict):
+    """The arguments of a step."""
+
+    changes: list[KernelChange]
+    # The arguments of a Replacer for each pod that has to write its rules or routes again.
+    restarts: list[dict[str, Any]]
+    # What proves the repair: the functions that pods lack, or else host, client and server of the failed connections.
+    functions: list[str]
+    connections: list[list[str]]
+    diff: list[str]
+    notes: list[str]
+
+
+def _restartable(cluster: Cluster) -> tuple[str, ...]:
+    return (PROXY, PLUGIN) if has_network_pods(cluster) else (PROXY,)
+
+
+def _is_root(finding: Finding, node: Node, cluster: Cluster) -> bool:
+    return not finding.cause
+
+
+def _plan(node: Node, cluster: Cluster, findings: tuple[Finding, ...]) -> Planned[PacketPathArgs]:
+    found = [each for code in (LOST, NO_RULES) for each in broken_at(cluster, node.name, code)]
+    failed = [path.connection for path, __ in found]
+    walked = (hop.remedy for __, hop in found if isinstance(hop.remedy, Connection))  # also those of a balancer
+    mending = mend(world_of(cluster), walked, _restartable(cluster))
+    owned = list(dict.fromkeys((each.owner, each.host) for each in mending.left if each.owner in _restartable(cluster)))
+    if not mending.mended and not owned:
+        raise Refuse("; ".join(dict.fromkeys(map(_why_not, mending.left))) or "the path was not followed")
+    for host in (*(each.host for each in mending.mended), *(host for __, host in owned)):
+        other = cluster.node(host)
+        if why := "--limit excludes it" if other.outside else exclusion(other):
+            raise Refuse(f"the path is also broken on {host}, which is not changed: {why}")
+    restarts = [_restart(cluster, *each) for each in owned]
+    diff = [line for each in mending.mended for line in _diff(each)]
+    diff += [f"{host}: replace the pod of {owner}, which then writes its rules again" for owner, host in owned]
+    notes = list(dict.fromkeys(line for each in mending.mended for line in _notes(cluster, each)))
+    title = f"let the cluster's packets pass on {node.name}"
+    if _CONSENT not in cluster.allow:
+        raise Refuse(f"this would {title}", _CONSENT, diff=(*diff, *notes))
+    args = PacketPathArgs(
+        changes=[{"host": at.host, "do": [*c.do], "undo": [*c.undo]} for at in mending.mended for c in at.changes],
+        restarts=restarts,
+        functions=sorted({each.function for each in failed if each.client == "pod"}),
+        connections=[[each.host, each.client, each.server] for each in failed if each.client != "pod"],
+        diff=diff,
+        notes=notes,
+    )
+    return Planned(title, args, _CONSENT)
+
+
+def _why_not(lost: Lost) -> str:
+    why = f"{lost.owner} manages this" if lost.owner else "no safe change is known"
+    return f"{lost.says}; {why}" + f". On {lost.host}: {by_hand(lost)}" * bool(by_hand(lost))
+
+
+def _restart(cluster: Cluster, owner: str, host: str) -> dict[str, Any]:
+    """Return the arguments that replace the owner's pod. Refuse as network_pod does, unless a new pod can be made."""
+    args: dict[str, Any] = {**KINDS["network_pod"].plan(cluster.node(host), cluster, ()).args}
+    return {**args, "replaces": {**args["replaces"], "what": _SCOPES[owner]}}
+
+
+def _diff(lost: Lost) -> Iterator[str]:
+    yield f"{lost.host}: {lost.kind}"
+    for each in lost.changes:
+        yield from [f"- {each.was}"] * bool(each.was)
+        yield from [f"+ {shlex.join(each.do)}"] * (not {"del", "delete", "-D"} & set(each.do[:5]))
+
+
+def _notes(cluster: Cluster, lost: Lost) -> Iterator[str]:
+    if line := at_boot(world_of(cluster).kernels[lost.host], lost):
+        yield f"the fault returns at the next boot of {lost.host}: correct {line}"
+    else:
+        yield f"the change lasts until {lost.host} boots; no file was found that would repeat the fault then"
+    if lost.kind.endswith(("filter", "NAT", "ip rule")) and not lost.changes[0].was:
+        yield f"other packets, such as those between pods and the internet, still meet: {lost.culprit}"
+
+
+StepKind[PacketPathArgs](
+    "packet_path",
+    "host",
+    95,
+    _plan,
+    answers=tuple(Case(code, when=_is_root, consent=_CONSENT, asks=_is_root) for code in (LOST, NO_RULES)),
+    alone=True,
+    undo=Undoing("if_named", "the node would lose the cluster's packets again"),
+    doc="""Change the interface, route, sysctl or rule that loses the cluster's packets.
+
+Changes each broken hop of the failed connections, in the running kernel only, and takes all back unless a connection
+works then. A rule that only concerns the cluster is deleted. A wider one gets an exception for the cluster's addresses.
+
+Nothing is removed that a network policy, firewalld, ufw or another component manages, and the route of the SSH session
+is not changed. If the rules of kube-proxy or the routes of the network plugin are wrong, its pod is replaced.
+
+Needs the consent C(network.open_path).
+""",
+).register()

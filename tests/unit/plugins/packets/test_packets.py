@@ -1,0 +1,210 @@
+"""From the dumps of a lab's nodes to findings and steps. test_packet_walk.py compares the walk with real kernels."""
+
+from dataclasses import replace
+from pathlib import Path
+
+import pytest
+from builders.captured import captured, changed
+from builders.judged import judge
+from builders.work import Work
+
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._diagnose.functions.functions import Proof
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._diagnose.network.failed import failed_connections
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._diagnose.packets.kernel_hops import (
+    kernel_hops,
+    world_of,
+)
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._diagnose.packets.mending import mend
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._diagnose.packets.walk import walk
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._inspect.functions.questions import (
+    Asked,
+    Question,
+    Services,
+)
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._inspect.network.traces import Connection, Traces
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._inspect.packets.packets import parse
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._inspect.records import read_probe
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._repair import registry, trial
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._repair.packets.packet_path_apply import apply
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._repair.plan import plan
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._repair.undo.undo import changes_of, undo_of
+
+FIXTURES = Path(__file__).parents[3] / "fixtures/packets"
+ADDRESSES = {"m1": "10.77.2.11", "w1": "10.77.2.21"}
+TO_POD = Question("pod_to_pod", "w1", "shop/web", 7, "10.244.1.4", "10.244.0.4", 80, "tcp", "timeout", "m1")
+TO_API = replace(TO_POD, function="service", destination="10.96.0.1", port=443, destination_host="")
+BLACKHOLE = ("routes", "10.244.0.0/24 via 10.77.2.11 dev eth0", "blackhole 10.244.0.0/24")
+CILIUM = (
+    ("links", "", "8: cilium_host: <UP> mtu 1500\n9: cilium_vxlan: <UP> mtu 1500 \\    vxlan external dstport 8472\n"),
+    ("routes", "via 10.77.2.11 dev eth0", "via 10.244.1.1 dev cilium_host"),
+)
+
+
+def first(*lines):
+    """Return the edit that puts these lines before the other rules of the filter table."""
+    return "nft.iptables", "-A INPUT", "\n".join((*lines, "-A INPUT"))
+
+
+def broken(*edits, question=TO_POD, login="10.77.2.1"):
+    """Return a cluster in which the question has failed. Each edit replaces a text in a dump of w1."""
+    cluster = captured("current", "healthy")
+    for host, address in ADDRESSES.items():
+        cluster = changed(cluster, host, "kubelet", addresses=(("eth0", address),))
+    cluster = replace(cluster, asked={"w1": Asked((question,))}, services=Services("10.96.0.1", ("10.96.0.10",), ""))
+    traces = {}
+    for host, address in ADDRESSES.items():
+        dumps = parse(read_probe((FIXTURES / f"{host}.txt").read_text()).sections["packets"])
+        for name, old, new in edits * (host == "w1"):
+            assert old in dumps.texts.get(name, "")
+            dumps.texts[name] = dumps.texts.get(name, "").replace(old, new, 1)
+        dumps = replace(dumps, login=f"{login} 50000 {address} 22", pod_networks=("10.244.0.0/16",))
+        traces[host] = Traces(failed_connections(cluster), packets=dumps)
+    return replace(cluster, nodes=tuple(replace(each, traces=traces.get(each.name)) for each in cluster.nodes))
+
+
+def roots(cluster):
+    return {each.id: each for each in judge(cluster)[0] if each.severity == "critical" and not each.cause}
+
+
+def hops(cluster):
+    return kernel_hops(cluster, failed_connections(cluster)[-1])
+
+
+def planned(cluster, allow=("network.open_path",)):
+    cluster = replace(cluster, allow=frozenset(allow))
+    return plan(cluster, judge(cluster)[0])
+
+
+@pytest.mark.parametrize("question", [TO_POD, TO_API])
+def test_healthy_kernels_pass(question):
+    assert {each.state for each in hops(broken(question=question))} == {"passes"}
+
+
+def test_the_rule_is_the_only_root_cause_and_has_its_line():
+    boot = "/etc/iptables/rules.v4:3:-A FORWARD -p udp -j DROP\n/etc/iptables/rules.v4:9:-A FORWARD -j DROP\n"
+    found = roots(broken(first("-A FORWARD -j DROP"), ("boot", "", boot)))
+    assert list(found) == ["network.packets_lost@w1"]
+    assert found["network.packets_lost@w1"].evidence[:2] == (
+        "iptables -t filter -A FORWARD -j DROP; /etc/iptables/rules.v4:9 sets this at boot",
+        "m1 has no such rule",
+    )
+
+
+def test_forwarding_keeps_its_own_code():
+    cluster = broken(("sysctls", "ip_forward:1", "ip_forward:0"), ("sysctls", "cni0/forwarding:1", "cni0/forwarding:0"))
+    assert list(roots(changed(cluster, "w1", "host", ip_forward=False))) == ["host.ip_forward_off@w1"]
+
+
+@pytest.mark.parametrize(
+    "edits",
+    [
+        [first("-A FORWARD -m time --timestart 01:00:00 -j DROP")],
+        [first("-A FORWARD -m set --match-set unread src -j ACCEPT", "-A FORWARD -j DROP")],
+        [first("-A FORWARD -j NFQUEUE --queue-num 1")],
+        [("nft_json", "", "{")],
+        [*CILIUM, first("-A FORWARD -j DROP")],
+    ],
+)
+def test_what_cannot_be_evaluated_is_neither_passed_nor_blamed(edits):
+    assert {each.state for each in hops(broken(*edits))} - {"passes"} == {"unread"}
+
+
+@pytest.mark.parametrize(
+    ("edits", "words"),
+    [
+        ([first("-A FORWARD -m rpfilter --invert -j DROP", "-A FORWARD -j REJECT")], "rejects"),
+        ([("sysctls", "nf_conntrack_count:", "nf_conntrack_count:9999999")], "table is full"),
+        ([*CILIUM, first("-A OUTPUT -p udp -j DROP")], "UDP port 8472"),
+        (
+            [
+                first("-A FORWARD -m set --match-set s dst,dst -j DROP"),
+                ("ipsets", "", "create s hash:net,port family inet\nadd s 10.244.0.0/24,tcp:80\n"),
+            ],
+            "drops",
+        ),
+    ],
+)
+def test_a_certain_loss_is_blamed(edits, words):
+    last = hops(broken(*edits))[-1]
+    assert (last.state, words in last.says) == ("fails", True)
+
+
+@pytest.mark.parametrize("address", ["10.96.0.10", "10.96.0.99"])
+def test_a_service_without_endpoints_or_a_wrong_address_is_not_the_kernels_fault(address):
+    question = replace(TO_API, function="dns", destination=address, port=53, protocol="udp")
+    last = hops(broken(question=question))[-1]
+    assert (last.kind, last.code) == ("Service", "")
+
+
+def test_an_mtu_is_only_blamed_after_small_packets_have_passed():
+    cluster = broken(("links", "mtu 1500", "mtu 576"))
+    world, connection = world_of(cluster), failed_connections(cluster)[-1]
+    assert walk(world, connection).lost is None
+    assert "eth0 on w1 is 576" in walk(world, replace(connection, error="TLS handshake timeout")).lost.says
+
+
+def test_the_consent_shows_all_hops_and_opens_only_for_the_cluster():
+    steps, (refusal,) = planned(broken(BLACKHOLE, first("-A FORWARD -j DROP")), ())
+    assert (steps, refusal.consent) == ((), "network.open_path")
+    assert [line.partition(" -m comment")[0] for line in refusal.diff if line[0] in "+-"] == [
+        "- route blackhole 10.244.0.0/24",
+        "+ ip route add 10.244.0.0/24 via 10.77.2.11 dev eth0",
+        "+ iptables -w -t filter -I FORWARD 1 -s 10.244.0.0/16 -d 10.244.0.0/16,10.77.2.11,10.77.2.21",
+        "+ iptables -w -t filter -I FORWARD 1 -s 10.77.2.11,10.77.2.21 -d 10.244.0.0/16",
+    ]
+
+
+@pytest.mark.parametrize(
+    ("lines", "words"),
+    [
+        ((":cali-x -", "-A FORWARD -j DROP", "-A FORWARD -j cali-x"), "-D FORWARD -j DROP"),
+        ((":ufw-x -", ":FORWARD DROP", "-A FORWARD -j ufw-x"), "ufw route prepend allow"),
+    ],
+)
+def test_no_exception_skips_network_policies_or_a_firewalls_tool(lines, words):
+    steps, (refusal,) = planned(broken(first(*lines)))
+    assert (steps, words in refusal.reason) == ((), True)
+
+
+@pytest.mark.parametrize(("login", "is_mended"), [("10.77.2.1", True), ("10.77.2.11", False)])
+def test_the_route_of_the_ssh_session_stays(login, is_mended):
+    world = world_of(broken(("routes", "", "10.77.2.11 via 10.77.2.99 dev eth0\n"), login=login))
+    mending = mend(world, [Connection("w1", "kubelet", "apiserver", "10.77.2.11", 6443)])
+    assert (bool(mending.mended), not mending.left) == (is_mended, is_mended)
+
+
+def test_flushed_service_rules_replace_only_this_nodes_kube_proxy():
+    (step,), __ = planned(broken(("nft.iptables", "-A PREROUTING", "#"), question=TO_API))
+    assert [each["replaces"] for each in step.args["restarts"]] == [{"what": "proxy", "node": "w1"}]
+
+
+def test_firewall_open_includes_the_tunnel():
+    cluster = broken(*CILIUM)
+    registry.load()
+    assert registry.KINDS["firewall_open"].plan(cluster.node("w1"), cluster, ()).args["tunnels"] == [8472]
+
+
+@pytest.mark.parametrize(
+    ("state", "fails_at", "verbs"),
+    [("works", 0, "del add"), ("fails", 0, "del add back:del back:add"), ("works", 2, "del add back:add")],
+)
+def test_changes_that_fail_or_do_not_help_are_taken_back(monkeypatch, state, fails_at, verbs):
+    (step,), __ = planned(broken(BLACKHOLE))
+    done = []
+
+    def answers(script, args, host):
+        done.append("back:" * (not args["make"]) + (args["make"] or args["take_back"]).split()[3])
+        return "@failed no\n" if len(done) == fails_at else "@changed\n@did it\n@done\n"
+
+    work = Work(answers, "w1")
+    work.proofs_known = lambda: [Proof("pod_to_pod", "w1", "fails", "")]
+    work.proofs_now = lambda: [Proof("pod_to_pod", "w1", state, "")]
+    monkeypatch.setattr(trial, "wait", lambda seconds, attempt: attempt())
+    assert any(part.failed for part in apply(work, step)) == ("back" in verbs)
+    assert done == verbs.split()
+
+
+def test_a_rollback_takes_the_last_change_back_first():
+    journal = changes_of("t\tpacket_path@w1\tkernel 1 ip\x1fa\nt\tpacket_path@w1\tkernel 2 ip\x1fb\n")
+    assert undo_of(journal, {}, ["packet_path"]).kernel == ("2 ip\x1fb", "1 ip\x1fa")
+    assert undo_of(journal, {}).kernel == ()
