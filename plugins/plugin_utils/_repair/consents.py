@@ -126,6 +126,10 @@ CONSENTS: dict[str, str] = {
         "replace the listed pods, which cannot resolve names, one by one and within their disruption budgets. A "
         "workload with one replica is down meanwhile"
     ),
+    "network.replace_pods": (
+        "replace the listed pods, which got their network from a wrong CNI file, one by one and within their "
+        "disruption budgets. A workload with one replica is down meanwhile"
+    ),
     "node.gone=HOST": (
         "delete the Node object of a node that `host.gone=HOST` names, so that its pods are started elsewhere and its "
         "volumes are detached. If the machine still runs somewhere, two pods may write to the same volume"

@@ -6,6 +6,7 @@ import json
 from dataclasses import replace
 
 import pytest
+from builders.captured import changed
 from builders.judged import judge
 from builders.pods import with_pods, without_sandbox
 
@@ -15,6 +16,7 @@ from ansible_collections.kuberevive.cluster.plugins.plugin_utils._diagnose.pods.
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._inspect.addons.addon_facts import AddonFacts
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._inspect.pods.pods import Pods, StartError, WaitingPod
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._inspect.records import FileFact
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._repair.plan import plan
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._report.advice import advice_for
 
 
@@ -59,6 +61,17 @@ def test_the_first_file(pods, texts, used, content):
     assert (fault and fault.content) == content
     roots = [(f.code, f.repair) for f in judge(subject)[0] if not f.cause]
     assert (roots == [("network.config_wrong", "network_revert")]) == (content is not None)
+
+
+def test_pods_with_the_wrong_network_are_replaced_only_with_their_own_consent():
+    node, subject = looked(UNUSED, [config("other", bridge="br9"), RIGHT])
+    subject = changed(subject, node.name, "addons", cni_pods=("shop/web-1",))
+    findings = judge(subject)[0]
+    steps, (no,) = plan(subject, findings)
+    assert (steps, no.consent) == ((), "config.revert network.replace_pods")
+    for allow, names in ((["config.revert"], None), (no.consent.split(), ["shop/web-1"])):
+        (step,), __ = plan(replace(subject, allow=frozenset(allow)), findings)
+        assert step.args.get("replaces", {}).get("names") == names
 
 
 def test_a_plugin_is_only_gone_if_the_list_was_read_and_nothing_runs_it():
