@@ -55,6 +55,10 @@ RUNBOOKS = {
     "pods-stay-pending": "controllers.lease_stale controllers.unauthorized",
     "no-nodes-are-available": "node.none_schedulable node.pods_pending node.pressure_lingers node.takes_no_pods",
     "probe-failed-with-statuscode-401": "apiserver.probe_unauthorized",
+    "proxyconnect-tcp": (
+        "network.proxy_in_the_way network.hosts_line_wrong network.balancer_outdated kubelet.cluster_dns_wrong "
+        "network.pod_resolver_outdated"
+    ),
     "read-only-file-system": "host.filesystem_corrupted host.readonly_root",
     "remote-error-tls-internal-error": "kubelet.serving_csr_pending",
     "renew-certificates-automatically": (

@@ -114,6 +114,11 @@ kr_switch() {
     rmmod)
       grep -q "^$kr_name " /proc/modules || return 0
       set -- rmmod "$kr_name" ;;
+    restart-in-pod)
+      kr_restart_in_pod "${kr_name% *}" "${kr_name#* }"
+      kr_journal "$1"
+      kr_did "restarted ${kr_name% *} in its static pod"
+      return 0 ;;
     modprobe) set -- modprobe "$kr_name" ;;
     *) set -- systemctl "$kr_word" "$kr_name" ;;
   esac
