@@ -34,6 +34,10 @@ class _Edit(NamedTuple):
     # empty if no reference has the file
     lines: list[Difference]
 
+    def has_value_in(self, finding: Finding) -> bool:
+        """Return whether a new value is a word of the finding's summary."""
+        return any(one.new and one.new.rpartition("=")[2] in finding.summary.split() for one in self.lines)
+
     def is_in(self, finding: Finding) -> bool:
         """Return whether the finding mentions the edited file or one of the edited flags."""
         words = (self.path, *(one.key for one in self.lines if one.key.startswith("--")))
@@ -61,8 +65,8 @@ def with_changes(findings: tuple[Finding, ...], cluster: Cluster) -> tuple[Findi
             # An edit may show in another component: etcd on another port stops kube-apiserver. An edit of which only
             # the date is known can only explain why its own component is down.
             others = (*own, *grave) if edit.lines else (each for each in own if each.code in COMPONENTS_OF)
-            # Nothing else on a node needs its controllers.
-            others = (each for each in others if each in own or _LAYERS[edit.component] != ("controllers",))
+            if _LAYERS[edit.component] == ("controllers",):  # nothing else on a node needs them
+                others = (each for each in others if each in own or edit.has_value_in(each))
             about = next(chain(filter(edit.is_in, grave), others), None)
             if about and about not in told:
                 hinted = f"{about.summary}; changed shortly before: {_describe_edit(edit)}"

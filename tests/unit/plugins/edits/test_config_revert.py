@@ -147,5 +147,5 @@ def test_a_recent_flag_is_only_blamed_if_the_node_names_its_value(lost, repair):
     history = History({"kube-scheduler": (own,)}, now=now, peers={"kube-scheduler": peer})
     nodes = tuple(replace(each, history=history) if each.name == "m1" else each for each in cluster.nodes)
     (finding,) = judged(replace(cluster, nodes=nodes)).findings
-    assert "changed shortly before: --helper" in finding.summary
+    assert ("changed shortly before: --helper" in finding.summary) == (repair == "config_revert")
     assert finding.repair == repair
