@@ -86,7 +86,9 @@ def _hops(cluster: Cluster, connection: Connection) -> Iterator[Hop]:
     elif connection.server == "dns":
         yield resolver_hop(cluster, connection, facts)
     elif connection.client != "pod":
-        yield environment_hop(cluster, connection, facts)
+        yield (environment := environment_hop(cluster, connection, facts))
+        if environment.kind == "proxy":
+            return  # the direct way is not this client's, and may be closed on purpose
         if connection.name and connection.server != "webhook":  # the API server looks up a Service itself
             yield name_hop(cluster, connection, facts)
     if connection.address:
@@ -97,7 +99,8 @@ def _hops(cluster: Cluster, connection: Connection) -> Iterator[Hop]:
 
 def _network(cluster: Cluster, connection: Connection) -> Iterator[Hop]:
     """Yield the hops in the kernel. Where a trial has connected, no reading of rules can say otherwise."""
-    if trial_of(cluster, connection).result in ("answers", "untrusted"):
+    result = trial_of(cluster, connection).result
+    if result in ("answers", "untrusted") or (result == "closed" and connection.to_host == connection.host):
         yield Hop("network", connection.host, "passes", f"a connection to {connection.address} was made")
         return
     there = connection.to_host

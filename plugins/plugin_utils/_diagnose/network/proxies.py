@@ -90,7 +90,7 @@ def environment_hop(cluster: Cluster, connection: Connection, facts: ClientFacts
     proxy = variables[name]
     through, direct = trial_of(cluster, connection, is_proxied=True).result, trial_of(cluster, connection).result
     if through == "answers" or through == direct == "untrusted":
-        return replace(hop, says=f"the proxy {proxy} passes the connection on")
+        return replace(hop, kind="proxy", says=f"the proxy {proxy} passes the connection on")
     is_logged = "proxyconnect" in connection.error or re.sub(r".*(@|//)|/$", "", proxy) in connection.error
     if not is_logged and (through == "unknown" or (through == "closed" and direct not in ("answers", "untrusted"))):
         return replace(hop, state="unread", says=f"it is unknown whether the proxy {proxy} works")

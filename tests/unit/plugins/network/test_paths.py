@@ -136,6 +136,10 @@ def test_a_proxy_is_not_blamed_without_proof(through, direct):
     assert roots(behind_proxy(file("unit", GLOBAL), through=through, direct=direct)) == ["node.not_ready@w1"]
 
 
+def test_the_direct_way_is_not_judged_behind_a_proxy_that_works():
+    assert broken(behind_proxy(file("unit", GLOBAL), through="answers", direct="refused")) is None
+
+
 def test_a_proxy_without_a_file_gets_the_command():
     cluster = behind_proxy()
     finding = judged(cluster).findings[0]
