@@ -7,6 +7,7 @@ from collections.abc import Iterator
 from dataclasses import replace
 
 from ..._inspect.excerpt import excerpt
+from ..._inspect.functions.questions import Question
 from ..._inspect.network.traces import Connection
 from ...model import Cluster, Node, once
 from ..apiserver.webhooks import hooks
@@ -16,7 +17,7 @@ from ..functions.answers import failed_questions
 from .client_side import address_in, is_loopback
 from .connections import blocked, kubelets_tried
 
-__all__ = ["failed_connections", "onward", "to_ask", "working_peer", "works"]
+__all__ = ["failed_connections", "left_behind", "onward", "to_ask", "working_peer", "works"]
 
 _MOST = 40  # clients' nodes per judgement; the rest get their turn once these are repaired
 _RETRY = 30  # seconds within which every client tries again
@@ -193,9 +194,20 @@ def _between_nodes(cluster: Cluster) -> Iterator[Connection]:
             yield Connection(*ends, to_host=host, function="logs", error=tried.to.how)
 
 
+@once
+def left_behind(cluster: Cluster) -> list[Question]:
+    """Return the questions of single pods to a resolver that new pods no longer get. They fail no function."""
+    found: list[Question] = []
+    for asked in cluster.asked.values():
+        new = {q.destination for q in asked.questions if q.resolver in ("new", "both") and not q.has_failed}
+        old = (q for q in asked.questions if new and q.resolver == "own" and q.destination not in new)
+        found += (q for q in old if q.has_failed and not q.policy and q not in failed_questions(cluster))
+    return found
+
+
 def _of_pods(cluster: Cluster) -> Iterator[Connection]:
     """Yield the connections of the questions that pods have asked in vain."""
-    for each in failed_questions(cluster):
+    for each in (*failed_questions(cluster), *left_behind(cluster)):
         yield Connection(
             each.host,
             "pod",

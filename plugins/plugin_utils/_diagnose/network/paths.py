@@ -11,7 +11,7 @@ from ..packets.kernel_hops import kernel_hops
 from .balancers import balancer_hop
 from .client_side import facts_on, trial_of
 from .connections import blocked, kubelets_tried
-from .failed import failed_connections, onward
+from .failed import failed_connections, left_behind, onward
 from .hops import Hop, Path
 from .names import name_hop, resolver_hop
 from .proxies import environment_hop
@@ -91,6 +91,8 @@ def _hops(cluster: Cluster, connection: Connection) -> Iterator[Hop]:
             return  # the direct way is not this client's, and may be closed on purpose
         if connection.name and connection.server != "webhook":  # the API server looks up a Service itself
             yield name_hop(cluster, connection, facts)
+    if any((q.host, q.destination) == (connection.host, connection.address) for q in left_behind(cluster)):
+        return  # the cluster owes no way to that address
     if connection.address:
         yield from _network(cluster, connection)
     if connection.client != "pod":

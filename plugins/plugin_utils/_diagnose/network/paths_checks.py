@@ -8,6 +8,7 @@ from ...model import Cluster, Node
 from ..engine import Found, Verdict, check
 from .balancers import BALANCER
 from .client_side import Edit
+from .failed import left_behind
 from .names import CLUSTER_DNS, HOSTS_LINE, OLD_PODS
 from .path_verdict import hop_verdict
 from .paths import broken_at
@@ -64,4 +65,6 @@ def _old_pods(node: Node, cluster: Cluster) -> Verdict:
 
     Repair: `pod_resolver`, with consent: replaces these pods.
     """
-    return hop_verdict(node, cluster, OLD_PODS)
+    verdict = hop_verdict(node, cluster, OLD_PODS)
+    is_single = any(each.host == node.name for each in left_behind(cluster))
+    return replace(verdict, severity="warning") if isinstance(verdict, Found) and is_single else verdict

@@ -200,12 +200,12 @@ def test_a_wrong_line_of_hosts_gets_the_address_of_the_peer():
     assert broken(cluster).remedy.text == "127.0.0.1 localhost\n10.9.9.1 api\n10.9.9.9 other\n"
 
 
-def asking(text, *questions, form="yaml"):
+def asking(text, *questions, form="yaml", by=("shop/a", "shop/c")):
     name = "kubernetes.default.svc.cluster.local"
     asked = [
         Question("dns", "w1", pod, 7, "10.244.1.2", at, 53, "udp", outcome, name=name, resolver=whose)
         for at, outcome, whose in questions
-        for pod in ("shop/a", "shop/c")
+        for pod in by
     ]
     services = replace(HEALTHY.services, dns=("10.96.0.10",))
     pods = (PodResolver("shop/a", "10.9.9.53", "cluster.local"), PodResolver("shop/b", "10.96.0.10", "cluster.local"))
@@ -233,8 +233,11 @@ def test_the_kubelet_is_not_blamed_if_dns_itself_is_down():
     assert broken(asking("clusterDNS: [10.96.0.10]\n", ("10.96.0.10", "timeout", "both"))) is None
 
 
-def test_only_the_pods_with_the_old_address_are_replaced():
-    cluster = asking("clusterDNS: [10.96.0.10]\n", ("10.9.9.53", "timeout", "own"), ("10.96.0.10", "answered", "new"))
+@pytest.mark.parametrize(("by", "severity"), [(["shop/a"], "warning"), (["shop/a", "shop/c"], "critical")])
+def test_only_the_pods_with_the_old_address_are_replaced(by, severity):
+    questions = ("10.9.9.53", "timeout", "own"), ("10.96.0.10", "answered", "new")
+    cluster = asking("clusterDNS: [10.96.0.10]\n", *questions, by=by)
+    assert judged(cluster).findings[0].severity == severity
     assert judged(cluster).steps == ()
     (step,) = judged(replace(cluster, allow=frozenset(["network.pod_resolver_outdated"]))).steps
     assert step.args["replaces"] == {"what": "named", "node": "w1", "names": ["shop/a"]}
