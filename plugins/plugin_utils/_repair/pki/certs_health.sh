@@ -10,7 +10,8 @@
 # kr_reads_at URL: succeed if etcd answers a linearizable read, which only a voter with a quorum does.
 kr_reads_at() {
   kr_etcd_ca=$KR_ARG_VOTER_CA kr_etcd_cert=$KR_ARG_VOTER_CERT kr_etcd_key=$KR_ARG_VOTER_KEY
-  kr_etcd_request 5 -w '\n@code=%{http_code}\n' -d '{"key":"AA==","limit":"1"}' "$1/v3/kv/range" | grep -qx '@code=200'
+  kr_etcd_request 5 --connect-timeout $((2 * KR_FACTOR)) -w '\n@code=%{http_code}\n' \
+    -d '{"key":"AA==","limit":"1"}' "$1/v3/kv/range" 2>&1 | grep -qx '@code=200'
 }
 
 # kr_peer_ready SECONDS URL[|ADDRESS]: succeed if a peer's API server is ready; uses this node's credentials.

@@ -64,9 +64,16 @@ def _proven(work: Work, seen: MasterSettings, args: KubeadmArgs) -> tuple[dict[s
 
 def _fetch(work: Work, script: str, args: Mapping[str, object]) -> dict[str, str]:
     """Run a script that seals its manifests, and return all its values. Raise StepRefused if it sends none."""
+
+    def send(cert: str) -> Answer:
+        answer = work.pipe(_SCRIPTS[script], {**args, "cert": cert})
+        if answer.refused:
+            raise StepRefused(*answer.refused)
+        return answer
+
     keyring = Keyring()
     try:
-        answer = keyring.fetch(work.host, lambda cert: work.pipe(_SCRIPTS[script], {**args, "cert": cert}))
+        answer = keyring.fetch(work.host, send)
         return answer.values | Answer(0, keyring.content(work.host, "/dev/fd/4").decode(), "").values
     except KeyringError as error:
         raise StepRefused("not_reconstructed", str(error)) from None
