@@ -131,7 +131,6 @@ def _records(
     now = datetime.now(timezone.utc)
     unread = tuple(f"{host}: {why}" for host, why in client.keyring.unread.items())
     candidates: tuple[Candidate, ...] = ()
-    revision = ""
     try:
         candidates = client.keyring.candidates()
         places = ranges([rule for c in candidates for rule in c.rules], encrypted[0].prefix)
@@ -142,8 +141,7 @@ def _records(
         why = etcd_membership.not_of_cluster(node, cluster)
         if why:
             raise NotRead(why)
-        for resource, records, at in client.records(peer_args(node), places):
-            revision = at
+        for resource, records, __ in client.records(peer_args(node), places):
             count.add(resource, records)
     except (AnsibleError, NotRead, RuntimeError) as error:
         why = f"{node.name}: {excerpt(' '.join(str(error).split()), 400)}"
@@ -151,7 +149,6 @@ def _records(
     return EncryptionProof(
         at=now,
         read_at=node.name,
-        revision=revision,
         opened=count.opened,
         others=count.others,
         seen=tuple(count.seen),

@@ -41,8 +41,6 @@ def pem(
 def asked(text: str = "", minutes: float = 3, name: str = "csr-a", **changes: Any) -> ServingRequest:
     request = ServingRequest(
         name,
-        "uid",
-        "7",
         NOW - dt.timedelta(minutes=minutes),
         "system:node:w1",
         ("system:nodes", "system:authenticated"),

@@ -105,7 +105,7 @@ def _plain(given: Answers, host: str) -> str:
 
 def _controllers_dead(answer: Answer) -> Answer:
     name = "kube-controller-manager"
-    reported = answer.with_values("controllers", **{f"{name}.started": "", f"{name}.listening": "no"})
+    reported = answer.with_values("controllers", **{f"{name}.started": ""})
     return reported.without("runtime", rf"val\tprocess\t{name} ")
 
 

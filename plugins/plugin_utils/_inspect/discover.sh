@@ -272,8 +272,6 @@ kr_discover() {
   KUBELET_CONFIG=${KR_SET_KUBELET_CONFIG:-$KR_PICK}
   kr_pick "$KUBELET_TEXT" kubeconfig /etc/kubernetes/kubelet.conf
   KUBELET_KUBECONFIG=${KR_SET_KUBELET_KUBECONFIG:-$KR_PICK}
-  kr_pick "$KUBELET_TEXT" bootstrap-kubeconfig
-  KUBELET_BOOTSTRAP=$KR_PICK
   kr_pick "$KUBELET_TEXT" root-dir /var/lib/kubelet
   KUBELET_ROOT=$KR_PICK
   kr_pick "$KUBELET_TEXT" cert-dir "$KUBELET_ROOT/pki"

@@ -17,8 +17,6 @@ class Change:
     # ID of the member to remove, or empty
     remove: str = ""
     add: bool = False
-    # ID of the entry that already belongs to the new member
-    keep: str = ""
 
 
 def gate(members: Sequence[Member], lost_urls: Collection[str], healthy: Collection[str]) -> str:
@@ -47,7 +45,7 @@ def next_change(entry: Member | None, readd: str) -> Change:
     if entry is None:
         return Change(add=True)
     if entry.id == readd or (entry.learner and not entry.name):
-        return Change(keep=entry.id)  # an earlier run has already added it
+        return Change()  # an earlier run has already added it
     return Change(remove=entry.id, add=True)
 
 

@@ -5,35 +5,32 @@ kr_section_controllers() {
   date "+val${TAB}now$TAB%s"
   kr_since kubelet
   kr_val kubelet_started "$KR_SINCE"
-  kr_controller kube-controller-manager 10257 "$KCM_TEXT" "$KCM_MANIFEST" "$KCM_UNIT"
-  kr_controller kube-scheduler 10259 "$SCHEDULER_TEXT" "$SCHEDULER_MANIFEST" "$SCHEDULER_UNIT"
+  kr_controller kube-controller-manager "$KCM_TEXT" "$KCM_MANIFEST" "$KCM_UNIT"
+  kr_controller kube-scheduler "$SCHEDULER_TEXT" "$SCHEDULER_MANIFEST" "$SCHEDULER_UNIT"
   kr_heartbeats
 }
 
-# kr_controller NAME PORT TEXT MANIFEST UNIT: report one controller's configuration, process and log.
+# kr_controller NAME TEXT MANIFEST UNIT: report one controller's configuration, process and log.
 kr_controller() {
-  kr_m=$4
-  [ -n "$3$kr_m" ] || return 0
+  kr_m=$3
+  [ -n "$2$kr_m" ] || return 0
   kr_val controller "$1"
-  [ -z "$5" ] || kr_val "$1.unit" "$5"
+  [ -z "$4" ] || kr_val "$1.unit" "$4"
   if [ -n "$kr_m" ]; then kr_val "$1.manifest" "$kr_m"; kr_stat "$kr_m"; fi
   case $kr_m in "$KR_HELD"/*) kr_val "$1.held" "$kr_m" ;; esac
-  kr_pick "$3" kubeconfig "$KR_CONF_DIR/${1#kube-}.conf"
+  kr_pick "$2" kubeconfig "$KR_CONF_DIR/${1#kube-}.conf"
   kr_val "$1.kubeconfig" "$KR_PICK"
   kr_stat "$KR_PICK"
   kr_since "$1"
   kr_val "$1.started" "$KR_SINCE"
-  kr_elects "$3"
+  kr_elects "$2"
   kr_val "$1.elects" "$KR_PICK"
-  kr_log_tail "$1" "$5"
-  [ -n "$5" ] || kr_run_before "$1"
+  kr_log_tail "$1" "$4"
+  [ -n "$4" ] || kr_run_before "$1"
   # A controller that restarted a moment ago may exit as soon as it has won the election.
-  if [ -z "$KR_SINCE" ] || { [ -z "$5" ] && [ "${KR_LOG##*/}" != 0.log ] && kr_is_new 45; }; then
-    kr_ending "$1.words" "$1" "$5" "$3" ${4:+"$4"}
+  if [ -z "$KR_SINCE" ] || { [ -z "$4" ] && [ "${KR_LOG##*/}" != 0.log ] && kr_is_new 45; }; then
+    kr_ending "$1.words" "$1" "$4" "$2" ${3:+"$3"}
   fi
-  kr_pick "$3" secure-port "$2"
-  kr_integer
-  if kr_listens "$KR_PICK"; then kr_val "$1.listening" yes; else kr_val "$1.listening" no; fi
 }
 
 # kr_run_before COMPONENT: after three or more restarts, the last within two hours, report the previous container's

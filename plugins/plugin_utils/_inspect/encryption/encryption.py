@@ -121,7 +121,6 @@ class EncryptionProof:
     why: str = ""
     # the master whose etcd was read
     read_at: str = ""
-    revision: str = ""
     opened: tuple[KeyRecords, ...] = ()
     # records that no local key is for: identity (plain text) and kms (by plugin)
     others: tuple[KeyRecords, ...] = ()

@@ -103,8 +103,6 @@ class MissingMount:
     mount: str
     device: str
     fstype: str
-    # False if the mount has the option nofail
-    needed: bool
     # what expects the mount: fstab, a mount unit, a dataset, or the device itself
     source: str = "/etc/fstab"
 
@@ -213,7 +211,7 @@ def parse(section: Section) -> HostFacts:
         audit_log=section.value("audit_log"),
         crowded_directories=tuple(CrowdedDirectory(name, count) for count, name in _counted(section.all("crowd"))),
         absent_mounts=_absent_mounts(section),
-        mount_hints=tuple(MissingMount(*_pair(line), "", False, "its name") for line in section.all("mount_hint")),
+        mount_hints=tuple(MissingMount(*_pair(line), "", "its name") for line in section.all("mount_hint")),
         fstab_read_only=section.all("fstab_ro"),
         units_known=bool(units),
         plane_units=tuple(name.removesuffix(".service") for name in section.value("plane_units").split()),
@@ -301,8 +299,8 @@ def _swap(line: str) -> Swap:
 
 
 def _missing(line: str) -> MissingMount:
-    mount, device, fstype, needed = line.split(" ")
-    return MissingMount(mount, device, fstype, needed == "needed")
+    mount, device, fstype, *__ = line.split(" ")
+    return MissingMount(mount, device, fstype)
 
 
 # Mount units and datasets count only for paths with Kubernetes data; for other paths only fstab does.
@@ -325,15 +323,15 @@ TEMPORARY = frozenset(("/tmp", "/var/tmp"))  # nothing is written there
 def _absent_mounts(section: Section) -> tuple[MissingMount, ...]:
     """Return the missing mounts that fstab, a dataset, a superblock or a mount unit expects; each path once."""
     absent = [_missing(line) for line in section.all("fstab_missing")]
-    absent += [MissingMount(*_pair(line), "zfs", True, "its dataset") for line in section.all("dataset_missing")]
-    absent += [MissingMount(*_pair(line), "", True, "its own superblock") for line in section.all("last_mounted")]
+    absent += [MissingMount(*_pair(line), "zfs", "its dataset") for line in section.all("dataset_missing")]
+    absent += [MissingMount(*_pair(line), "", "its own superblock") for line in section.all("last_mounted")]
     output = section.outputs.get("swap_units")
     rows = [line.split() for line in (output.text.splitlines() if output and output.rc == 0 else ())]
     masked = {_unescaped(row[0]) for row in rows if row[1:2] == ["masked"]}
     for row in rows:
         # Loaded, and neither masked nor only named by another unit: somebody wants it mounted.
         if len(row) >= 4 and row[0].endswith(".mount") and row[1] == "loaded" and row[2] in ("failed", "inactive"):
-            absent.append(MissingMount(_unescaped(row[0]), row[0], "", True, f"unit {row[0]} ({row[2]})"))
+            absent.append(MissingMount(_unescaped(row[0]), row[0], "", f"unit {row[0]} ({row[2]})"))
     data = {*_DATA, *section.value("disk_paths").split()} - TEMPORARY
     known: dict[str, MissingMount] = {}
     for each in absent:

@@ -56,8 +56,7 @@ KR_MOUNTS=$KR_FSTAB'
     if (option("ro", "rw")) printf "val\tfstab_ro\t%s\n", place
     if (place !~ /^\// || place in there) next
     if (option("noauto", "auto") || $4 ~ /(^|,)(x-|comment=)systemd.automount(,|$)/) next
-    need = option("nofail", "fail") ? "nofail" : "needed"
-    printf "val\tfstab_missing\t%s %s %s %s\n", place, $1, (NF > 2 ? $3 : "auto"), need
+    printf "val\tfstab_missing\t%s %s %s\n", place, $1, (NF > 2 ? $3 : "auto")
   }'
 
 kr_host_mounts() {

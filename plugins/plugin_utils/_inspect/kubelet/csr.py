@@ -22,9 +22,6 @@ class ServingRequest:
     """A CertificateSigningRequest that waits for somebody to approve or deny it."""
 
     name: str
-    uid: str
-    # The resourceVersion.
-    version: str
     created: datetime | None
     # The user who made the request, as the API server authenticated it.
     username: str
@@ -54,12 +51,11 @@ def read_request(line: str, api: str) -> ServingRequest | None:
         meta, spec = data["metadata"], data["spec"]
         pem = base64.b64decode(spec["request"]).decode("ascii")
         waits = not (data.get("status") or {})
-        if not waits:
+        # These two tie an approval to the very request that was checked.
+        if not waits or "uid" not in meta or "resourceVersion" not in meta:
             return None
         return ServingRequest(
             name=str(meta["name"]),
-            uid=str(meta["uid"]),
-            version=str(meta["resourceVersion"]),
             created=moment(str(meta.get("creationTimestamp") or "")),
             username=str(spec.get("username") or ""),
             groups=_strings(spec.get("groups")),

@@ -267,7 +267,6 @@ kr_section_kubelet() {
   kr_pick "$KUBELET_TEXT" config
   [ -z "$KUBELET_TEXT" ] || [ -n "$KR_PICK" ] || kr_val config_named no
   kr_val kubeconfig_path "$KUBELET_KUBECONFIG"
-  kr_val bootstrap_path "$KUBELET_BOOTSTRAP"
   kr_kubelet_state
   kr_kubelet_stray /sys/fs/cgroup
   kr_guarded "$KUBELET_CONFIG" config
@@ -276,7 +275,6 @@ kr_section_kubelet() {
   kr_val flags_path "$kr_env"
   kr_kubelet_standalone "$kr_env"
   [ -z "$kr_env" ] || kr_kubelet_flags "$kr_env"
-  [ -z "$KUBELET_BOOTSTRAP" ] || kr_stat "$KUBELET_BOOTSTRAP"
   kr_kubelet_credentials
   kr_kubelet_reports
   kr_kubelet_serving

@@ -282,7 +282,6 @@ def test_a_controller_that_is_shut_out() -> None:
         ("val", f"{name}.kubeconfig", conf),
         ("file", conf, "ok", "5662", "600", "root:root", "1795219071", "", ""),
         ("val", f"{name}.started", "1795219000"),
-        ("val", f"{name}.listening", "yes"),
         ("val", "api", "not_listening"),
         ("val", f"{name}.log", f"/var/log/pods/x/{name}/3.log"),
         ("out", f"{name}.tail", b64(line + "\n@rc=0")),

@@ -34,7 +34,7 @@ def _empty(node: Node, mount: str) -> Node:
         healthz="",
         active="activating",
     )
-    missing = MissingMount(mount, "/dev/sdb1", "xfs", True, "unit var-lib.mount")
+    missing = MissingMount(mount, "/dev/sdb1", "xfs", "unit var-lib.mount")
     return replace(node, kubelet=kubelet, host=replace(node.host, absent_mounts=(missing,)))
 
 

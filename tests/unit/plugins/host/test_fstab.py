@@ -64,12 +64,7 @@ def test_options_of_mounts(facts):
     ]
     masked = "e.mount masked inactive dead x\nvar-lib-etcd.mount masked inactive dead x"
     seen = facts("\r\n".join(lines), units=masked)
-    assert {x.mount: x.needed for x in seen.absent_mounts} == {
-        "/b": False,
-        "/c": True,
-        "/d": True,
-        "/var/lib/etcd": True,
-    }
+    assert {x.mount for x in seen.absent_mounts} == {"/b", "/c", "/d", "/var/lib/etcd"}
     assert seen.fstab_read_only == ("/c",)
 
 

@@ -114,7 +114,7 @@ def test_records_become_facts() -> None:
     assert host.unit("kubelet") == Unit("kubelet", "loaded", "activating", "enabled", "success", 3)
     assert (host.swaps, host.fstab_swaps, host.fail_swap_on) == (("/swapfile",), ("/swapfile",), True)
     assert host.active_swaps[0].size == 65532 * 1024
-    assert host.absent_mounts == (MissingMount("/var/lib/etcd", "UUID=x", "ext4", False),)
+    assert host.absent_mounts == (MissingMount("/var/lib/etcd", "UUID=x", "ext4"),)
     assert [f.rung for f in host.freeable] == ["rotated", "recent"]
     assert host.large_files[0].path == "/var/log/with blank.log"
 
@@ -361,9 +361,9 @@ def test_read_only_and_missing_mounts_exclude_the_node() -> None:
     assert got[0].evidence[1:] == ("EXT4-fs error (device vda1): bad",)
     assert exclusion(node(ro))
     assert found(node(replace(ro, fstab_read_only=("/",)))) == []
-    gone = replace(FINE, absent_mounts=(MissingMount("/var/lib/etcd", "/dev/sdb1", "ext4", True),))
+    gone = replace(FINE, absent_mounts=(MissingMount("/var/lib/etcd", "/dev/sdb1", "ext4"),))
     assert [(f.code, f.severity) for f in found(node(gone))] == [("host.mount_missing", "critical")]
-    harmless = replace(FINE, absent_mounts=(MissingMount("/mnt/backup", "nas:/b", "nfs", False),))
+    harmless = replace(FINE, absent_mounts=(MissingMount("/mnt/backup", "nas:/b", "nfs"),))
     assert [f.severity for f in found(node(harmless))] == ["warning"]
     assert not exclusion(node(harmless))
     full = replace(gone, disks=(replace(ROOT, free=0),), freeable=(Freeable("/", "rotated", 1, GIB),))

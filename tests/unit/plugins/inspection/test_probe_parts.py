@@ -279,7 +279,7 @@ def test_whether_a_controller_takes_part_in_an_election(
     for name, value in (("on", "true"), ("off", "false")):
         (tmp_path / name).write_text(f"kind: KubeSchedulerConfiguration\nleaderElection:\n  leaderElect: {value}\n")
     script = f"kube-scheduler {reported.format(folder=tmp_path)}"
-    section = probe_section(shell, f"kr_controller kube-scheduler 1 '{script}' '' ''; kr_val api no_tool")
+    section = probe_section(shell, f"kr_controller kube-scheduler '{script}' '' ''; kr_val api no_tool")
     (seen,) = controllers.parse(section).controllers
     assert seen.elects is elects
 

@@ -28,7 +28,7 @@ def test_lines_of_fstab_come_through(shell: list[str], tmp_path: Path) -> None:
     )
     text = (script_path("host.sh")).read_text(encoding="utf-8").replace("/etc/fstab", str(fstab))
     reported = probe_section(shell, f'{text}\nkr_host_elsewhere() {{ [ "$1" = /nowhere/a ]; }}\nkr_host_mounts')
-    assert reported.all("fstab_missing") == ("/nowhere/b /dev/sdy ext4 nofail",)
+    assert reported.all("fstab_missing") == ("/nowhere/b /dev/sdy ext4",)
     assert (reported.all("fstab_ro"), reported.all("fstab_swap")) == (("/nowhere/b",), ("/swapfile",))
 
 

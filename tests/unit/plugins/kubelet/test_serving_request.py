@@ -196,7 +196,7 @@ def test_what_is_approved_is_what_was_judged() -> None:
     line = json.dumps(ITEM, separators=(",", ":")) + "]}"
     request = read_request(line, "v1")
     assert request is not None
-    assert (request.version, request.uid, objection(request, W1)) == ("1814", "46721e8a", "")
+    assert objection(request, W1) == ""
     sent = approval(line, "v1", "run-1")
     assert sent["apiVersion"] == "certificates.k8s.io/v1"
     assert {**sent["metadata"], "managedFields": ITEM["metadata"]["managedFields"]} == ITEM["metadata"]

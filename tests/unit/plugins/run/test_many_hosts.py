@@ -91,7 +91,7 @@ def asking(node: Node) -> Node:
 def with_requests(cluster: Cluster) -> Cluster:
     """Each worker has asked for a serving certificate, in a way that is not approved."""
     asked = tuple(
-        ServingRequest(f"csr-{n.name}", "", "", cluster.now, f"system:node:{n.name}", (), (), SIGNER, "")
+        ServingRequest(f"csr-{n.name}", cluster.now, f"system:node:{n.name}", (), (), SIGNER, "")
         for n in cluster.workers
     )
     reported = (

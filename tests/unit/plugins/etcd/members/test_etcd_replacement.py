@@ -57,10 +57,10 @@ def test_learners_are_no_voters_and_block_another_change() -> None:
         (None, "", decide.Change(add=True)),
         (member(2), "", decide.Change(remove="2", add=True)),
         (member(2, learner=True), "", decide.Change(remove="2", add=True)),
-        (member(2, learner=True, name=""), "", decide.Change(keep="2")),
+        (member(2, learner=True, name=""), "", decide.Change()),
         (member(2, name=""), "", decide.Change(remove="2", add=True)),
-        (member(2, learner=True), "2", decide.Change(keep="2")),
-        (member(2), "2", decide.Change(keep="2")),
+        (member(2, learner=True), "2", decide.Change()),
+        (member(2), "2", decide.Change()),
         (member(2), "8", decide.Change(remove="2", add=True)),
     ],
 )
