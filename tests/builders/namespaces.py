@@ -70,7 +70,7 @@ kr_pick() { :; }
 kr_boot_lines() { :; }
 kr_limit() { shift; "$@"; }
 kr_have() { [ "$1" != gzip ] && command -v "$1" >/dev/null; }
-kr_login() { echo 192.0.2.9 50000 10.0.0.$N 22; }
+kr_session() { echo 192.0.2.9 50000 10.0.0.$N 22; }
 echo @kuberevive 2 edge; echo edge section packets; kr_section_packets; echo edge done
 """
 _STEP = """

@@ -67,8 +67,8 @@ kr_own_process() {
   echo "${KR_PIDS%% *}"
 }
 
-# kr_login: print SSH_CONNECTION of this session, or nothing. Ask the parent processes, because sudo drops the variable.
-kr_login() (
+# kr_session: print SSH_CONNECTION, or nothing. Ask the parent processes, because sudo drops the variable.
+kr_session() (
   kr_p=$$
   while [ "${kr_p:-0}" -gt 1 ]; do
     ! { tr '\000' '\n' <"/proc/$kr_p/environ"; } 2>/dev/null | sed -n 's/^SSH_CONNECTION=//p' | grep . || break

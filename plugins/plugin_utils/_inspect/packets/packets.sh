@@ -63,7 +63,7 @@ kr_section_packets() {
   kr_pod_spaces | kr_blob pods
   kr_pick "$KCM_TEXT" cluster-cidr
   kr_val pod_networks "$KR_PICK"
-  kr_val login "$(kr_login)"
+  kr_val login "$(kr_session)"
   kr_rule_sets
   kr_boot_lines | kr_blob boot
 }

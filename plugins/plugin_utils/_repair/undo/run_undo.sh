@@ -137,7 +137,7 @@ kr_switch() {
 }
 
 # kr_came_to ADDRESS: succeed if this SSH session came to ADDRESS.
-kr_came_to() { kr_login | grep -q "^[^ ]* [^ ]* $1 "; }
+kr_came_to() { kr_session | grep -q "^[^ ]* [^ ]* $1 "; }
 
 # kr_spare "ADDRESS/PREFIX INTERFACE": refuse if the node needs the address, or if removing it would remove others.
 kr_spare() {
