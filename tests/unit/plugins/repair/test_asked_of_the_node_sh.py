@@ -10,6 +10,7 @@ import pytest
 from builders.small_steps import AT_ONCE, Machine
 
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._repair.rbac import kubeadm_config_apply
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._repair.work import StepRefused
 
 # Each unit has a directory with its states, as systemd names them.
 SYSTEMCTL = """
@@ -176,3 +177,17 @@ def test_kubeadm_is_not_asked_where_kubelet_would_see_it(machine: Machine, mount
     assert refused is not None
     assert (refused[0], values, live.read_text()) == ("no_place", {}, "live")
     assert not (machine.root / "bin" / "kubeadm.saw").exists()
+
+
+def test_a_refusal_to_show_the_manifests_keeps_its_code():
+    answer = SimpleNamespace(refused=("no_kubeadm", "install it"), values={}, why="install it")
+    with pytest.raises(StepRefused) as refusal:
+        kubeadm_config_apply._fetch(SimpleNamespace(host="m1", pipe=lambda *__: answer), "seen", {})
+    assert refusal.value.code == "no_kubeadm"
+
+
+def test_a_silent_voter_is_given_up_soon_and_quietly(machine: Machine) -> None:
+    machine.program("curl", 'echo "$*" >"$0.words"; echo "curl: (28)" >&2; exit 28')
+    answer = machine.run("certs_health.sh mark.sh", "kr_reads_at https://a; exit")
+    assert (answer.rc, answer.rest) == (1, [])
+    assert "--connect-timeout 2 " in (machine.root / "bin" / "curl.words").read_text()
