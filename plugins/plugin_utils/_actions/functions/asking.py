@@ -63,7 +63,10 @@ def ask_pods(
         if master is None:
             store.put_asked(Services(unread="no API server lists the pods"), {})
         else:
-            store.put_asked(*_Round(work, store, cluster, master, {host: names[host] for host in hosts}).run())
+            groups = ({host: names[host] for host in each} for each in ring.rings(hosts))
+            rounds = [_Round(work, store, cluster, master, each).run() for each in groups]
+            services = min((each for each, __ in rounds), key=lambda each: bool(each.unread))
+            store.put_asked(services, {host: each for __, asked in rounds for host, each in asked.items()})
         return store.asked()[1]
 
 

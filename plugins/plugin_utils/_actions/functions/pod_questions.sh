@@ -23,12 +23,24 @@ KR_CONNECT='
 # shellcheck disable=SC2016 # of bash
 KR_RESOLVE='exec 3<>"/dev/udp/$1/53" && echo "$2" | base64 -d >&3 && exec dd bs=4 count=1 <&3'
 
+# kr_has_own_kernel CGROUP-FILE…: succeed if one of these processes is gVisor or a virtual machine (Kata, KubeVirt).
+# That kernel has the pod's address, so a program of the node gets no answer in the pod's namespace.
+kr_has_own_kernel() {
+  for kr_process; do
+    shift
+    set -- "$@" "${kr_process%/cgroup}/cmdline"
+  done
+  grep -qsaE '^([A-Za-z0-9_./-]*/)?(runsc|qemu-(system|kvm)|cloud-hypervisor|firecracker|virt-launcher)' /dev/null "$@"
+}
+
 # kr_pod_process UID: set KR_POD_PID to a process of the pod, with a resolver if possible. Fail if no process of the pod
 # has a network of its own.
 kr_pod_process() {
   KR_POD_PID=
   # The cgroup driver systemd writes the UID with underscores.
   kr_groups=$(grep -ls "pod${1%%-*}[-_].*[-_]${1##*-}" /proc/[0-9]*/cgroup)
+  # shellcheck disable=SC2086 # a list of paths
+  ! kr_has_own_kernel $kr_groups || return 1
   for kr_process in $kr_groups; do
     kr_process=${kr_process%/cgroup}
     # shellcheck disable=SC3013 # dash, bash and busybox have -ef

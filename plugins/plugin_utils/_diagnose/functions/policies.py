@@ -24,7 +24,8 @@ def forbidding(policies: Iterable[_Object], question: Question, source: RunningP
     for pod, way in ((source, "egress"), (target, "ingress")):
         applying = [each for each in policies if pod is not None and _applies(each, pod, way)]
         # The policies of Kubernetes add up, so one that admits the question overrules the others.
-        if any(_is_plain(each) and _admits(each["spec"].get(way) or (), question) for each in applying):
+        other = target if way == "egress" else None  # NAT may hide the source from the target
+        if any(_is_plain(each) and _admits(each["spec"].get(way) or (), question, other) for each in applying):
             applying = [each for each in applying if not _is_plain(each)]
         if applying:
             about = applying[0]["metadata"]
@@ -82,13 +83,24 @@ def _holds(key: str, operator: str, values: list[str], labels: Mapping[str, str]
     return is_met == (operator in ("In", "Exists"))
 
 
-def _admits(rules: Iterable[_Object], question: Question) -> bool:
-    """Tell whether a rule of a NetworkPolicy certainly admits the question, whoever is at the other end."""
+def _admits(rules: Iterable[_Object], question: Question, other: RunningPod | None) -> bool:
+    """Tell whether a rule of a NetworkPolicy certainly admits the question. `other` is the pod at the other end."""
     is_to_pod = question.function != "service"  # the API server is no pod, and has another port than its Service
     for rule in rules:
         peers = rule.get("from") or rule.get("to")
         ports = {(each.get("protocol", "TCP").lower(), each.get("port")) for each in rule.get("ports") or ()}
         has_port = not ports or ports & {(question.protocol, None), (question.protocol, is_to_pod and question.port)}
-        if has_port and (not peers or (is_to_pod and {"namespaceSelector": {}} in peers)):
+        if has_port and (not peers or (is_to_pod and any(_names(peer, other) for peer in peers))):
             return True
     return False
+
+
+def _names(peer: _Object, pod: RunningPod | None) -> bool:
+    """Tell whether a peer of a rule certainly selects the pod. Only some labels of pod and namespace are known."""
+    known = (
+        {"namespaceSelector": {"kubernetes.io/metadata.name": pod.namespace}, "podSelector": pod.labels} if pod else {}
+    )
+    return "namespaceSelector" in peer and all(
+        "matchExpressions" not in selector and selector.get("matchLabels", {}).items() <= known.get(key, {}).items()
+        for key, selector in peer.items()
+    )

@@ -14,10 +14,14 @@ from ...model import Cluster, Node
 from ..addons.addons import deleted, without_workload
 from .policies import forbidding
 
-__all__ = ["Due", "answered", "confirmed", "lacking", "questions_for", "sample", "serving", "stray"]
+__all__ = ["Due", "answered", "confirmed", "lacking", "questions_for", "rings", "sample", "serving", "stray"]
 
 # No application should listen here, and Linux gives this port to no client. The pod's kernel answers with a reset.
 _CLOSED = 61009
+# Nodes whose pods one control plane node lists within its time limit, and whose logs it requests at once.
+_RING = 50
+# Labels of pods whose sidecar accepts every TCP connection, whether or not the destination can be reached.
+_OF_A_MESH = {"security.istio.io/tlsMode", "linkerd.io/control-plane-ns", "consul.hashicorp.com/connect-inject-status"}
 _DNS_POD = RunningPod("kube-system/coredns", "", "", labels={"k8s-app": "kube-dns"})
 _REPLIES: dict[str, Reply] = {each: each for each in get_args(Reply)}
 
@@ -46,6 +50,12 @@ def sample(hosts: Sequence[str], wanted: Collection[str], more: int) -> list[str
     return [host for host in hosts if host in wanted or host in some]
 
 
+def rings(hosts: Sequence[str]) -> list[Sequence[str]]:
+    """Split the hosts into at least one group. The groups have about the same size, and ask one after the other."""
+    count = max(len(hosts) - 1, 0) // _RING + 1
+    return [hosts[first::count] for first in range(count)]
+
+
 def lacking(cluster: Cluster, services: Services) -> dict[str, str]:
     """Map dns and service to the reason why they are not tested, if nothing shows that the cluster ever had them."""
     never = {name for node in cluster.masters for name in without_workload(node) if name not in deleted(node, cluster)}
@@ -69,7 +79,7 @@ def questions_for(cluster: Cluster, listing: Listing) -> dict[str, list[Due]]:
         host: [
             each
             for each in _questions(cluster.node(host), places[host], listing.services, other, places[other])
-            if each.function not in skipped
+            if each.function not in skipped and (each.function == "dns" or _OF_A_MESH.isdisjoint(each.pod.labels))
         ]
         for host, other in zip(ring, (*ring[1:], *ring[:1]), strict=True)
     }

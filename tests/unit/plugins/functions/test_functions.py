@@ -63,6 +63,19 @@ def test_a_node_in_maintenance_neither_asks_nor_is_asked(status):
     assert {host: some[0].destination_host for host, some in due.items()} == {"w0": "w2", "w2": "w0"}
 
 
+def test_a_pod_whose_sidecar_accepts_every_connection_only_asks_for_names():
+    cluster, listed = many(2)
+    listed.places["w0"] = Place("Ready", (replace(WEB, ready="2/2", labels={"security.istio.io/tlsMode": "istio"}),))
+    assert [each.function for each in ring.questions_for(cluster, listed)["w0"]] == ["dns"]
+
+
+@pytest.mark.parametrize(("count", "sizes"), [(0, {0}), (50, {50}), (51, {25, 26}), (1000, {50})])
+def test_many_nodes_ask_in_rings_of_a_bounded_size(count, sizes):
+    hosts = [f"w{n}" for n in range(count)]
+    assert set(map(len, ring.rings(hosts))) == sizes
+    assert sorted(host for each in ring.rings(hosts) for host in each) == sorted(hosts)
+
+
 def test_canaries_start_on_a_sample_and_on_every_node_with_a_finding():
     cluster, listed = many(500)
     findings = tuple(Finding("host.swap_on", host, "warning", "") for host in ("w7", "w499"))
@@ -162,6 +175,29 @@ def test_only_a_policy_that_applies_is_an_excuse(version, namespace, spec, excus
     policy = {"apiVersion": version, "kind": "Policy", "metadata": about, "spec": spec}
     assert bool(forbidding([policy], BAD, WEB, RunningPod("kube-system/dns", "", ""))) is excuses
     assert not forbidding([policy], replace(BAD, outcome="error", said="SERVFAIL"), WEB, None)
+
+
+SYSTEM = {"namespaceSelector": {"matchLabels": {"kubernetes.io/metadata.name": "kube-system"}}}
+OF_DNS = {"podSelector": {"matchLabels": {"k8s-app": "kube-dns"}}}
+
+
+@pytest.mark.parametrize(
+    ("peer", "excuses"),
+    [
+        (SYSTEM, False),
+        (SYSTEM | OF_DNS, False),
+        ({"namespaceSelector": {}} | OF_DNS, False),
+        (OF_DNS, True),
+        (SYSTEM | {"podSelector": {"matchLabels": {"app": "other"}}}, True),
+        ({"namespaceSelector": {"matchExpressions": [{"key": "unknown", "operator": "DoesNotExist"}]}}, True),
+        ({"ipBlock": {"cidr": "10.0.0.0/8"}}, True),
+    ],
+)
+def test_a_default_deny_that_admits_dns_does_not_excuse_its_failure(peer, excuses):
+    spec = {**EGRESS, "egress": [{"to": [peer], "ports": [{"protocol": "UDP", "port": 53}]}]}
+    policy = {"apiVersion": PLAIN, "kind": "Policy", "metadata": {"name": "p", "namespace": "shop"}, "spec": spec}
+    (question,) = ring.confirmed([BAD], Listing(SERVICES, {"w1": Place("Ready", (WEB,))}, (policy,)))
+    assert bool(question.policy) is excuses
 
 
 def test_after_the_canaries_only_the_causes_of_failed_functions_are_repaired_and_only_once():

@@ -22,13 +22,14 @@ for piece in filter(None, (head + newline, tail)):
 """
 
 
-def ask(tmp_path, shell, questions, dns_port=0, limit=60):
+def ask(tmp_path, shell, questions, dns_port=0, limit=60, program="/pause"):
     """Run the script without entering a namespace. Return the words after the PID of each distinct outcome."""
     process = tmp_path / "processes/7"
     files = {
         process / "root/etc/resolv.conf": "search a.svc.example svc.example example\nnameserver 127.0.0.1\n",
         process / "cgroup": "0::/kubepods-besteffort-pod12ab_0_34cd.slice/cri-containerd-1.scope\n",
         process / "ns/net": "",
+        process / "cmdline": f"{program}\0--flag\0",
         tmp_path / "uutils/base64": f"#!{sys.executable}\n{BASE64}",
     }
     for path, text in files.items():
@@ -75,6 +76,14 @@ def test_a_reset_proves_a_pod_but_no_service(shell, tmp_path, function, outcome)
         closed.bind(("127.0.0.1", 0))
         (got,) = ask(tmp_path, shell, f"0 1 12ab-0-34cd {function} 127.0.0.1 {closed.getsockname()[1]}")
     assert got.split()[3] == outcome
+
+
+@pytest.mark.parametrize("program", ["runsc-sandbox", "/opt/kata/bin/qemu-system-x86_64"])
+def test_a_pod_with_a_kernel_of_its_own_does_not_ask(shell, tmp_path, program):
+    with socket.socket() as closed:
+        closed.bind(("127.0.0.1", 0))
+        question = f"0 1 12ab-0-34cd service 127.0.0.1 {closed.getsockname()[1]}"
+        assert ask(tmp_path, shell, question, program=program) == []
 
 
 def rows(*pairs):
