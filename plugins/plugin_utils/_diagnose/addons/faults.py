@@ -55,8 +55,7 @@ def faults(cluster: Cluster) -> tuple[Fault, ...]:
         addon, role, crash = addons.get(name), role_of(name), _crash(cluster, name)
         if role is None:
             continue
-        has_spare = addon is not None and addon.resource == "deployments" and addon.counts[0] > 0
-        is_outage = role in (DNS, PROXY, NETWORK) and (not has_spare or _has_failed(role, cluster))
+        is_outage = role in (DNS, PROXY, NETWORK) and (not _may_be_spare(addon) or _has_failed(role, cluster))
         if cause := next(filter(None, _causes(addon, crash, cluster)), None) if addon else None:
             advice = (crash.advice if crash else "") or f"correct {cause.edit.name}"
             found.append(
@@ -103,6 +102,13 @@ def last_words(cluster: Cluster, workload: str) -> tuple[str, ...]:
     return tuple(f"{each.pod.name} on {each.node.name}: {said}" for each, said in told)
 
 
+def _may_be_spare(addon: Addon | None) -> bool:
+    """Tell whether a Deployment has another ready pod, or may be an application that is named like an add-on."""
+    if addon is None or addon.resource != "deployments":
+        return False
+    return addon.counts[0] > 0 or addon.space not in ("kube-system", "calico-system")
+
+
 def _has_failed(role: Role, cluster: Cluster) -> bool:
     """Tell whether a function fails that this add-on itself provides."""
     own = {PROXY: {"service"}, NETWORK: {"pod_address", "pod_to_pod"}}.get(role, set(role.functions))
@@ -146,7 +152,8 @@ def _stage(down: Down) -> tuple[str, str]:
     status = down.pod.status
     if error is not None:
         return error.step, error.said
-    steps = {"Image": "image", "ContainerCreating": "volume", "Running": "readiness", "Error": "container"}
+    # A pod that is ContainerCreating without an error may only be pulling its image.
+    steps = {"Image": "image", "Running": "readiness", "Error": "container"}
     step = next((step for word, step in steps.items() if word in status), "container" if "BackOff" in status else "")
     return step, "it runs, but is not ready" if status == "Running" else f"its status is {status}"
 

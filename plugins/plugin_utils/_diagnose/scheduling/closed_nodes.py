@@ -127,8 +127,13 @@ def wrongly_closed(cluster: Cluster) -> tuple[Admission, ...]:
     if not any(each.is_dedicated and not each.is_cordoned and not each.stray for each in nodes):
         return closed
     is_wanted = any(each.reason == "Unschedulable" for each in pending_pods(cluster))
-    general = (each for each in closed if not each.is_dedicated and not each.is_reserved)
+    general = (each for each in closed if not (each.is_dedicated or each.is_reserved or _is_system_pool(each)))
     return tuple(each for each in general if each.tenants or (is_wanted and not _is_idle_pool(each)))
+
+
+def _is_system_pool(node: Admission) -> bool:
+    """Tell whether the node is kept for add-ons."""
+    return any(each.key == "CriticalAddonsOnly" for each in node.barriers)
 
 
 def _is_idle_pool(node: Admission) -> bool:

@@ -38,7 +38,8 @@ def ago(seconds):
 class World:
     """One add-on in kube-system, as an API server and the worker would answer."""
 
-    def __init__(self, text=USUAL, name="coredns", key="Corefile"):
+    def __init__(self, text=USUAL, name="coredns", key="Corefile", space="kube-system"):
+        self.space = space
         self.name, self.is_dns, labels = name, name == "coredns", {"k8s-app": name}
         self.container = {"name": "c", "image": "own:1", "args": ["-conf", "/etc/coredns/Corefile"]}
         self.container["ports"] = [{"containerPort": 53, "protocol": "UDP"}]
@@ -54,7 +55,7 @@ class World:
 
     def made(self, name, age=600, **rest):
         writes = [{"manager": "kubectl-edit", "time": ago(age), "fieldsV1": {"f:data": {}}}]
-        about = {"name": name, "namespace": "kube-system", "uid": name, "creationTimestamp": ago(age)}
+        about = {"name": name, "namespace": self.space, "uid": name, "creationTimestamp": ago(age)}
         return {"metadata": {**about, "managedFields": writes}, **rest}
 
     def down(self, status, **state):
@@ -98,7 +99,8 @@ class World:
             other = Workload("DaemonSet", "kube-proxy" if self.is_dns else "coredns", 2, 2)
             return replace(node, controllers=replace(node.controllers, workloads=(own, other)))
         owner = "ReplicaSet/coredns-5d" if self.is_dns else f"DaemonSet/{self.name}"
-        pods = Pods(is_listed=True, waiting=(WaitingPod("kube-system/p", self.status, 70, owner),) * bool(self.status))
+        waiting = (WaitingPod(f"{self.space}/p", self.status, 70, owner),) * bool(self.status)
+        pods = Pods(is_listed=True, waiting=waiting)
         return replace(
             node, kubelet=replace(node.kubelet, active_for=900, needs=replace(node.kubelet.needs, pods=pods))
         )
@@ -253,6 +255,17 @@ def test_a_revision_is_blamed_only_for_what_it_can_cause(edit, age, state, is_bl
     image = 'spec.template.spec.containers.0.image: "own:'
     diff = World().revised(edit, age=age).down("ImagePullBackOff", **state).diff()
     assert diff == ([f'- {image}2"', f'+ {image}1"'] if is_blamed else None)
+
+
+def test_a_rollout_that_is_only_slow_is_not_blamed():
+    assert World("", "kube-proxy").revised(pod={"volumes": []}).down("ContainerCreating").judged() is None
+
+
+@pytest.mark.parametrize(("dns", "severity"), [("answered", "warning"), ("timeout", "critical")])
+def test_an_application_with_the_name_of_an_add_on_is_no_outage(dns, severity):
+    world = World(UPSTREAM, space="shop").crashes(UNKNOWN)
+    world.dns = dns
+    assert world.judged().severity == severity
 
 
 def test_an_unknown_flag_is_removed_with_its_value():

@@ -31,6 +31,7 @@ from ansible_collections.kuberevive.cluster.plugins.plugin_utils._run.proving im
 
 ROLE = Taint("node-role.kubernetes.io/control-plane", "NoSchedule")
 GPU, STRAY = Taint("gpu", "NoSchedule"), Taint("upgrade", "NoSchedule", "yes")
+SYSTEM = Taint("CriticalAddonsOnly", "NoSchedule")
 
 
 def pods(*taints, tolerated=(), others=2, **more):
@@ -66,6 +67,8 @@ def found(cluster):
         pytest.param("", {"w1": pods(STRAY)}, "w1", id="tainted, and no pod is Pending yet"),
         pytest.param("", {"w1": pods(ROLE, tolerated=None)}, "w1", id="a worker with the taint of a master"),
         pytest.param("", {"w1": pods(STRAY), "m3": pods(GPU, tolerated=("gpu",))}, "w1", id="only a pool is left"),
+        pytest.param("", {"w1": pods(SYSTEM)}, "w1", id="only a pool for add-ons"),
+        pytest.param("", {"w1": pods(SYSTEM), "m3": pods(GPU, tolerated=("gpu",))}, "", id="and one for applications"),
         pytest.param("w1", {"m3": pods()}, "", id="maintenance"),
         pytest.param("m1", {"w1": pods(GPU, tolerated=("gpu",))}, "", id="a pool, and a master in maintenance"),
         pytest.param("", {"w1": pods(STRAY, others=0), "m3": pods(GPU, tolerated=("gpu",))}, "", id="an idle pool"),
