@@ -33,6 +33,7 @@ kr_addon_lists() (
 # stays:            {"object":{"command":["sh","-c"],"args":["login hunter2"]}}
 # stays:            {"object":{"data":{"Corefile":"  credentials me hunter2","password":"hunter2"}}}
 # stays:            {"object":{"data":{"a":"{\"token\": \"hunter2\"}"},"binaryData":{"b":"hunter2"}}}
+# stays:            {"object":{"data":{"a":"neighbor 10.0.0.1 password hunter2","b":"password: |\n  hunter2"}}}
 # stays:            {"object":{"a/last-applied-configuration":"{\"env\":[{\"name\":\"A\",\"value\":\"hunter2\"}]}"}}
 # stays:            {"object":{"metadata":{"annotations":{"note":"hunter2"}}}}
 kr_safe_objects() {
@@ -41,11 +42,22 @@ kr_safe_objects() {
       while ((at = index(text, from))) { out = out substr(text, 1, at - 1) to; text = substr(text, at + length(from)) }
       return out text
     }
-    function of_file(text,   line, n, i, out, word) {
+    # Blank what follows a directive such as "password".
+    function of_directives(text,   word, n, i, kept) {
+      n = split(text, word, " ")
+      for (i = 1; i < n; i++) {
+        kept = kept word[i] " "
+        if (word[i] ~ /^[a-z_]+$/ && is_secret(word[i])) return kept "blanked"
+      }
+      return text
+    }
+    # block: the column of a secret key of YAML whose value is in the following lines.
+    function of_file(text,   line, n, i, out, column, block) {
       n = split(text, line, /\\n/); is_due = in_key = 0
       for (i = 1; i <= n; i++) {
-        text = safe_line(line[i])
-        if (split(text, word, " ") > 1 && word[1] ~ /^[a-z_]+$/ && is_secret(word[1])) text = word[1] " blanked"
+        text = of_directives(safe_line(line[i])); column = match(line[i], /[^ ]/)
+        if (block && column > block) text = "blanked"
+        else if (column) block = text ~ /blanked/ && line[i] ~ /: *([|>]|\\u003e)[-+0-9]* *$/ ? column : 0
         if (text ~ /^[ \t]*[A-Za-z0-9+\/]+=*$/ && length(text) > 40) text = "blanked"
         out = out (i > 1 ? "\\n" : "") text
       }
