@@ -12,3 +12,6 @@ steps:
       pkill -x etcd || :
       pkill -x kube-apiserver || :
       systemctl restart kubelet
+  # As the agents of a network plugin would, the other nodes route its pods to the new address.
+  - nodes: [m1, m2, w1]
+    sh: sed -i 's/[.]13$/.113/' /etc/pod-routes && /usr/local/sbin/pod-routes

@@ -9,7 +9,7 @@ playbook: recreate-rbac
 finds:
   apiserver.admission_failing: [m1]
   apiserver.conversion_failing: [m1]
-follows: [addon.not_ready]
+follows: [addon.not_ready, controllers.cleanup_stuck]
 evidence:
   apiserver.admission_failing: kubectl patch validatingadmissionpolicy registries
   apiserver.conversion_failing: things.default.svc
