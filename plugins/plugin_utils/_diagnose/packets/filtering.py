@@ -21,6 +21,8 @@ __all__ = ["Passage"]
 
 _CONNTRACK, _DNAT, _SNAT = -200, -100, 100  # priorities
 _TABLE = "net/netfilter/nf_conntrack"
+# What a rule looks for in the payload may be a password, as in port knocking.
+_PAYLOAD = re.compile(r'(--(?:hex-)?string|--\w*secret) +(?:"(?:\\.|[^"\\])*"|\S+)')
 _TCP_FLAGS = (0x02, 0x12, 0x10)  # by the packet's turn
 
 
@@ -153,7 +155,8 @@ class Passage:
         return self._trip.choose((self._host, chain.key, at), None if answer else self._doubt(chain, at))
 
     def _doubt(self, chain: Chain, at: int) -> Unknown:
-        return Unknown(self._host, "filter", f"a rule on {self._host} cannot be evaluated: {_shown(chain, at)}")
+        rule = _PAYLOAD.sub(r"\1 blanked", _shown(chain, at))
+        return Unknown(self._host, "filter", f"a rule on {self._host} cannot be evaluated: {rule}")
 
     def _act(self, chain: Chain, at: int, act: Act) -> str:
         packet = self._packet

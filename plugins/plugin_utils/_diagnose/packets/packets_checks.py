@@ -45,6 +45,9 @@ def _packets_lost(node: Node, cluster: Cluster) -> Verdict:
         "addon.proxy_server_unreachable@any",
         "addon.missing@any",
         "node.not_ready",
+        "node.essential_pod_down",
+        # A new pod of kube-proxy could not read the Services either.
+        "pki.tokens_rejected@any",
     ),
 )
 def _service_rules_missing(node: Node, cluster: Cluster) -> Verdict:

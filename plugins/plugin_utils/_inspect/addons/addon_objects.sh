@@ -33,7 +33,7 @@ kr_addon_lists() (
 # stays:            {"object":{"command":["sh","-c"],"args":["login hunter2"]}}
 # stays:            {"object":{"data":{"Corefile":"  credentials me hunter2","password":"hunter2"}}}
 # stays:            {"object":{"data":{"a":"{\"token\": \"hunter2\"}"},"binaryData":{"b":"hunter2"}}}
-# stays:            {"object":{"data":{"a":"neighbor 10.0.0.1 password hunter2","b":"password: |\n  hunter2"}}}
+# stays:            {"object":{"data":{"a":"neighbor 10.0.0.1 password hunter2"}}}
 # stays:            {"object":{"a/last-applied-configuration":"{\"env\":[{\"name\":\"A\",\"value\":\"hunter2\"}]}"}}
 # stays:            {"object":{"metadata":{"annotations":{"note":"hunter2"}}}}
 kr_safe_objects() {

@@ -90,6 +90,12 @@ def test_the_rule_is_the_only_root_cause_and_has_its_line():
     )
 
 
+def test_the_payload_that_a_rule_looks_for_is_not_shown():
+    said = str(hops(broken(first('-A FORWARD -m string ! --string "open hunter2" --algo bm -j DROP'))))
+    assert "--string blanked --algo bm" in said
+    assert "hunter2" not in said
+
+
 def test_forwarding_keeps_its_own_code():
     cluster = broken(("sysctls", "ip_forward:1", "ip_forward:0"), ("sysctls", "cni0/forwarding:1", "cni0/forwarding:0"))
     assert list(roots(changed(cluster, "w1", "host", ip_forward=False))) == ["host.ip_forward_off@w1"]
