@@ -5,6 +5,8 @@ says: |
 nodes: [w1]
 steps:
   - sh: |
+      # kube-proxy writes its rules again when an endpoint changes, so wait for both pods of CoreDNS.
+      for _ in $(seq 50); do iptables -w 10 -t nat -S | grep -q "kube-dns.*probability" && break; sleep 2; done
       ip route replace blackhole 10.244.0.0/24
       iptables -w 10 -I FORWARD -j REJECT
       mkdir -p /etc/iptables

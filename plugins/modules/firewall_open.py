@@ -10,7 +10,8 @@ short_description: Open the ports of Kubernetes on a node for the nodes of the c
 version_added: 1.0.0
 description:
   - Adds rules that accept connections from the nodes and their load balancer to the ports of etcd, kube-apiserver and
-    the kubelet, with firewalld, ufw, iptables or nftables, whichever is in charge, now and after a reboot.
+    the kubelet, with firewalld, ufw, iptables or nftables, whichever is in charge, now and after a reboot. The UDP port
+    of the network plugin's VXLAN or Geneve tunnel is opened, too.
   - With nftables, the rules come first in each chain that refuses connections. They are added again after a reboot if
     nftables.service loads the file that creates the chain; otherwise the result says so.
   - Nothing is removed, flushed or turned off. If none of them closes ports on this node, no consent is asked for.

@@ -13,8 +13,8 @@ KR_SETS="tcp:$KR_LIST ${KR_UDP:+udp:$KR_UDP}"
 KR_WANTED=$(for kr_set in $KR_SETS; do for kr_s in $KR_ARG_SOURCES; do echo "$kr_s/$kr_set"; done; done)
 KR_COMMENT='Kubernetes, by Kuberevive'
 
-# kr_wanted WORD: set kr_from, kr_by and kr_to to the source, the protocol and the ports of a word of KR_WANTED.
-kr_wanted() {
+# kr_opening WORD: set kr_from, kr_by and kr_to to the source, the protocol and the ports of a word of KR_WANTED.
+kr_opening() {
   kr_from=${1%/*} kr_by=${1#*/} kr_to=${1#*:}
   kr_by=${kr_by%:*}
 }
@@ -32,7 +32,7 @@ kr_zone_opened() {
   kr_in=$1
   set --
   for kr_s in $KR_WANTED; do
-    kr_wanted "$kr_s"
+    kr_opening "$kr_s"
     for kr_p in $(echo "$kr_to" | tr , ' '); do
       set -- "$@" "--add-rich-rule=rule family=ipv4 source address=$kr_from port port=$kr_p protocol=$kr_by accept"
     done
@@ -44,7 +44,7 @@ kr_zone_opened() {
 
 kr_by_ufw() {
   for kr_s in $KR_WANTED; do
-    kr_wanted "$kr_s"
+    kr_opening "$kr_s"
     # Insert the rule first, because another rule may refuse. Without any rule, inserting fails: then add it.
     set -- allow proto "$kr_by" from "$kr_from" to any port "$kr_to" comment "$KR_COMMENT"
     kr_limit 30 ufw insert 1 "$@" >/dev/null 2>&1 || kr_limit 30 ufw "$@" >/dev/null ||
@@ -53,7 +53,7 @@ kr_by_ufw() {
 }
 
 # kr_rule WORD: print the iptables rule, in words that suit both a command and a rules file.
-kr_rule() { kr_wanted "$1"; echo "-s $kr_from/32 -p $kr_by -m multiport --dports $kr_to -j ACCEPT"; }
+kr_rule() { kr_opening "$1"; echo "-s $kr_from/32 -p $kr_by -m multiport --dports $kr_to -j ACCEPT"; }
 
 kr_by_iptables() {
   for kr_s in $KR_WANTED; do

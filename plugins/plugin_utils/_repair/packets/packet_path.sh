@@ -33,7 +33,7 @@ kr_split_and_run() {
   esac
 }
 
-kr_make() {
+kr_kernel_make() {
   [ ! -e "$KR_IN_FORCE/$1" ] || return 0
   { (umask 077 && mkdir -p "$KR_IN_FORCE") && true >"$KR_IN_FORCE/$1"; } || kr_fail "$KR_IN_FORCE is not writable"
   kr_journal "kernel $1 ${2#*"$KR_TAB"}"
@@ -41,7 +41,7 @@ kr_make() {
   kr_did "$kr_shown"
 }
 
-kr_take_back() {
+kr_kernel_back() {
   [ -e "$KR_IN_FORCE/$1" ] || return 0
   # The interface or the chain may be gone, and the other changes must still be taken back.
   kr_kernel "$2" || { kr_note "not undone: $kr_shown failed: ${kr_said%%"$NL"*}"; return 0; }
@@ -50,8 +50,8 @@ kr_take_back() {
 }
 
 printf '%s\n' "$KR_ARG_MAKE" | while read -r kr_id kr_row; do
-  [ -z "$kr_id" ] || kr_make "$kr_id" "$kr_row"
+  [ -z "$kr_id" ] || kr_kernel_make "$kr_id" "$kr_row"
 done || exit $?
 printf '%s\n' "$KR_ARG_TAKE_BACK" | while read -r kr_id kr_row; do
-  [ -z "$kr_id" ] || kr_take_back "$kr_id" "$kr_row"
+  [ -z "$kr_id" ] || kr_kernel_back "$kr_id" "$kr_row"
 done || exit $?

@@ -1,0 +1,74 @@
+#!/usr/bin/python
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+"""Generated from the entry of this kind in plugins/plugin_utils/_repair: change it there, then `make generated`."""
+
+from __future__ import annotations
+
+DOCUMENTATION = r"""
+module: packet_path
+short_description: Change the interface, route, sysctl or rule that loses the cluster's packets
+version_added: 1.2.0
+description:
+  - Changes each broken hop of the failed connections, in the running kernel only, and takes all back unless a
+    connection works then. A rule that only concerns the cluster is deleted. A wider one gets an exception for the
+    cluster's addresses.
+  - Nothing is removed that a network policy, firewalld, ufw or another component manages, and the route of the SSH
+    session is not changed. If the rules of kube-proxy or the routes of the network plugin are wrong, its pod is
+    replaced.
+  - Needs the consent C(network.open_path).
+options:
+  allow:
+    description:
+      - Names of the consents that you give. The manual lists them in docs/safety.md.
+    type: list
+    elements: str
+extends_documentation_fragment:
+  - kuberevive.cluster.step
+"""
+
+EXAMPLES = r"""
+- name: Change the interface, route, sysctl or rule that loses the cluster's packets
+  kuberevive.cluster.packet_path:
+    allow: [network.open_path] # read in docs/safety.md what this consent allows
+  register: repair
+
+- name: Show what was changed, and where the earlier files are
+  ansible.builtin.debug:
+    msg:
+      changes: "{{ repair.lines }}"
+      saved_in: "{{ repair.backup | default('') }}"
+  when: repair is changed
+
+- name: Only check whether the node needs this repair
+  kuberevive.cluster.packet_path:
+    allow: [network.open_path] # read in docs/safety.md what this consent allows
+  check_mode: true
+  register: preview
+
+- name: Fail with the findings if it does
+  ansible.builtin.fail:
+    msg: "{{ preview.findings | map(attribute='summary') | join('; ') }}"
+  when: preview.findings | length > 0
+"""
+
+RETURN = r"""
+lines:
+  description: The changes, one sentence each.
+  returned: success
+  type: list
+  elements: str
+backup:
+  description: The directory on the node with the backups of overwritten and moved files.
+  returned: if there are any
+  type: str
+  sample: /var/lib/kuberevive/20261120T233000Z-1f2e3d4c
+findings:
+  description: The findings that this module repairs, each with C(code), C(severity) and C(summary).
+  returned: if O(step) is not set
+  type: list
+  elements: dict
+kuberevive:
+  description: The step's entry in the report, with kind, host, title, codes, state, lines, backup and msg.
+  returned: if there was something to do
+  type: dict
+"""
