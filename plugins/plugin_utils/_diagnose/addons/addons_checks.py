@@ -41,6 +41,7 @@ def _reporter(cluster: Cluster) -> Node | None:
     reported_by=_reporter,
     explained_by=(
         "host.ip_forward_off@any",
+        "network.packets_lost@any",
         "runtime.down@any",
         "node.not_ready@any",
         *("node.none_schedulable@any", "controllers.pods_denied@any"),
