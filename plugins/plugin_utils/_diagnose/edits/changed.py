@@ -24,6 +24,8 @@ _LAYERS = {
     "kube-controller-manager": ("controllers",),
     "kube-scheduler": ("controllers",),
 }
+# An object of the API causes these findings, and no file of the node that reports them.
+_OF_OBJECTS = ("node.none_schedulable", "controllers.pods_denied")
 _FIRST_START = "--initial-cluster"  # a running etcd ignores these flags, and replacing a member sets them
 _MAX_LINES = 3  # the most lines that a summary names
 
@@ -51,6 +53,7 @@ def with_changes(findings: tuple[Finding, ...], cluster: Cluster) -> tuple[Findi
     roots: dict[str, list[Finding]] = {}
     for finding in findings:
         is_of_component = any(_layer(finding) in each for each in _LAYERS.values())
+        is_of_component = is_of_component and finding.code not in _OF_OBJECTS
         if finding.cause in ("", finding.id) and is_of_component and "_cert_" not in finding.code:
             roots.setdefault(finding.host, []).append(finding)
     causes = {finding.cause for finding in findings}

@@ -162,6 +162,7 @@ def _recurs(node: Node, seen: FailedComponent, said: LastWords, message: str) ->
     """Tell whether the attempt before the last one failed with this message, too. Numbers and IDs may differ."""
     if not message or search(message, "passing"):
         return False
+    attempts: list[tuple[str, ...]]
     if said.is_of_kubelet:
         pod = f"{seen.name}-"
         attempts = [(line,) for line in (node.kubelet.needs.errors if node.kubelet else ()) if pod in line]

@@ -109,7 +109,7 @@ def _lingers(node: Node, cluster: Cluster) -> Verdict:
 
 @check(
     "node.pods_pending",
-    layer="controllers",
+    layer="rbac",
     on="masters",
     needs=("rbac",),
     reported_by=reporting_master,
@@ -160,7 +160,14 @@ def _has_led(cluster: Cluster, component: str, seconds: float) -> bool:
     return (pulse.lease.renewed - pulse.lease.acquired).total_seconds() > seconds
 
 
-@check("controllers.pods_denied", on="masters", needs=("rbac",), reported_by=reporting_master, breaks=("start_pod",))
+@check(
+    "controllers.pods_denied",
+    layer="rbac",
+    on="masters",
+    needs=("rbac",),
+    reported_by=reporting_master,
+    breaks=("start_pod",),
+)
 def _denied(node: Node, cluster: Cluster) -> Verdict:
     """The controllers cannot create pods of kube-system: a quota, a limit, a policy or a webhook denies them, or their
     account or class is missing. Critical if CoreDNS or kube-proxy is left without a ready pod.
@@ -184,6 +191,7 @@ def _denied(node: Node, cluster: Cluster) -> Verdict:
 
 @check(
     "controllers.cleanup_stuck",
+    layer="rbac",
     on="masters",
     needs=("rbac",),
     reported_by=reporting_master,

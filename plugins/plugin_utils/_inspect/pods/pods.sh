@@ -46,9 +46,9 @@ kr_pods_bound() {
 
 # kr_pods_kept_off: succeed if the Node in kr_bound has a taint, other than for a control plane, a cordon or readiness.
 kr_pods_kept_off() {
-  kr_taints=${kr_bound%%"$NL@code="*}
-  while [ "$kr_taints" != "${kr_taints#*'"key":"'}" ]; do
-    kr_taints=${kr_taints#*'"key":"'}
+  kr_taints=${kr_bound%%"$NL@code="*} kr_taint_key='"key":"'
+  while [ "$kr_taints" != "${kr_taints#*"$kr_taint_key"}" ]; do
+    kr_taints=${kr_taints#*"$kr_taint_key"}
     case ${kr_taints%%'"'*} in */control-plane | */master | */unschedulable | */not-ready | */unreachable) ;;
       *) return 0 ;;
     esac
