@@ -10,8 +10,9 @@ short_description: Correct the CNI file that the container runtime uses, or move
 version_added: 1.2.0
 description:
   - The right content is the one with which earlier pods got their network, or that of another node with the subnet of
-    this one. The file is backed up, and restored unless pods work better without it. Running pods keep their network.
-  - Needs the consent C(config.revert); the question shows the diff.
+    this one. The file is backed up, and restored unless pods work better without it.
+  - Needs the consent C(config.revert); the question shows the diff. Pods that got their network from the wrong file are
+    replaced with the consent C(network.replace_pods), and otherwise named.
 options:
   allow:
     description:

@@ -124,6 +124,8 @@ def wrongly_closed(cluster: Cluster) -> tuple[Admission, ...]:
     closed = tuple(each for each in nodes if each.is_cordoned or each.stray)
     if _has_open_node(cluster) or (len(closed) < len(nodes) and all(each.is_reserved for each in closed)):
         return ()
+    if all(each.is_control_plane for each in closed) and _has_workers(cluster):
+        return ()  # some installers cordon the control plane; what is wrong with the workers has its own finding
     if not any(each.is_dedicated and not each.is_cordoned and not each.stray for each in nodes):
         return closed
     is_wanted = any(each.reason == "Unschedulable" for each in pending_pods(cluster))
@@ -134,6 +136,10 @@ def wrongly_closed(cluster: Cluster) -> tuple[Admission, ...]:
 def _is_system_pool(node: Admission) -> bool:
     """Tell whether the node is kept for add-ons."""
     return any(each.key == "CriticalAddonsOnly" for each in node.barriers)
+
+
+def _has_workers(cluster: Cluster) -> bool:
+    return bool(cluster.workers) or any("workers" in node.groups for node in cluster.unseen)
 
 
 def _is_idle_pool(node: Admission) -> bool:

@@ -117,8 +117,8 @@ def _lingers(node: Node, cluster: Cluster) -> Verdict:
     breaks=("start_pod",),
 )
 def _pending(node: Node, cluster: Cluster) -> Verdict:
-    """Pods have had no node for a minute: the scheduler leads but ignores them, or fails. A warning if unrelated
-    applications find no room. A pod's own selector, volume or request is not reported.
+    """Unrelated pods have had no node for a minute: the scheduler leads but ignores them, or fails. A warning if they
+    find no room. A pod's own selector, volume or request is not reported.
 
     Repair: reported only, with the pods by the scheduler's reason.
     """
@@ -129,7 +129,7 @@ def _pending(node: Node, cluster: Cluster) -> Verdict:
         return CouldNotTell(f"the pods without a node could not be listed: {why}")
     for reason, group in _by_reason(cluster) if _has_led(cluster, "kube-scheduler", STALE) else ():
         pods = [pod for pod in group if _is_older(pod.created, STALE, node, cluster)]
-        if pods and not reason:
+        if _are_unrelated(pods) and not reason and not _has_started_a_pod(cluster):
             summary = "kube-scheduler leads, but does not schedule pods"
             return Found("critical", summary, _pending_lines(cluster), settling=True)
         if _are_unrelated(pods) and pods[0].reason == "SchedulerError":
@@ -137,6 +137,12 @@ def _pending(node: Node, cluster: Cluster) -> Verdict:
         if _are_unrelated(pods) and _NO_ROOM.search(reason):
             return Found("warning", f"several applications find no room: {reason}", _pending_lines(cluster))
     return Ok()
+
+
+def _has_started_a_pod(cluster: Cluster) -> bool:
+    """Tell whether a pod of the last minutes runs: the scheduler then has a backlog, but works."""
+    ages = (node.kubelet.needs.pods.newest for node in cluster.nodes if node.kubelet is not None)
+    return any(each is not None and each < STARTING for each in ages)
 
 
 def _are_unrelated(pods: list[PendingPod]) -> bool:

@@ -82,6 +82,11 @@ def test_which_nodes_are_wrongly_closed(cordoned, hosts, closed):
     assert [each.name for each in wrongly_closed(cluster_with(cordoned, **hosts))] == closed.split()
 
 
+def test_a_control_plane_that_is_cordoned_by_design_is_not_blamed_for_its_workers():
+    down = pods(Taint("node.kubernetes.io/network-unavailable", "NoSchedule"))
+    assert wrongly_closed(cluster_with("m1 m2 m3", m1=pods(), m2=pods(), m3=pods(), w1=down)) == ()
+
+
 def test_only_the_node_with_consent_is_opened():
     cluster = cluster_with("m1 w1", w1=pods(STRAY))
     asked = judged(cluster)
@@ -145,8 +150,9 @@ def test_pressure_that_lingers_counts_only_if_no_other_node_takes_pods():
         ("a/web-1 b/db-0", "1 Insufficient cpu", 90, "warning"),
         ("a/web-1 b/web-2", "1 Insufficient cpu", 90, ""),
         ("a/web-1 b/db-0", "pod has unbound immediate PersistentVolumeClaims", 90, ""),
-        ("a/web-1", "", 90, "critical"),
-        ("a/web-1", "", 5, ""),
+        ("a/web-1 b/db-0", "", 90, "critical"),
+        ("a/web-1", "", 90, ""),
+        ("a/web-1 b/db-0", "", 5, ""),
     ],
 )
 def test_whose_fault_pending_pods_are(names, message, age, severity):
