@@ -46,6 +46,8 @@ class Module:
             for call in (n for n in ast.walk(function) if isinstance(n, ast.Call)):
                 if isinstance(call.func, ast.Name) and call.func.id == "Found":
                     found |= set(self._constants(_argument(call, "severity"), function, set(), reached))
+                elif isinstance(call.func, ast.Name) and call.func.id == "hop_verdict":
+                    found.add("critical")
         return frozenset(found & {"critical", "warning", "info"})
 
     def _reached(self, name: str, seen: set[str]) -> Iterator[ast.FunctionDef]:

@@ -28,7 +28,7 @@ INHERITED = "KUBEREVIVE_INHERITED_LAB"
 ENDS = ("healthy", "refused", "partly")  # all repaired | nothing changed but by steps | what can be reached is repaired
 
 # That a function fails may follow from any fault, as long as the finding names its cause.
-SYMPTOMS = ("node.pod_network_broken", "node.logs_unavailable", "node.canary_failed")
+SYMPTOMS = ("node.pod_network_broken", "node.logs_unavailable", "node.canary_failed", "network.service_rules_missing")
 
 
 @dataclass(frozen=True)

@@ -36,8 +36,11 @@ kr_rule_sets() {
 
 # kr_boot_lines: print FILE:LINE:TEXT for the lines that set rules, routes or sysctls at boot.
 kr_boot_lines() {
-  kr_words='^[^#]*(DROP|REJECT|NAT |REDIRECT|NOTRACK|drop|reject|nat to|blackhole|unreachable|prohibit| via |lookup'
-  kr_words="$kr_words|ip +(-[46] +)?(route|rule|link|addr|neigh)|tc +qdisc|net[./](ipv[46]|bridge)|mtu|MTU)"
+  # A line must begin like a rule, a setting or a network command: other commands may have a password.
+  kr_words='(-[AI] |:[A-Z]+ |\[[0-9:]+\] |ip6?tables).*(DROP|REJECT|NAT |REDIRECT|NOTRACK)'
+  kr_words="$kr_words|(nft|type|ip6?|tcp|udp|meta|[io]if(name)?) .*(drop|reject|nat to)|(blackhole|unreachable) [0-9]"
+  kr_words="$kr_words|ip +(-[46] +)?(route|rule|link|addr|neigh)|tc +qdisc|(sysctl +-w +)?net[./]|[0-9a-f.:/]+ via "
+  kr_words="^[[:space:]]*(Exec[A-Za-z]+=-?|(post-|pre-)?up +|@reboot +root +)?(/[a-z/]+/)?($kr_words|(mtu|MTU)[ :=])"
   kr_limit 8 grep -rsnIHE "$kr_words" /etc/sysctl.conf /etc/sysctl.d /usr/lib/sysctl.d /etc/ufw /etc/iptables \
     /etc/sysconfig/ip*tables /etc/sysconfig/nftables.conf /etc/nftables* /etc/sysconfig/network-scripts/r[ou]*-* \
     /etc/network/interfaces* /etc/network/if-up.d /etc/netplan /etc/systemd/network /etc/systemd/system /etc/rc.local \

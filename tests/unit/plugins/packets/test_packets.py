@@ -1,11 +1,13 @@
 """From the dumps of a lab's nodes to findings and steps. test_packet_walk.py compares the walk with real kernels."""
 
+import subprocess
 from dataclasses import replace
 from pathlib import Path
 
 import pytest
 from builders.captured import captured, changed
 from builders.judged import judge
+from builders.sh_files import sh_text
 from builders.work import Work
 
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._diagnose.functions.functions import Proof
@@ -94,6 +96,14 @@ def test_the_payload_that_a_rule_looks_for_is_not_shown():
     said = str(hops(broken(first('-A FORWARD -m string ! --string "open hunter2" --algo bm -j DROP'))))
     assert "--string blanked --algo bm" in said
     assert "hunter2" not in said
+
+
+def test_only_lines_about_the_network_leave_a_boot_file():
+    sent = ["-A FORWARD -j REJECT", ":FORWARD DROP [0:0]", "net.ipv4.ip_forward = 0", "\ttcp dport 53 drop"]
+    sent += ["ExecStart=/sbin/ip route add blackhole 10.244.0.0/24", "  post-up iptables -P FORWARD DROP"]
+    kept = ["mysql -phunter2 -e 'DROP TABLE x'", "# -A FORWARD -j DROP", "send hunter2 via mail"]
+    script = sh_text("packets.sh") + 'kr_limit() { grep -E "$4"; }; kr_redact() { cat; }; kr_boot_lines'
+    assert subprocess.check_output(["sh", "-c", script], input="\n".join(sent + kept), text=True).splitlines() == sent
 
 
 def test_forwarding_keeps_its_own_code():
