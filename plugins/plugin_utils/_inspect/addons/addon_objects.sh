@@ -36,6 +36,7 @@ kr_addon_lists() (
 # stays:            {"object":{"data":{"a":"neighbor 10.0.0.1 password hunter2"}}}
 # stays:            {"object":{"a/last-applied-configuration":"{\"env\":[{\"name\":\"A\",\"value\":\"hunter2\"}]}"}}
 # stays:            {"object":{"metadata":{"annotations":{"note":"hunter2"}}}}
+# stays:            {"object":{"data":{"a":"bgpPeers: 10.0.0.1:65000:hunter2:false"},"args":["10.0.0.1:1:hunter2"]}}
 kr_safe_objects() {
   awk -v brief="${KR_SET_BRIEF:-}" "$KR_RULES"'
     function swap(text, from, to,   out, at) {
@@ -90,6 +91,7 @@ kr_safe_objects() {
           continue
         } else {
           if (key == "name") name = text
+          gsub(/[0-9]+\.[0-9.]+:[0-9]+:[^ ,\\]+/, "blanked", text) # a peer of BGP: ADDRESS:AS:PASSWORD
           if (key ~ /^(command|args)$/ && text ~ /^[^-].* /) last_flag = "-c" # a script
           text = swap(of_string(zone, key, name, swap(text, "\\t", "\t")), "\t", "\\t")
         }

@@ -8,6 +8,7 @@ from dataclasses import dataclass, field, replace
 from ansible.errors import AnsibleError
 
 from ..._diagnose.pods.pod_choice import Scope, choose, is_of_workload
+from ..._inspect.pods.listed_pods import ListedPod
 from ..._transport.waiting import wait
 from ...model import Step
 from ..pods.pod_replacement import Replacer
@@ -35,6 +36,8 @@ class _Change:
     step: Step[ChangeArgs]
     replacer: Replacer
     sent: list[Request] = field(default_factory=list)
+    # A workload whose ready pods were replaced -> the UIDs of its pods before that.
+    rolled: dict[str, set[str]] = field(default_factory=dict)
 
     def make(self) -> Iterator[Part]:
         """Send all requests, and then let the pods follow. Take all back if one of these parts fails."""
@@ -61,14 +64,19 @@ class _Change:
         """Send the opposite of each request that was accepted, the last one first."""
         for each in reversed(self.sent):
             yield self._send(each, *each["back"])
-            if each["restarts"]:
+            if each["restarts"] and each["restarts"] not in self.rolled:
                 yield Part(lines=(f"new pods of {each['restarts']} may keep the change until they start again",))
+        for workload, earlier in self.rolled.items():
+            new = [pod for pod in self._pods(workload) if pod.uid not in earlier]
+            yield from self.replacer.replace(choose(new, Scope("given")))
 
     def _follow(self, workload: str, before: int, *, restarts: bool) -> Iterator[Part]:
         """Wait until all pods of the workload are ready, or more than before. Raise AnsibleError otherwise."""
         if restarts:
-            pods = [pod for pod in self.replacer.pods(workload.partition("/")[0]) if is_of_workload(pod, workload)]
+            pods = self._pods(workload)
             broken = [pod for pod in pods if not pod.is_ready and pod.node_reports]
+            if not broken:
+                self.rolled[workload] = {pod.uid for pod in pods}
             yield from self.replacer.replace(choose(broken or pods, Scope("given")))
 
         def attempt() -> str:
@@ -80,8 +88,11 @@ class _Change:
             raise AnsibleError(problem)
 
     def _readiness(self, workload: str) -> list[bool]:
+        return [pod.is_ready for pod in self._pods(workload)]
+
+    def _pods(self, workload: str) -> list[ListedPod]:
         pods = self.replacer.pods(workload.partition("/")[0])
-        return [pod.is_ready for pod in pods if is_of_workload(pod, workload) and not pod.is_ending]
+        return [pod for pod in pods if is_of_workload(pod, workload) and not pod.is_ending]
 
     def _send(self, request: Request, method: str, body: str) -> Part:
         own = {"path": request["path"], "private": request["private"], "method": method, "body": body}

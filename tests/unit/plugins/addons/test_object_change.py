@@ -51,6 +51,25 @@ def test_all_is_taken_back_unless_it_helps(monkeypatch, after, refused, ready, v
     assert (sent, "taken back" in parts[-1].failed) == (values, len(values) > 2)
 
 
+def test_ready_pods_that_got_a_useless_change_are_replaced_again(monkeypatch):
+    done = []
+
+    def answers(script, args, host):
+        if args.get("do") == "list":
+            pod = f"namespace=a&kind=DaemonSet&owner=dns&node=w1&started=2027-01-01T00:00:00Z&uid={done.count('evict')}"
+            return f"node name=w1&ready=True\npod {pod}&ready=True\n@done\n"
+        done.append(args.get("do", "patch"))
+        return "@changed\n@value code 201\n@done\n"
+
+    monkeypatch.setattr(trial, "wait", lambda seconds, attempt: attempt())
+    work = Work(answers)
+    work.proofs_known = work.proofs_now = lambda: [Proof("dns", "w1", "fails", "")]
+    requests = [_request(ObjectEdit(PATH, (Field("/data/a", "1", "2"),), restarts="a/dns"))]
+    step = planned("object_change", {"master": "m1", "requests": requests, "functions": ["dns"]})
+    assert list(object_change_apply.apply(work, step))[-1].failed
+    assert done == ["patch", "evict"] * 2
+
+
 def test_a_deleted_object_comes_back_and_a_concurrent_change_refuses(tmp_path, shell):
     machine = Machine(tmp_path, shell)
     machine.answers({f"GET {PATH}": [(200, OBJECT), (404, "{}")], f"DELETE {PATH}": [(200, "{}")]})
