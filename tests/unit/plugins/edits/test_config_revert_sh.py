@@ -35,7 +35,7 @@ def machine(tmp_path, shell):
     return node
 
 
-def run(machine, *ways, process="", **more):
+def run(machine, *ways, process="", before="", **more):
     config = machine.root / "config"
     args = {"component": "runtime", "unit": "containerd", "program": "containerd", "socket": "", "ways": len(ways)}
     args |= {"paths": config, "sums": hashlib.sha256(b"bad\n").hexdigest()}
@@ -43,7 +43,7 @@ def run(machine, *ways, process="", **more):
         args[f"contents_{number}"] = "none" if text is None else f"={base64.b64encode(text.encode()).decode()}"
         args[f"title_{number}"] = f"way {number}"
     process = process or f"grep -qs good {shlex.quote(str(config))} && echo 7"
-    return machine.run(SCRIPTS, PRETEND % process, **args | more)
+    return machine.run(SCRIPTS, PRETEND % process + before, **args | more)
 
 
 def state(machine):
@@ -91,3 +91,15 @@ def test_a_change_is_taken_back_with_the_mode_and_the_time_of_the_file(machine, 
     assert run(machine, way, process="echo 7").done
     assert run(machine, "bad\n", process="echo 7", sums=hashlib.sha256(way.encode()).hexdigest() if way else "").done
     assert (*state(machine), int((machine.root / "config").stat().st_mtime)) == ("bad\n", 0o640, 1000)
+
+
+def test_a_balancer_is_restarted_only_in_its_own_static_pod(machine):
+    before = f"""
+    kr_own_pids() {{ echo ours; echo other; }}
+    grep() {{ case $* in *"podabc "*/ours/cgroup) ;; *) command grep "$@" ;; esac; }}
+    kill() {{ case $* in *ours* | *other*) echo "$* $(cat {machine.root}/config)" >>{machine.root}/calls ;;
+      *) command kill "$@" ;; esac; }}
+    """
+    assert run(machine, "good\n", before=before, component="balancer", unit="", program="nginx", pod="abc").changed
+    assert (machine.root / "calls").read_text() == "ours good\n-9 ours good\n"
+    assert "restart-in-pod nginx abc" in (machine.root / "vault/run1/journal").read_text()
