@@ -52,7 +52,12 @@ def on_trial(
     if done.failed or not done.changed:
         return
 
-    if problem := wait(seconds, lambda: _against(before, work.proofs_now(), functions)):
+    try:
+        problem = wait(seconds, lambda: _against(before, work.proofs_now(), functions))
+    except Exception:  # a change that cannot be tested must not stay
+        yield from take_back()
+        raise
+    if problem:
         yield from take_back()
         yield Part(failed=f"the change was taken back, because the cluster could not {problem} with it")
 

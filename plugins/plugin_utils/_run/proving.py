@@ -20,6 +20,7 @@ LAST_PHASE = "functions"
 # The other phases change etcd or keys, which is only safe in the order of their plays.
 _REPEATABLE = ("host", "runtime", "kubelet", "apiserver", "rbac", "controllers", "kubelet_serving")
 _SAMPLE = 5  # nodes that get a canary although nothing is known against them
+_MOST = 100  # nodes that get a canary because of a finding or a repair
 _BRIEFLY = 15  # seconds
 
 
@@ -34,7 +35,8 @@ def canary_hosts(judgement: Judgement, cluster: Cluster, inside: Collection[str]
     idle |= {n.name for n in cluster.nodes if beats and (there := beats.object(n)) and there.is_cordoned}
     idle -= repaired
     hosts = [n.name for n in cluster.nodes if n.name in inside and n.reachable and not n.distribution]
-    wanted = repaired | {each.host for each in judgement.findings}
+    by_urgency = (*(f.host for f in judgement.critical), *sorted(repaired), *(f.host for f in judgement.findings))
+    wanted = [host for host in dict.fromkeys(by_urgency) if host not in idle and host in inside][:_MOST]
     return sample([host for host in hosts if host not in idle], wanted, _SAMPLE)
 
 

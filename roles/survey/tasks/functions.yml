@@ -6,7 +6,7 @@
     if_repaired: "{{ not survey_is_recovery | default(false) }}"
     # After an outage, a kubelet waits for up to a minute before it watches pods again.
     seconds: "{{ 150 if survey_judgement.may_change else 20 if survey_judgement.cannot_settle else 60 }}"
-    garbage: "{{ inventory_hostname == survey_judgement.canary_on | first }}"
+    garbage: "{{ inventory_hostname == survey_judgement.canary_on | first and not survey_judgement.cannot_settle }}"
   when:
     - kuberevive_canary_pods | kuberevive.cluster.typed('bool')
     - inventory_hostname in survey_judgement.canary_on

@@ -84,12 +84,15 @@ class _Round:
     def __init__(self, work: Work, store: RunStore, cluster: Cluster, master: Node, nodes: Mapping[str, str]) -> None:
         self.work, self.store, self.cluster, self.master, self.nodes = work, store, cluster, master, nodes
         self.confs: Sequence[str] = master.layout.admin_confs
+        self.has_asked = False
 
     def run(self) -> tuple[Services, dict[str, Asked]]:
         """List the pods, ask them, and read the network policies if a question has failed."""
         listed = self._list(with_policies=False)
+        why = listed.services.unread or "the API server did not list the pods of this node"
+        unread = {host: Asked(untried=why) for host in self.nodes if host not in listed.places and self.has_asked}
         if not (places := ring.serving(listed)):
-            return listed.services, {}
+            return listed.services, unread
         due = ring.questions_for(self.cluster, listed)
         parent = os.getpid()
 
@@ -106,7 +109,7 @@ class _Round:
             later = self._list(with_policies=True)
             asked = {h: replace(a, questions=tuple(ring.confirmed(a.questions, later))) for h, a in asked.items()}
         logs, now = self.store.note(f"asked-{_LOGS}"), datetime.now(timezone.utc)
-        return listed.services, {
+        return listed.services, unread | {
             host: replace(each, at=now, log=logs.get(host, ""), stray=ring.stray(places, host))
             for host, each in asked.items()
         }
@@ -117,8 +120,9 @@ class _Round:
 
     def _list(self, *, with_policies: bool) -> Listing:
         answer = self._read("lists", listing.paths(self.nodes.values(), with_policies=with_policies))
+        self.has_asked = "conf" in answer.values or not answer.done
         if "conf" not in answer.values:
-            return Listing(Services(unread=f"{self.master.name} did not list the pods"))
+            return Listing(Services(unread=f"{self.master.name} did not list the pods: {answer.why}"))
         self.confs = [answer.values["conf"]]
         canaries = {host: each.name for host, each in self.cluster.pod_canaries.items()}
         try:

@@ -24,7 +24,7 @@ kr_read_lists() {
     kr_try kr_short_rows
     case $KR_SAID in *@code=200*) break ;; esac
   done
-  kr_value conf "$kr_login"
+  [ -z "${KR_SAID:-}" ] || kr_value conf "$kr_login"
   printf '%s\n' "${KR_SAID:-}"
 }
 

@@ -124,6 +124,25 @@ def test_whose_fault_a_failure_is(questions, state, ending):
     assert end(judgement, 0)[0] == ending
 
 
+def test_a_cluster_whose_pods_cannot_be_asked_is_not_proven():
+    assert end(judged(asked(untried="HTTP 500")), 0)[0] == "not_proven"
+
+
+def test_a_warning_on_every_node_starts_a_bounded_number_of_canaries():
+    cluster, listed = many(500)
+    findings = tuple(Finding("a.b", host, "critical" if host == "w499" else "warning", "") for host in listed.places)
+    hosts = proving.canary_hosts(Judgement(findings, (), (), ()), cluster, listed.places)
+    assert (len(hosts), hosts[-1]) == (105, "w499")
+
+
+def test_a_change_that_cannot_be_tested_is_taken_back():
+    work, back = SimpleNamespace(proofs_known=tuple, proofs_now={}.popitem), Part(lines=("taken back",))
+    parts = on_trial(work, ["dns"], lambda: [Part(changed=True)], lambda: [back])
+    assert [next(parts), next(parts)][1] == back
+    with pytest.raises(KeyError):
+        next(parts)
+
+
 def test_every_report_has_the_table():
     judgement = judged(cluster := asked(BAD, log="i/o timeout", forward_policy="DROP"))
     assert {each.code for each in judgement.critical} == {"node.pod_network_broken", "node.logs_unavailable"}

@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from ...model import Cluster, Node, once
 from ..engine import CouldNotTell, Found, NotApplicable, Ok, Verdict, check
-from ..functions.answers import answers_of, attempted, failed_questions
+from .answers import answers_of, attempted, failed_questions
 
 __all__: list[str] = []
 
@@ -28,6 +28,7 @@ _NO_LOGS = (
     *("network.kubelet_blocked", "kubelet.serving_csr_pending", "kubelet.serving_csr_unexpected"),
     *("kubelet.serving_cert_unusable", "kubelet.serving_cert_near_expiry", "node.not_ready", "kubelet.down"),
     *("runtime.down", "pki.ca_copy_differs", "kubelet.endpoint_unreachable", "kubelet.client_cert_expired"),
+    "pki.cert_unreadable@master",
     *("pki.cert_expired@master", "pki.cert_untrusted@master", "rbac.kubeadm_object_missing@any"),
     *("rbac.bootstrap_object_missing@any", "pki.ca_differs@any", "host.address_changed", "apiserver.not_ready@any"),
 )
@@ -78,6 +79,9 @@ def _network(node: Node, cluster: Cluster) -> Verdict:
         is_doubtful = each.proof.function == "dns" and not _resolves_anywhere(cluster)
         if each.proof.state == "not_tested" and (is_doubtful or each.questions[0].policies_unread):
             return CouldNotTell(each.proof.why, vital="the network of the pods may be broken")
+    if node.name in cluster.asked and (why := cluster.asked[node.name].untried):
+        is_blind = not any(each.questions for each in cluster.asked.values())
+        return CouldNotTell(why, vital="the network of the pods may be broken" if is_blind else "")
     return Ok() if any(each.proof.state == "works" for each in answers) else NotApplicable("no pod could be asked")
 
 
