@@ -9,7 +9,7 @@ canary: repair
 finds:
   addon.dns_broken: [m1]
 evidence:
-  addon.dns_broken: "- line 9: upstream"
+  addon.dns_broken: "wrong: line 9: upstream"
 follows: [addon.not_ready, node.pod_network_broken]
 steps:
   object_change: [m1]

@@ -52,10 +52,17 @@ def _faults(node: Node, cluster: Cluster) -> Iterator[Verdict]:
     yield from own or [CouldNotTell(f"the add-ons could not be read: {unread}") if unread else Ok()]
 
 
+def _worded(diff: tuple[str, ...]) -> list[str]:
+    """Replace the signs of a diff by words, because the report begins each line of evidence with a dash."""
+    return [{"- ": "wrong: ", "+ ": "right: "}.get(line[:2], line[:2]) + line[2:] for line in diff]
+
+
 def _found(fault: Fault) -> Found:
     cause, crash = fault.cause, fault.crash
     name, effect = fault.workload.partition("/")[2], fault.role.effect
-    evidence = (*cause.evidence, *(cause.edit.diff[1:] if cause.edit.fields else ())) if cause else (fault.advice,)
+    evidence = (
+        (*cause.evidence, *_worded(cause.edit.diff[1:] if cause.edit.fields else ())) if cause else (fault.advice,)
+    )
     return Found(
         "critical" if fault.is_outage else "warning",
         f"{name} fails{f', so {effect}' if fault.is_outage or not fault.role.functions else ''}: {fault.text}",
@@ -88,7 +95,7 @@ def _files(node: Node, cluster: Cluster) -> Verdict:
     if not (fault := network_fault(node, cluster)):
         return Ok()
     summary = f"new pods on {node.name} get no working network: {fault.path} {fault.what}"
-    return Found("critical", summary, (*fault.diff, fault.advice), code=fault.code)
+    return Found("critical", summary, (*_worded(fault.diff), fault.advice), code=fault.code)
 
 
 @check(

@@ -312,7 +312,7 @@ def test_deleted_objects_are_created_again_but_unread_ones_are_not():
     [
         ({"annotations": {"meta.helm.sh/release-name": "dns"}}, "", "the Helm release dns owns", "object_change"),
         ({"ownerReferences": [{"kind": "DNS", "name": "default"}]}, "", "DNS default owns", ""),
-        ({}, "credentials blanked\n", "- line 9: upstream", ""),
+        ({}, "credentials blanked\n", "wrong: line 9: upstream", ""),
     ],
 )
 def test_owners_and_secrets(about, more, words, repair):
