@@ -20,7 +20,9 @@ def hop_verdict(node: Node, cluster: Cluster, code: str) -> Verdict:
         return NotApplicable("no failed connection was followed to such a hop on this node")
     first = found[0][1]
     lines = []
-    for __, hop in found:
+    # One rule or route may stop many connections.
+    faults = [(hop.origin or hop.says, hop.command) for __, hop in found]
+    for __, hop in (found[faults.index(each)] for each in dict.fromkeys(faults)):
         lines += [hop.says * (hop.says != first.says), hop.origin, hop.compared]
         lines += [f"to {hop.advice or 'repair it'} by hand: {hop.command}"] * bool(hop.command)
     later = (hop for path, own in found for hop in path.hops if hop.state == "fails" and hop.code and hop is not own)

@@ -92,7 +92,8 @@ def route_of(trip: Trip, host: str, packet: Packet, device: str = "") -> Route:
         if word_after(route.text, "proto") not in _BY_HAND:
             raise replace(lost, owner=PLUGIN, command=restart(PLUGIN))
         # A route for the whole pod network may only be there to catch what no other route takes.
-        if world.is_own(route.to) and route.to not in world.pod_networks:
+        is_of_node = any(route.to in each.subnets for each in world.kernels.values())
+        if world.is_own(route.to) and (is_of_node or route.to not in world.pod_networks):
             raise replace(lost, changes=(changes.delete_route(route),))
     elif route:
         lost = replace(lost, says=f"{lost.says} on {world.home(address)}", culprit=f"the packets follow: {route.text}")
@@ -105,7 +106,8 @@ def route_of(trip: Trip, host: str, packet: Packet, device: str = "") -> Route:
 
 def _its(kernel: Kernel, address: str) -> str:
     route = best_route(kernel.own, address)
-    return f"the route {route.text}" if route else ""
+    is_there = is_local(kernel, address) or any(each.holder(address) for each in kernel.pods)
+    return f"the route {route.text}" if route and not is_there else ""
 
 
 def _leads_there(world: World, host: str, route: Route, address: str, device: str) -> bool:

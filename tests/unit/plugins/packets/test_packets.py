@@ -47,7 +47,7 @@ def first(*lines):
     return "nft.iptables", "-A INPUT", "\n".join((*lines, "-A INPUT"))
 
 
-def broken(*edits, question=TO_POD, login="10.77.2.1"):
+def broken(*edits, question=TO_POD, login="10.77.2.1", networks=("10.244.0.0/16",)):
     """Return a cluster in which the question has failed. Each edit replaces a text in a dump of w1."""
     cluster = captured("current", "healthy")
     for host, address in ADDRESSES.items():
@@ -59,7 +59,7 @@ def broken(*edits, question=TO_POD, login="10.77.2.1"):
         for name, old, new in edits * (host == "w1"):
             assert old in dumps.texts.get(name, "")
             dumps.texts[name] = dumps.texts.get(name, "").replace(old, new, 1)
-        dumps = replace(dumps, login=f"{login} 50000 {address} 22", pod_networks=("10.244.0.0/16",))
+        dumps = replace(dumps, login=f"{login} 50000 {address} 22", pod_networks=networks)
         traces[host] = Traces(failed_connections(cluster), packets=dumps)
     return replace(cluster, nodes=tuple(replace(each, traces=traces.get(each.name)) for each in cluster.nodes))
 
@@ -192,6 +192,11 @@ def test_the_route_of_the_ssh_session_stays(login, is_mended):
 def test_flushed_service_rules_replace_only_this_nodes_kube_proxy():
     (step,), __ = planned(broken(("nft.iptables", "-A PREROUTING", "#"), question=TO_API))
     assert [each["replaces"] for each in step.args["restarts"]] == [{"what": "proxy", "node": "w1"}]
+
+
+def test_without_a_cluster_cidr_the_subnets_of_the_nodes_count():
+    (step,), __ = planned(broken(BLACKHOLE, first("-A FORWARD -j REJECT"), networks=()))
+    assert [each["do"][2] for each in step.args["changes"]] == ["del", "add", "-t", "-t"]
 
 
 def test_firewall_open_includes_the_tunnel():
