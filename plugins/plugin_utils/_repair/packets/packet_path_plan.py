@@ -102,9 +102,9 @@ def _diff(lost: Lost) -> Iterator[str]:
 
 def _notes(cluster: Cluster, lost: Lost) -> Iterator[str]:
     if line := at_boot(world_of(cluster).kernels[lost.host], lost):
-        yield f"the fault returns at the next boot of {lost.host}: correct {line}"
+        yield f"the fault of the {lost.kind} returns at the next boot of {lost.host}: correct {line}"
     else:
-        yield f"the change lasts until {lost.host} boots; no file was found that would repeat the fault then"
+        yield f"the change of the {lost.kind} lasts until {lost.host} boots; no file was found with that fault"
     if lost.kind.endswith(("filter", "NAT", "ip rule")) and not lost.changes[0].was:
         yield f"other packets, such as those between pods and the internet, still meet: {lost.culprit}"
 
