@@ -53,13 +53,14 @@ def outcome_of(seed: int, number: int) -> Outcome:
     story = Story(f"plane-{seed}-{number}", "", "v1.31", topology="1+1")
     with on_a_lab(story) as data:
         # These pods stay, so that both nodes have an application when the change comes.
-        assert _works(story, 180, keeps=True), f"{story.name}: the new cluster does not work"
+        assert _start(story, "running", 180), f"{story.name}: the new cluster starts no pod"
+        assert _talk(story, "running", 120), f"{story.name}: the new cluster has no network"
         kind = KINDS[number % len(KINDS)]
         mishap = kind(Scene(partial(ask, story), chance.choice(_NODES), chance))
         ask(story, mishap.node, mishap.script)
         time.sleep(5)
         known = (number, kind.__name__[1:].replace("_", " "), mishap.says)
-        if _works(story, 40):
+        if _works(story, 30):
             return Outcome(*known, is_broken=False)
         seen = play(story, "diagnose", "diagnosis")
         first = next(iter(seen.report["findings"]), None)
@@ -76,25 +77,35 @@ def outcome_of(seed: int, number: int) -> Outcome:
         )
 
 
-def _works(story: Story, seconds: int, keeps: bool = False) -> bool:
-    """Tell whether a new pod starts on each node, and reaches the other one, a new Service, the API and DNS."""
-    name, end = f"trial-{secrets.token_hex(3)}", time.monotonic() + seconds
-    ask(story, "m1", f"echo {quote(json.dumps(_objects(name)))} | kubectl create --validate=false -f -")
+def _works(story: Story, seconds: int) -> bool:
+    """Tell whether running and new pods work. The running ones come first: a new pod can mend its node's bridge."""
+    name = f"new-{secrets.token_hex(3)}"
+    # A taint may have evicted them. Nobody creates them again.
+    if succeeds(story, "m1", "kubectl get pod running-m1 running-w1") and not _talk(story, "running", seconds):
+        return False
     try:
-        if not succeeds(story, "m1", f"kubectl wait --for=condition=Ready pod -l app={name} --timeout={seconds}s"):
+        return _start(story, name, seconds) and _talk(story, name, seconds)
+    finally:  # a pod that waits would be a hint for the product
+        ask(story, "m1", f"kubectl delete pod,service -l app={name} --timeout=15s", rc=None)
+
+
+def _start(story: Story, name: str, seconds: int) -> bool:
+    """Create a pod on each node and their Service, and tell whether both pods become ready."""
+    ask(story, "m1", f"echo {quote(json.dumps(_objects(name)))} | kubectl create --validate=false -f -")
+    return succeeds(story, "m1", f"kubectl wait --for=condition=Ready pod -l app={name} --timeout={seconds}s")
+
+
+def _talk(story: Story, name: str, seconds: int) -> bool:
+    """Tell whether both pods reach each other, their Service, the API and DNS."""
+    end, objects = time.monotonic() + seconds, f"pod/{name}-m1 pod/{name}-w1 service/{name} service/kubernetes"
+    *own, api = ask(story, "m1", f"kubectl get {objects} -o jsonpath='{{..podIP}} {{..clusterIP}}'").split()
+    addresses = " ".join([*(f"{address}:8080" for address in own), f"{api}:443"])
+    script = partial(_IN_POD.format, program=quote(_ASK), addresses=addresses)
+    while not all(succeeds(story, node, script(pod=f"{name}-{node}")) for node in _NODES):
+        if time.monotonic() > end:
             return False
-        objects = f"pod/{name}-m1 pod/{name}-w1 service/{name} service/kubernetes"
-        *own, api = ask(story, "m1", f"kubectl get {objects} -o jsonpath='{{..podIP}} {{..clusterIP}}'").split()
-        addresses = " ".join([*(f"{address}:8080" for address in own), f"{api}:443"])
-        script = partial(_IN_POD.format, program=quote(_ASK), addresses=addresses)
-        while not all(succeeds(story, node, script(pod=f"{name}-{node}")) for node in _NODES):
-            if time.monotonic() > end:
-                return False
-            time.sleep(3)
-        return True
-    finally:
-        if not keeps:  # a pod that waits would be a hint for the product
-            ask(story, "m1", f"kubectl delete pod,service -l app={name} --timeout=15s", rc=None)
+        time.sleep(3)
+    return True
 
 
 def _objects(name: str) -> dict[str, object]:

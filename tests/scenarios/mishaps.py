@@ -47,7 +47,7 @@ class Scene:
 
     def pods_of(self, node: str) -> str:
         """Return the range of a node's pod addresses."""
-        return self.get(f"node {node}")["spec"]["podCIDR"]
+        return json.loads(self.ask(node, "ip -j -4 route show dev cni0"))[0]["dst"]
 
     def one_of(self, commands: dict[str, tuple[str, ...]]) -> Mishap:
         """Pick one of these commands for the node. The values are what a finding must name, besides the node."""

@@ -18,7 +18,7 @@ __all__ = ["KEPT", "asked_for", "ends_well", "is_kept", "on_a_lab", "repaired", 
 
 KEPT = {True: "kept", False: "LOST", None: "not readable"}  # is_kept in a table
 _CORRUPTED = "host.filesystem_corrupted"  # it needs fsck
-# A run only warns of add-ons in their first five minutes, so its exit code does not show that they work.
+# Whether the add-ons work is decided without the product.
 _ADDONS_RUN = """
 k='kubectl --kubeconfig /etc/kubernetes/admin.conf -n kube-system'
 $k rollout status daemonset kube-proxy --timeout=330s && \
