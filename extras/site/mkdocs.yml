@@ -35,6 +35,7 @@ nav:
       - backup.md
       - limits.md
       - catalogue.md
+      - connections.md
       - site-checks.md
       - comparison.md
       - faq.md
