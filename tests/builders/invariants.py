@@ -69,7 +69,6 @@ def _host(f: host.HostFacts) -> Rules:
     yield "a device is one disk", _unique([d.device for d in f.disks])
     yield "a disk has a size and holds a path", all(d.size and d.holds for d in f.disks)
     yield "an absent mount is listed once", _unique([m.mount for m in f.absent_mounts])
-    yield "a mount hint is never needed", not any(m.needed for m in f.mount_hints)
 
 
 def _runtime(f: runtime.RuntimeFacts) -> Rules:

@@ -289,4 +289,4 @@ def test_a_controller_that_is_shut_out() -> None:
     each = controllers.parse(section("controllers", *records)).controller(name)
     assert each is not None
     assert each.unauthorized_at == datetime(2026, 11, 20, 23, 59, 34, tzinfo=timezone.utc)
-    assert (each.kubeconfig_mtime, each.started, each.restarts, each.listening) == (1795219071, 1795219000, 3, True)
+    assert (each.kubeconfig_mtime, each.started, each.restarts) == (1795219071, 1795219000, 3)

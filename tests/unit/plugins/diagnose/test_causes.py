@@ -83,9 +83,7 @@ def test_an_etcd_without_space_explains_controllers_that_have_exited(ago: int) -
     first, *others = map(_unwritten, healthy.masters)
     facts = first.controllers
     assert facts is not None
-    exited = tuple(
-        replace(c, started=0, listening=False, log_written=facts.now - ago, restarts=7) for c in facts.controllers
-    )
+    exited = tuple(replace(c, started=0, log_written=facts.now - ago, restarts=7) for c in facts.controllers)
     first = replace(first, controllers=replace(facts, controllers=exited, kubelet_started=facts.now - 3600))
     findings, _ = judge(replace(healthy, nodes=(first, *others, *healthy.workers)))
     assert "controllers.down@m1" in {f.id for f in findings}

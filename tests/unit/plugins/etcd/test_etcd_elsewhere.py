@@ -19,7 +19,7 @@ from ansible_collections.kuberevive.cluster.plugins.plugin_utils._inspect.etcd.e
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._inspect.pki.certificates import Cert
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._inspect.pki.pki import PkiFacts
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._inspect.records import FileFact, Output, Section
-from ansible_collections.kuberevive.cluster.plugins.plugin_utils._repair.pki.pki_plan import _voter_args
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._repair.pki.pki_plan import voter_args
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils.model import Node
 
 FILES = (
@@ -44,7 +44,7 @@ def test_masters_without_etcd_beside_masters_with_it_are_no_finding(members: dic
     assert [f for f in findings if f.host in ("m4", "m5")] == []
     assert {o.state for o in outcomes if o.host in ("m4", "m5")} == {"ok", "not_applicable"}
     assert etcd_membership.quorum(subject).voters == 3
-    assert _voter_args(subject.node("m4")) == {
+    assert voter_args(subject.node("m4")) == {
         "voter_ca": "/pki/etcd/ca.crt",
         "voter_cert": "/pki/etcd-client.crt",
         "voter_key": "/pki/etcd-client.key",

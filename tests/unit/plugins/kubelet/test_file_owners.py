@@ -69,6 +69,7 @@ ARGS: dict[str, dict[str, Any]] = {
     "kubelet_checkpoint": {"paths": [X]},
     "kubelet_serving": {"cert_dir": "/etc/kubernetes/pki"},
     "kubeconfig_refresh": {"paths": [X]},
+    "network_revert": {"path": X},
 }
 # Scripts that say in their header that they only write files of the component that they repair.
 THEIR_OWN = {path.stem for path in OF_STEPS if "\n# Writes only: " in path.read_text()}

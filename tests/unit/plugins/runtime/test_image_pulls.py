@@ -16,10 +16,10 @@ INTENT = '{"kind":"ImagePullIntent"}'
 @pytest.mark.parametrize(
     ("left", "state", "expected"),
     [
-        (("pulling", "a:1", INTENT), "active", ["stop", "start"]),
+        (("pulling", "a:1", INTENT), "active", ["stop", "reset-failed", "start"]),
         (("pulling", "a:1", INTENT), "inactive", ["stop"]),
-        (("pulled", "sha256:id", UNKNOWN), "active", ["stop", "start"]),
-        (("pulled", "id", ""), "activating", ["stop", "start"]),
+        (("pulled", "sha256:id", UNKNOWN), "active", ["stop", "reset-failed", "start"]),
+        (("pulled", "id", ""), "activating", ["stop", "reset-failed", "start"]),
         (("pulled", "sha256:id", KNOWN), "active", []),
         (("pulled", "sha256:other", UNKNOWN), "active", []),
         (("pulling", "absent:1", INTENT), "active", []),
