@@ -105,14 +105,14 @@ kr_excerpted() {
 kr_trial() (
   unset all_proxy ALL_PROXY HTTPS_PROXY no_proxy NO_PROXY
   export https_proxy="${4:-}"
-  kr_said=$(curl -q -gsSv -m $((4 * KR_FACTOR)) --cacert "$2" -o /dev/null "$3" 2>&1)
+  kr_talk=$(curl -q -gsSv -m $((4 * KR_FACTOR)) --cacert "$2" -o /dev/null "$3" 2>&1)
   kr_ended=$?
-  case $kr_said in *"onnected to "* | *"stablished connection"* | *ALPN*) kr_how=connected ;; *) kr_how=- ;; esac
-  case $kr_said in *"onnection refused"*) [ "$kr_how" != - ] || kr_how=refused ;; esac
-  case $kr_said in *"alert certificate required"* | *"alert bad certificate"*) kr_ended=0 ;; esac # it wants ours
-  case ${4:+proxy}:$kr_said in :*"curl: ("*) kr_said=${kr_said##*"curl: ("} ;; *) kr_said= ;; esac
-  kr_said=${kr_said%%"$NL"*}
-  kr_val "$1" "$kr_ended $kr_how ${kr_said#*") "}"
+  case $kr_talk in *"onnected to "* | *"stablished connection"* | *ALPN*) kr_how=connected ;; *) kr_how=- ;; esac
+  case $kr_talk in *"onnection refused"*) [ "$kr_how" != - ] || kr_how=refused ;; esac
+  case $kr_talk in *"alert certificate required"* | *"alert bad certificate"*) kr_ended=0 ;; esac # it wants ours
+  case ${4:+proxy}:$kr_talk in :*"curl: ("*) kr_talk=${kr_talk##*"curl: ("} ;; *) kr_talk= ;; esac
+  kr_talk=${kr_talk%%"$NL"*}
+  kr_val "$1" "$kr_ended $kr_how ${kr_talk#*") "}"
 )
 
 # kr_trials INDEX CLIENT HOST PORT: in the background, try the server directly, and through the client's proxy.
