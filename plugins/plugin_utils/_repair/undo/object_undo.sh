@@ -5,6 +5,7 @@
 # Optional: body do method path paths
 
 kr_objects_now() {
+  # shellcheck disable=SC2153 # PATHS and PATH are two arguments
   for kr_at in $KR_ARG_PATHS; do
     kr_with 8 GET "$kr_at"
     case $KR_CODE in 200 | 404) kr_value "$kr_at" "$(kr_object_coded)" ;; esac
