@@ -1,4 +1,4 @@
-"""From the dumps of a lab's nodes to findings and steps. test_packet_walk.py compares the walk with real kernels."""
+"""Test which findings and repair steps follow from the routes and firewall rules that were recorded on lab nodes."""
 
 import subprocess
 from dataclasses import replace
