@@ -1,4 +1,4 @@
-"""Checks a cluster's health: every apiserver is ready at its own address, and every lease is renewed."""
+"""Checks a cluster's health: its apiservers are ready, its leases are renewed, its pods run, and DNS answers."""
 
 from __future__ import annotations
 
@@ -7,15 +7,25 @@ import ssl
 import time
 import urllib.error
 import urllib.request
+from collections.abc import Callable
 from datetime import datetime
+from typing import Any
 
 from kr_lab.cluster import kubectl
 from kr_lab.host import LabError
+from kr_lab.node import try_sh
 from kr_lab.state import Lab
 
-__all__ = ["missing_for_health", "readyz", "stale_leases", "wait_healthy"]
+__all__ = ["missing_for_health", "readyz", "stale_leases", "starting_pods", "wait_healthy", "wait_working"]
 
 _CONTROLLERS = ("kube-controller-manager", "kube-scheduler")
+# Asks the name server $1 for the Service kubernetes. dd makes one datagram of the question.
+_RESOLVES = r"""
+exec 3<>"/dev/udp/$1/53"
+printf 'kr\1\0\0\1\0\0\0\0\0\0\12kubernetes\7default\3svc\7cluster\5local\0\0\1\0\1' |
+  dd iflag=fullblock status=none >&3
+timeout 2 dd bs=4 count=1 status=none <&3 | od -An -tx1 | grep -q '6b 72 8. .0'
+"""
 
 
 def readyz(address: str) -> str:
@@ -38,11 +48,28 @@ def stale_leases(leases: str, nodes: list[str], since: float) -> list[str]:
     """Return the nodes and controllers that have not renewed their lease since then. leases is kubectl's JSON."""
     renewed = {}
     for item in json.loads(leases)["items"]:
-        text = item["spec"].get("renewTime", "1970-01-01T00:00:00Z")
-        moment = datetime.fromisoformat(text.replace("Z", "+00:00")).timestamp()
-        renewed[(item["metadata"]["namespace"], item["metadata"]["name"])] = moment
+        renewed[(item["metadata"]["namespace"], item["metadata"]["name"])] = _moment(item["spec"].get("renewTime"))
     wanted = [("kube-node-lease", node) for node in nodes] + [("kube-system", name) for name in _CONTROLLERS]
     return [name for space, name in wanted if renewed.get((space, name), 0.0) < since]
+
+
+def starting_pods(pods: list[dict[str, Any]], since: float) -> list[str]:
+    """Return the pods that have not become ready since then. After a boot, the API still shows their old status."""
+    starting = []
+    for pod in pods:
+        metadata, status = pod["metadata"], pod["status"]
+        is_static = "kubernetes.io/config.mirror" in metadata.get("annotations", {})
+        if is_static or status.get("phase") in ("Succeeded", "Failed"):
+            continue
+        starts = [each["state"].get("running", {}).get("startedAt") for each in status.get("containerStatuses", ())]
+        is_ready = any((each["type"], each["status"]) == ("Ready", "True") for each in status.get("conditions", ()))
+        if not is_ready or min(map(_moment, starts), default=0) < int(since):
+            starting.append(metadata["name"])
+    return starting
+
+
+def _moment(text: str | None) -> float:
+    return datetime.fromisoformat(text.replace("Z", "+00:00")).timestamp() if text else 0.0
 
 
 def missing_for_health(lab: Lab, since: float) -> list[str]:
@@ -60,12 +87,37 @@ def missing_for_health(lab: Lab, since: float) -> list[str]:
     return [f"lease of {name}" for name in stale_leases(leases, [node.name for node in lab.nodes], since)]
 
 
+def _missing_for_work(lab: Lab, since: float) -> list[str]:
+    try:
+        items = json.loads(kubectl(lab, "get", "pods,services", "-A", "-o", "json", timeout=30))["items"]
+    except LabError as error:
+        return [str(error).splitlines()[-1]]
+    if starting := starting_pods([each for each in items if each["kind"] == "Pod"], since):
+        return [f"pod {name}" for name in starting]
+    return [
+        f"DNS on {node.name}"
+        for each in items
+        if (each["kind"], each["metadata"]["name"]) == ("Service", "kube-dns")
+        for node in lab.nodes
+        if try_sh(lab, node, 'bash -ec "$1" bash "$2"', _RESOLVES, each["spec"]["clusterIP"]).returncode
+    ]
+
+
+def wait_working(lab: Lab, since: float, seconds: float = 600) -> None:
+    """Wait until every pod was started after `since` and is ready, and DNS answers on every node."""
+    _wait(lab, lambda: _missing_for_work(lab, since), seconds)
+
+
 def wait_healthy(lab: Lab, since: float, seconds: float = 600) -> None:
     """Wait until every apiserver is ready and every lease was renewed after `since`."""
+    _wait(lab, lambda: missing_for_health(lab, since), seconds)
+
+
+def _wait(lab: Lab, missing: Callable[[], list[str]], seconds: float) -> None:
     deadline = time.monotonic() + seconds
     lacks = ["nothing was asked yet"]
     while time.monotonic() < deadline:
-        lacks = missing_for_health(lab, since)
+        lacks = missing()
         if not lacks:
             return
         time.sleep(1)

@@ -14,7 +14,7 @@ from kr_lab.base import prepare_base
 from kr_lab.build import ensure_profile
 from kr_lab.encryption import check_provider
 from kr_lab.golden import all_indexes, copy_golden, golden_indexes, has_golden, make_golden
-from kr_lab.health import wait_healthy
+from kr_lab.health import wait_healthy, wait_working
 from kr_lab.host import (
     RUN,
     LabError,
@@ -100,6 +100,7 @@ def _switch_on(lab: Lab) -> None:
     wait_healthy(lab, since)
     if store := layout_of(lab.layout).store:
         store(lab)
+    wait_working(lab, since)
     (lab.home / "ready").touch()
 
 

@@ -80,6 +80,17 @@ def lease(space: str, name: str, renewed: str) -> dict[str, Any]:
     return {"metadata": {"namespace": space, "name": name}, "spec": {"renewTime": renewed}}
 
 
+def test_a_pod_whose_status_is_older_than_the_boot_is_still_starting() -> None:
+    def pod(name, started, ready="True"):
+        containers = [{"state": {"running": {"startedAt": f"1970-01-01T00:00:{started}Z"}}}]
+        status = {"conditions": [{"type": "Ready", "status": ready}], "containerStatuses": containers}
+        return {"metadata": {"name": name}, "status": status}
+
+    pods = [pod("old", 10), pod("new", 20), pod("unready", 30, "False")]
+    pods += [{"metadata": {"name": phase}, "status": {"phase": phase}} for phase in ("Pending", "Succeeded")]
+    assert health.starting_pods(pods, 20.5) == ["old", "unready", "Pending"]
+
+
 def test_health_is_that_every_lease_moved() -> None:
     items = [
         lease("kube-node-lease", "m1", "2026-01-01T00:00:10.000000Z"),
