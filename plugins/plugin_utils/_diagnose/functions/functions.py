@@ -21,7 +21,7 @@ FUNCTIONS = {
     "dns": "resolve a name",
     "logs": "serve logs",
     "volumes": "mount volumes",
-    "cleanup": "collect garbage",
+    "cleanup": "collect garbage and delete namespaces",
 }
 # The findings that only say that a function fails. Finding.about names the function, if it is not this one.
 _SYMPTOMS = {

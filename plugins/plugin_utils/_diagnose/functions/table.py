@@ -35,7 +35,10 @@ class Row:
 
 def table(cluster: Cluster, findings: Collection[Finding]) -> tuple[Row, ...]:
     """Return a row for each function. A function that fails on one node fails."""
-    known = proofs(cluster, findings)
+    # Applications run while nothing is cleaned up, so these findings are warnings. No canary tests namespaces: it would
+    # stay Terminating.
+    undeleted = (Proof("cleanup", "", "fails", each.summary) for each in findings if "cleanup" in broken_by(each))
+    known = (*proofs(cluster, findings), *undeleted)
     return tuple(_row(name, [each for each in known if each.function == name], cluster) for name in FUNCTIONS)
 
 
@@ -76,7 +79,7 @@ def _of_canaries(cluster: Cluster) -> Iterator[Proof]:
             else:
                 yield Proof(name, host, "works", why)
         if canary.garbage == "collected":
-            yield Proof("cleanup", host, "works", "an object without its owner was deleted")
+            yield Proof("cleanup", host, "works", "an object without its owner was deleted; no namespace was tried")
         elif canary.garbage or canary.untried:
             yield Proof("cleanup", host, "not_tested", canary.garbage or canary.untried)
 

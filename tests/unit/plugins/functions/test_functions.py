@@ -23,6 +23,7 @@ from ansible_collections.kuberevive.cluster.plugins.plugin_utils._inspect.functi
     Question,
     Services,
 )
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._inspect.pods.canary import PodCanary
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._repair.step_report import Part
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._repair.trial import on_trial
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._report.page.page import as_html, as_markdown, page_of
@@ -122,6 +123,16 @@ def test_whose_fault_a_failure_is(questions, state, ending):
     judgement = judged(cluster := asked(*questions))
     assert {row.function: row.state for row in table(cluster, judgement.findings)}["dns"] == state
     assert end(judgement, 0)[0] == ending
+
+
+@pytest.mark.parametrize(
+    ("code", "state"),
+    [("apiserver.aggregated_api_down", "fails"), ("controllers.cleanup_stuck", "fails"), ("host.swap_on", "works")],
+)
+def test_collected_garbage_does_not_hide_that_namespaces_cannot_be_deleted(code, state):
+    cluster = replace(asked(GOOD), pod_canaries={"w1": PodCanary(garbage="collected")})
+    findings = (*judged(cluster).findings, Finding(code, "m1", "warning", "it is so"))
+    assert {row.function: row.state for row in table(cluster, findings)}["cleanup"] == state
 
 
 def test_a_cluster_whose_pods_cannot_be_asked_is_not_proven():
