@@ -17,13 +17,25 @@ import pytest
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._repair import registry
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._repair.consents import CONSENTS
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._repair.undo.undo import Change, undo_of
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._run import preflight
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._run.rerun import own_variables
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._run.variables import VARIABLES, listed, wrong
 from kuberevive.arguments import read
-from kuberevive.commands import named
+from kuberevive.commands import UsageError, named
 
 ROOT = Path(__file__).resolve().parents[2]
 RUNBOOKS = sorted(path for path in (ROOT / "docs" / "runbooks").glob("*.md") if path.name != "index.md")
 PARTS = ["What you see", "What it is", "What to run", "What happens", "How to undo it"]
 _CODE = re.compile(r"`((?:host|network|runtime|pki|kubelet|etcd|apiserver|rbac|controllers|node|addon)\.[a-z0-9_]+)`")
+_GROUPS = {"masters": ["m1", "m2", "m3"], "workers": ["w1"]}
+_PLACEHOLDERS = {
+    "ADDRESS": "192.0.2.11",
+    "HOST": "m1",
+    "OBJECT": "node/w1",
+    "PATH": "/srv/etcd.db",
+    "RUN": "20260102T030405Z-1f2e3d4c",
+    "TIME": "20260102T030405Z",
+}
 
 registry.load()
 
@@ -59,18 +71,65 @@ def test_a_runbook_names_what_exists(path: Path) -> None:
 
 def _commands_of(text: str) -> list[list[str]]:
     """The arguments of each line that calls the command."""
-    lines = re.findall(r"^kuberevive (\w.*)$", text.replace("\\\n", ""), re.MULTILINE)
+    lines = re.findall(r"^ *kuberevive (\w.*)$", text.replace("\\\n", ""), re.MULTILINE)
     return [shlex.split(line, comments=True) for line in lines]
 
 
-def test_the_command_accepts_every_line_of_the_manual(monkeypatch: pytest.MonkeyPatch, tmp_path: Path) -> None:
+def _examples_of(text: str) -> list[list[str]]:
+    """Return the arguments of each call in a code block or a sentence, with values for its placeholders.
+
+    A sentence that only names a subcommand gets an inventory.
+    """
+    quoted = [shlex.split(call) for call in re.findall(r"`kuberevive\s+(\w[^`]*)`", text)]
+    calls = [*_commands_of(text), *(words if words[1:] else [*words, "-i", "hosts.ini"] for words in quoted)]
+    placeholder = re.compile(rf"\b(?:{'|'.join(_PLACEHOLDERS)})\b")
+    return [[placeholder.sub(lambda found: _PLACEHOLDERS[found[0]], word) for word in words] for words in calls]
+
+
+def _objections(words: list[str]) -> list[str]:
+    """Return what the parser and the checks of consents and variables have against a call. No host is contacted."""
+    try:
+        request = read(named(words[0]), words[1:])
+    except UsageError as error:
+        return [str(error)]
+    variables = dict(pair for each in request.options.get("extra_vars", []) for pair in own_variables(each).items())
+    return [
+        *preflight._consents(request.own.allow or listed(variables.get("kuberevive_allow")), _GROUPS),
+        *(f"{name} is unknown" for name in variables if name not in VARIABLES),
+        *(problem for name, value in variables.items() if (problem := wrong(name, value))),
+    ]
+
+
+@pytest.fixture
+def beside_an_inventory(monkeypatch: pytest.MonkeyPatch, tmp_path: Path) -> None:
     monkeypatch.chdir(tmp_path)
     (tmp_path / "hosts.ini").touch()
+
+
+@pytest.mark.usefixtures("beside_an_inventory")
+def test_the_command_accepts_every_line_of_the_manual() -> None:
     pages = (ROOT / "README.md", *(ROOT / "docs").rglob("*.md"))
-    calls = {tuple(words) for path in pages for words in _commands_of(path.read_text(encoding="utf-8"))}
-    given = {name for command, *words in calls for name in read(named(command), words).own.allow}
-    assert "etcd.quorum_restore=m1" in given
-    assert {name.partition("=")[0] for name in given} - {name.partition("=")[0] for name in CONSENTS} == set()
+    calls = {shlex.join(words): words for path in pages for words in _examples_of(path.read_text(encoding="utf-8"))}
+    assert any("etcd.quorum_restore=m1" in call for call in calls)
+    assert {call: found for call, words in calls.items() if (found := _objections(words))} == {}
+
+
+@pytest.mark.usefixtures("beside_an_inventory")
+@pytest.mark.parametrize(
+    "text",
+    [
+        "Then run `kuberevive revive`.",
+        "Then run `kuberevive rollback\n-i hosts.ini`.",
+        "   kuberevive recover -i hosts.ini --no-such-option",
+        "kuberevive recover -i hosts.ini --allow etcd.quorum_restore",
+        "kuberevive recover -i hosts.ini -e kuberevive_allow=everything",
+        "kuberevive recover -i hosts.ini -e kuberevive_renew=90",
+        "kuberevive recover -i hosts.ini -e kuberevive_renew_within=soon",
+    ],
+)
+def test_a_wrong_example_is_noticed(text: str) -> None:
+    (words,) = _examples_of(text)
+    assert _objections(words)
 
 
 def test_every_page_is_in_the_readme_and_in_the_navigation() -> None:
