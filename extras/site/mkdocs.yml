@@ -31,6 +31,8 @@ nav:
       - scheduled.md
       - compatibility.md
       - safety.md
+      - consents.md
+      - secrets.md
       - undo.md
       - backup.md
       - limits.md
@@ -44,7 +46,6 @@ nav:
   - Development:
       - architecture.md
       - adding-a-fault.md
-      - glossary.md
       - lab.md
       - testing.md
       - benchmarks.md

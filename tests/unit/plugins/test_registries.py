@@ -152,7 +152,7 @@ def _looked_up(path: Path) -> set[str]:
 
 
 def test_consents_are_explained() -> None:
-    page = (ROOT / "docs" / "safety.md").read_text(encoding="utf-8")
+    page = (ROOT / "docs" / "consents.md").read_text(encoding="utf-8")
     assert [name for name in CONSENTS if f"`{name}`" not in page] == []
 
 
