@@ -107,7 +107,7 @@ FORMER_ALERTS = {
     "KubereviveTargetMissing": "KubereviveNotWatched",
 }
 _ALLOW = registry.Option(
-    "kuberevive_allow", "list", "Names of the consents that you give. The manual lists them in docs/safety.md."
+    "kuberevive_allow", "list", "Names of the consents that you give. The manual lists them in docs/consents.md."
 )
 
 
@@ -179,7 +179,7 @@ def _example(kind: StepKind) -> str:
     """Render the options of the example task, with the consent that the repair's first finding needs."""
     lines = ["within: 60d"] if "within" in kind.options else []
     if kind.cases and (consent := kind.cases[0].consent):
-        lines.append(f"allow: [{consent}] # read in docs/safety.md what this consent allows")
+        lines.append(f"allow: [{consent}] # read in docs/consents.md what this consent allows")
     return "".join(f"\n    {line}" for line in lines)
 
 

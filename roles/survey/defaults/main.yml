@@ -1,6 +1,6 @@
 ---
 # kuberevive_* variables are shared by all roles; hence the noqa.
-# Names of the consents that you give; see docs/safety.md.
+# Names of the consents that you give; see docs/consents.md.
 kuberevive_allow: [] # noqa: var-naming[no-role-prefix]
 # Directory on the controller for report.json and certificates.json; empty: no files.
 kuberevive_report_dir: "{{ lookup('ansible.builtin.env', 'PWD') }}" # noqa: var-naming[no-role-prefix]
