@@ -58,15 +58,21 @@ def look(
     An unreachable node is a fact, not an error. Facts up to max_age seconds old are reused (the size is then 0), except
     for layers that a step may have changed.
     """
-    first = in_parallel(hosts, partial(_inspect, action, task_vars, sections, max_age))
+    first = _all_at_once(hosts, partial(_inspect, action, task_vars, sections, max_age))
     masters = _masters(task_vars)
     relying = [name for name in masters[1:] if "rbac" in sections and (name in hosts or masters[0] in hosts)]
     if others := [name for name in relying if _has_relied_in_vain(masters[0], name)]:
-        in_parallel(others, partial(_inspect, action, task_vars, sections, 0))
+        _all_at_once(others, partial(_inspect, action, task_vars, sections, 0))
     return first
 
 
-def in_parallel(hosts: Sequence[str], inspect: Callable[[str], T]) -> T:
+def in_parallel(hosts: Sequence[str], do: Callable[[str], object], at_once: int = 10) -> None:
+    """Call `do` for each host, in parallel batches. It runs in other processes, so it must store its results."""
+    for first in range(0, len(hosts), at_once):
+        _all_at_once(hosts[first : first + at_once], do)
+
+
+def _all_at_once(hosts: Sequence[str], inspect: Callable[[str], T]) -> T:
     """Call `inspect` for all hosts at once, and return the first host's result; the rest are in the run store.
 
     Uses processes, not threads, because a connection's time limit is a signal.

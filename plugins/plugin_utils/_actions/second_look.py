@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from collections.abc import Callable, Collection, Mapping, Sequence
+from collections.abc import Callable, Collection, Mapping
 from dataclasses import replace
 from datetime import datetime, timezone
 from functools import partial
@@ -27,7 +27,6 @@ from .look import in_parallel, overrides_of, run_probe
 __all__ = ["follow_connections", "history_of", "second_look"]
 
 _MOST = 50  # nodes per judgement; the rest get their turn once these are repaired
-_AT_ONCE = 10
 _TRIES = 2  # peers that are read for one component
 
 _Ask = Callable[[str, str], "Section | str"]  # host and section -> its answer, or why there is none
@@ -57,7 +56,7 @@ def follow_connections(action: Any, task_vars: Mapping[str, Any], cluster: Clust
     due = [host for host in asked if not is_known(host)]
     if due:
         adopt_factor(action, task_vars)
-        _for_each(due, follow)
+        in_parallel(due, follow)
     return bool(due)
 
 
@@ -74,7 +73,7 @@ def _read_addons(action: Any, task_vars: Mapping[str, Any], cluster: Cluster, fi
     due = [host for host in list(asked)[:_MOST] if not is_known(cluster, host)]
     if due:
         adopt_factor(action, task_vars)
-        _for_each(due, read)
+        in_parallel(due, read)
     return bool(due)
 
 
@@ -87,20 +86,14 @@ def _read_histories(action: Any, task_vars: Mapping[str, Any], cluster: Cluster,
         return False
     adopt_factor(action, task_vars)
     ask = partial(_ask, action, task_vars, cluster)
-    _for_each(due, partial(_read, store, ask))
-    _for_each(due, partial(_complete, store, ask, cluster, frozenset(problems)))
+    in_parallel(due, partial(_read, store, ask))
+    in_parallel(due, partial(_complete, store, ask, cluster, frozenset(problems)))
     return True
 
 
 def history_of(action: Any, task_vars: Mapping[str, Any], cluster: Cluster, host: str) -> History:
     """Read any host's own configuration history, without what other nodes know."""
     return _read(RunStore.of_this_run(), partial(_ask, action, task_vars, cluster), host)
-
-
-def _for_each(hosts: Sequence[str], do: Callable[[str], object]) -> None:
-    """Call the function for each host, in parallel batches."""
-    for first in range(0, len(hosts), _AT_ONCE):
-        in_parallel(hosts[first : first + _AT_ONCE], do)
 
 
 def _is_outdated(store: RunStore, host: str, history: History | None) -> bool:

@@ -54,8 +54,7 @@ def run_site_checks(action: Any, task_vars: Mapping[str, Any], cluster: Cluster)
     def inspect(host: str) -> None:
         store.put_note(f"site-results-{host}", _ask(action, task_vars, host, due[host]))
 
-    for first in range(0, len(hosts), _AT_ONCE):
-        in_parallel(hosts[first : first + _AT_ONCE], inspect)
+    in_parallel(hosts, inspect, _AT_ONCE)
     return {host: store.note(f"site-results-{host}") for host in hosts}
 
 

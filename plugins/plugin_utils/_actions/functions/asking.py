@@ -29,7 +29,6 @@ __all__ = ["ask_if_due", "ask_pods"]
 
 _READS = "api.sh list.sh pod_reads.sh"
 _SAMPLE = 20  # nodes that ask, besides those with a finding or a canary
-_AT_ONCE = 10
 _LIMIT = 60  # seconds
 # The answers to a request for a log that say something about the node, and not about the pod or our own request.
 _OF_THE_NODE = re.compile(r"200|5..|40[13](?!.*resource pods/log)|000 curl: \(28\) Operation")
@@ -102,8 +101,7 @@ class _Round:
             self.store.put_note(f"asked-{job}", self._logs(places) if job == _LOGS else self._ask(job, due[job]))
 
         jobs = [_LOGS, *(host for host in due if due[host])]
-        for first in range(0, len(jobs), _AT_ONCE):
-            in_parallel(jobs[first : first + _AT_ONCE], do)
+        in_parallel(jobs, do)
         asked: dict[str, Asked] = {h: self.store.note(f"asked-{h}") if h in jobs else Asked() for h in places}
         if any(question.has_failed for each in asked.values() for question in each.questions):
             later = self._list(with_policies=True)
