@@ -94,7 +94,7 @@ class ActionModule(StepBase):
         canary = answer.values.get("canary", "")
         if not answer.done:
             waits = " / ".join(answer.rest[-3:]) or f"the answer of the node was incomplete (rc {answer.rc})"
-        self.store.put_proof(self.host, canary)
+        self.store.put_proof(self.host, answer.values.get("canary_state", ""), canary)
         msg = f"still waiting for {waits} after {took} s" if waits else f"healthy after {took} s"
         no_progress = answer.values.get("no_progress", "")
         if no_progress:

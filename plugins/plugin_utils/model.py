@@ -137,8 +137,10 @@ class Cluster:
     allow: frozenset[str] = frozenset()
     # kuberevive_* variables that checks read.
     settings: dict[str, Any] = field(default_factory=dict)
-    # Host -> ok, or why a test write through its apiserver failed.
+    # Host -> the state of the test writes through its API server: ok | failed | unproven (denied, or not tried).
     canaries: dict[str, str] = field(default_factory=dict)
+    # Host -> that result in words.
+    canary_messages: dict[str, str] = field(default_factory=dict)
     # Which key decrypts which record; None if nothing is encrypted or encryption was not inspected.
     encryption: EncryptionProof | None = None
     # Hosts whose certificates the operator wants renewed however long they last.

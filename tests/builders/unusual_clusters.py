@@ -76,7 +76,13 @@ def policies(plain: Answers) -> Case:
     """Somebody's policy refuses what the run tries at its end: that proves nothing, and is no fault."""
     cluster = cluster_of(plain)
     masters = [m.name for m in cluster.masters]
-    healthy = replace(cluster, canaries=dict.fromkeys(masters, _REFUSED))
-    broken = replace(cluster, canaries={**healthy.canaries, "m2": "HTTP 500: etcdserver: request timed out"})
+    healthy = replace(
+        cluster, canaries=dict.fromkeys(masters, "unproven"), canary_messages=dict.fromkeys(masters, _REFUSED)
+    )
+    broken = replace(
+        cluster,
+        canaries={**healthy.canaries, "m2": "failed"},
+        canary_messages={**healthy.canary_messages, "m2": "HTTP 500: etcdserver: request timed out"},
+    )
     why = "what leases and nodes show is judged elsewhere"
     return Case(healthy, broken, ("apiserver.canary_failed@m2",), (), {"apiserver.canary_failed": why})

@@ -194,8 +194,8 @@ kr_taken_up() {
   case $KR_CODE$KR_BODY in 200*'"observedGeneration":'*) return 0 ;; *) return 1 ;; esac
 }
 
-# kr_prove NAME: the first thing that fails, else what a policy refused, else ok; a ConfigMap or, if a policy refuses
-# that, a Lease; if secrets are encrypted one of them, and all that is encrypted.
+# kr_prove NAME: test a ConfigMap or, if a policy refuses that, a Lease; a Secret, if those are encrypted; and read all
+# that is encrypted. Report the first failure, else what a policy refused, else ok.
 kr_prove() {
   kr_peers=$KR_ARG_PEERS
   KR_ARG_PEERS=
@@ -217,9 +217,14 @@ kr_prove() {
     fi
   done
   [ -n "$KR_NO" ] || [ -z "$KR_ARG_WORKS" ] || kr_weigh "" "$(kr_works "$1")"
-  [ -n "$KR_NO" ] || KR_NO=$KR_BARRED
-  echo "${KR_NO:-ok}"
+  if [ -n "$KR_NO" ]; then kr_report_canary failed "$KR_NO"
+  elif [ -n "$KR_BARRED" ]; then kr_report_canary unproven "$KR_BARRED"
+  else kr_report_canary ok ok; fi
 }
+
+# kr_report_canary STATE MESSAGE: send the state, by which the controller decides, and the words for the operator.
+kr_report_canary() { kr_value canary_state "$1"; kr_value canary "$2"; }
+
 # kr_unasked: through which masters a Secret was not read.
 # shellcheck disable=SC2086 # a list of names
 kr_unasked() {
@@ -274,6 +279,7 @@ kr_value took "$kr_took"
 [ -z "$KR_WAITS" ] || kr_value waits "$KR_WAITS"
 if [ -n "$KR_WAITS" ] && [ -z "$KR_NO_PROGRESS" ] && [ -n "${KR_ARG_MORE:-}" ]; then :
 elif [ -n "$KR_ARG_CANARY" ] && [ -n "$KR_ARG_ADDRESS" ]; then
-  if [ -z "$KR_CONF" ]; then kr_value canary "could not be tried: no request with an admin kubeconfig succeeded"
-  else kr_value canary "$(kr_prove "$KR_ARG_CANARY")"; fi
+  if [ -z "$KR_CONF" ]; then
+    kr_report_canary unproven "could not be tried: no request with an admin kubeconfig succeeded"
+  else kr_prove "$KR_ARG_CANARY"; fi
 fi

@@ -102,6 +102,7 @@ def cluster_of(
         allow=allow,
         settings=settings,
         canaries=store.proofs(),
+        canary_messages=store.proof_messages(),
         pod_canaries=store.pods(),
         asked=asked,
         services=services,

@@ -165,13 +165,18 @@ class RunStore:
         taken, until = (path.read_text(encoding="utf-8") if path.exists() else "0 0").split()
         return float(taken), float(until)
 
-    def put_proof(self, host: str, canary: str) -> None:
-        """Record the result of a canary write through a master's API server: "ok", the error, or "" if not tried."""
-        self._write(self.directory / "proofs" / quote(host, safe=""), json.dumps({"host": host, "canary": canary}))
+    def put_proof(self, host: str, state: str, message: str) -> None:
+        """Record the result of a canary write through a master's API server. The state is "" if none was due."""
+        entry = {"host": host, "state": state, "message": message}
+        self._write(self.directory / "proofs" / quote(host, safe=""), json.dumps(entry))
 
     def proofs(self) -> dict[str, str]:
-        """Map each host that tried a canary write to its newest result."""
-        return {entry["host"]: entry["canary"] for entry in self._all("proofs") if entry["canary"]}
+        """Map each host that tried a canary write to its newest state: see Cluster.canaries."""
+        return {entry["host"]: entry["state"] for entry in self._all("proofs") if entry["state"]}
+
+    def proof_messages(self) -> dict[str, str]:
+        """Map each host that tried a canary write to its newest result in words."""
+        return {entry["host"]: entry["message"] for entry in self._all("proofs") if entry["state"]}
 
     def put_pod(self, host: str, canary: PodCanary) -> None:
         """Record how far the newest canary pod got on this node."""

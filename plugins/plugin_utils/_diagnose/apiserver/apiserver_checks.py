@@ -15,7 +15,6 @@ from ..nodes.gone_hosts import gone_servers
 from ..pods.pod_needs import kubelet_says
 from .health_probes import misdirected
 
-_UNPROVEN = ("refused by policy: ", "could not be tried: ")  # as settle.sh reports it
 # TLS errors with which every client rejects the certificate, whichever CA it trusts.
 _OUTSIDE_VALIDITY = re.compile(r"expired|not yet valid|expiration")
 
@@ -248,17 +247,17 @@ def canary_failed(node: Node, cluster: Cluster) -> Verdict:
 
     Repair: reported only.
     """
-    canary = cluster.canaries.get(node.name, "")
-    if not canary:
+    state, message = cluster.canaries.get(node.name), cluster.canary_messages.get(node.name, "")
+    if not state:
         return NotApplicable("no test write was made")
-    if canary == "ok" or not facts_of(node, ApiserverFacts).listening:
+    if state == "ok" or not facts_of(node, ApiserverFacts).listening:
         return Ok()
-    if canary.startswith(_UNPROVEN):
-        return CouldNotTell(f"no test write succeeded: {canary}")  # what leases and nodes show is judged elsewhere
+    if state == "unproven":
+        return CouldNotTell(f"no test write succeeded: {message}")  # what leases and nodes show is judged elsewhere
     return Found(
         "critical",
         "kube-apiserver answers, but the canary through it failed",
-        (f"{facts_of(node, ApiserverFacts).endpoint}: {canary}",),
+        (f"{facts_of(node, ApiserverFacts).endpoint}: {message}",),
     )
 
 

@@ -82,7 +82,7 @@ def test_what_it_waits_for_is_said_with_the_time_left(
     store = RunStore(tmp_path)
     store.put_node(Node("m1", ("masters",)))
     waits = "@value took 20\n@value waits these nodes to be Ready: w1\n@done"
-    answers = iter([waits, waits, "@value took 5\n@value canary ok\n@done"])
+    answers = iter([waits, waits, "@value took 5\n@value canary_state ok\n@value canary ok\n@done"])
     asked: list[tuple[int, str]] = []
 
     def pipe(self: ActionModule, script: str, args: dict[str, Any], limit: int) -> Answer:
@@ -96,6 +96,7 @@ def test_what_it_waits_for_is_said_with_the_time_left(
     action = ActionModule(task, SimpleNamespace(), SimpleNamespace(), None, None, None)
     result = action.run(task_vars={"inventory_hostname": "m1", "groups": {"masters": ["m1"]}})
     assert (result["settled"], result["took"], result["canary"]) == (True, 45, "ok")
+    assert store.proofs() == store.proof_messages() == {"m1": "ok"}
     assert asked == [(20, "yes"), (20, "yes"), (10, "")]
     assert capsys.readouterr().out.splitlines() == [
         "wait         m1: waiting up to 52 s until the cluster is healthy",

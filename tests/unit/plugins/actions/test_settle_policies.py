@@ -24,7 +24,7 @@ POLICIES = {
 def test_where_a_policy_refuses_a_configmap_a_lease_proves_the_write(shell: list[str], policy: str, api: Api) -> None:
     api.state.refuses = {"POST ConfigMap": POLICIES[policy]}
     answer = api.settle(shell)
-    assert (answer.values["canary"], answer.rest) == ("ok", [])
+    assert (answer.values["canary_state"], answer.values["canary"], answer.rest) == ("ok", "ok", [])
     assert (api.state.maps, api.state.leases) == ({}, {})
 
 
@@ -50,8 +50,9 @@ def test_the_deployment_has_an_image_of_this_cluster_and_a_policy_may_refuse_it(
 
 def test_what_a_policy_keeps_from_being_deleted_is_named(api: Api) -> None:
     api.state.refuses = {"DELETE": POLICIES["webhook"]}
-    output = api.settle(["dash"]).values["canary"]
-    assert output.startswith(
+    values = api.settle(["dash"]).values
+    assert values["canary_state"] == "unproven"
+    assert values["canary"].startswith(
         "refused by policy: delete of configmaps kuberevive-canary-m1, which still exists: HTTP 403 "
     )
 
@@ -65,4 +66,6 @@ def test_what_a_policy_keeps_from_being_deleted_is_named(api: Api) -> None:
 )
 def test_what_is_no_policy_is_a_failure(api: Api, code: int, message: str) -> None:
     api.state.refuses = {"POST ConfigMap": (code, message)}
-    assert api.settle(["dash"]).values["canary"].startswith(f"write of configmaps: HTTP {code} ")
+    values = api.settle(["dash"]).values
+    assert values["canary_state"] == "failed"
+    assert values["canary"].startswith(f"write of configmaps: HTTP {code} ")

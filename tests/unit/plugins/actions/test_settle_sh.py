@@ -324,6 +324,7 @@ def test_a_server_whose_certificate_does_not_verify_is_never_believed(api: Api) 
     assert "its kube-apiserver to be ready" in answer.values["waits"]
     assert "curl: (60)" in answer.values["waits"]
     assert answer.values["canary"].startswith("could not be tried")
+    assert answer.values["canary_state"] == "unproven"
     assert api.state.changes == []
 
 

@@ -148,7 +148,7 @@ def test_restarting_the_apiserver_is_seen_as_serving_the_file() -> None:
     ],
 )
 def test_a_test_write_that_was_refused_by_a_policy_or_not_made_is_no_failed_one(output: str) -> None:
-    given = replace(cluster(), canaries={"m1": "ok", "m2": output})
+    given = replace(cluster(), canaries={"m1": "ok", "m2": "unproven"}, canary_messages={"m2": output})
     assert found(given) == {}
     (reported,) = unknown(given)
     assert (reported.code, reported.host, reported.vital) == ("apiserver.canary_failed", "m2", "")
@@ -156,7 +156,11 @@ def test_a_test_write_that_was_refused_by_a_policy_or_not_made_is_no_failed_one(
 
 
 def test_a_failed_test_write_is_found_on_its_master() -> None:
-    given = replace(cluster(), canaries={"m1": "ok", "m2": "write: HTTP 500 etcdserver: request timed out"})
+    given = replace(
+        cluster(),
+        canaries={"m1": "ok", "m2": "failed"},
+        canary_messages={"m2": "write: HTTP 500 etcdserver: request timed out"},
+    )
     findings = found(given)
     assert list(findings) == ["apiserver.canary_failed@m2"]
     assert "HTTP 500" in findings["apiserver.canary_failed@m2"].evidence[0]
