@@ -16,7 +16,7 @@ from .components import COMPONENTS, RUNTIME, FailedComponent, broken, failed_com
 from .config_lines import Place, places_in, syntax_error
 from .failure_conditions import EXAMINATIONS, Case, Result
 from .failure_places import named_places
-from .failure_rules import Rule, cleaned, match, search
+from .failure_rules import Match, Rule, cleaned, match, search, table
 from .last_words import LastWords, last_words
 
 __all__ = ["COMPONENTS", "RUNTIME", "Failure", "Place", "Rule", "broken", "failure_of"]
@@ -138,7 +138,7 @@ def _explained(
     files: tuple[ConfigFile, ...],
 ) -> Failure:
     """Return the failure, completed with the matching rule, the lines at fault and the cause."""
-    found = match(said.line) or match(said.ended)
+    found = match(said.line) or (Match(table()[said.end_rule], {}) if said.end_rule else None)
     failure = replace(failure, recurs=_recurs(node, seen, said, failure.message))
     if said.is_of_kubelet and "PodSandboxError" in said.line and not search(failure.message, "sandbox_setting"):
         return replace(failure, cause=failure.message, lacks_sandbox=True)

@@ -43,8 +43,8 @@ class Rule:
     """One row of the table. failure_rules.yml explains the fields."""
 
     name: str
-    pattern: str
-    sample: str
+    pattern: str = ""
+    sample: str = ""
     check: str = ""
     cause: str = ""
     advice: str = ""
@@ -64,14 +64,14 @@ def table() -> dict[str, Rule]:
     """Load all rows, by name. A list of patterns becomes one pattern."""
     rows = load_yaml(Path(__file__).with_suffix(".yml").read_text(encoding="utf-8"))
     for row in rows:
-        if isinstance(row["pattern"], list):
+        if isinstance(row.get("pattern"), list):
             row["pattern"] = "|".join(row["pattern"])
     return {row["name"]: Rule(**row) for row in rows}
 
 
 def rules() -> tuple[Rule, ...]:
-    """Return the rows that give a cause, in the order in which they are tried."""
-    return tuple(rule for rule in table().values() if rule.cause)
+    """Return the rows that give a cause for a log line, in the order in which they are tried."""
+    return tuple(rule for rule in table().values() if rule.cause and rule.pattern)
 
 
 def search(line: str, *names: str) -> re.Match[str] | None:

@@ -4,6 +4,7 @@
 #
 # pattern  a regular expression, or a list of alternatives.
 #          Its group "subject" is the flag, setting or value to look for in the configuration.
+#          A rule without a pattern only applies to the way that a run ended: see last_words.py.
 # check    what is examined on the node before the rule is believed: see failure_conditions.py.
 # about    a regular expression for KEY=VALUE: only such lines of the configuration can be meant.
 # cause    the headline. {place} is the key with its line, {message} the cleaned message; other names are groups.
@@ -100,12 +101,10 @@
   sample: >-
     kubelet.service: Service has more than one ExecStart= setting, which is only allowed for Type=oneshot services. Refusing.
 - name: unit_command_failed
-  pattern: '^a command of its unit failed'
   check: setting
   about: '^ExecStartP(?:re|ost)=.'
   cause: "{place} fails: {message}"
   advice: correct that command, or put a dash before it, then run systemctl daemon-reload
-  sample: a command of its unit failed, exit code 1
 
 # Codes of their own depend on these.
 - name: bootstrap_missing
@@ -410,19 +409,17 @@
 
 # It was killed.
 - name: out_of_memory
-  pattern: '^killed for lack of memory|^killed by the signal KILL|container init was OOM-killed'
+  pattern: '^killed for lack of memory|container init was OOM-killed'
   check: memory
   about: '^resources\.limits\.memory=|^Memory(?:Max|Limit)=\d'
   cause: "{place} gives it only {value} of memory"
   advice: raise or remove the limit; without one, free memory on the node
   sample: killed for lack of memory
 - name: probe_fails
-  pattern: '^stopped by the kubelet'
   check: probe
   about: '^(?:liveness|startup)Probe\..*(?:path|port|scheme|host|command|Threshold|Seconds)='
   cause: the kubelet stops it again and again, as it does if a liveness or startup probe fails
   advice: correct the probe's port, path and scheme, or give it more time
-  sample: stopped by the kubelet, exit code 0
 
 # Rows without a cause. Any component:
 - name: fatal # as Go, klog, zap, logrus, containerd, Docker and systemd log a fatal error

@@ -33,6 +33,8 @@ class LastWords:
     is_of_kubelet: bool = False
     # something still tries to start the component, and none of its files has changed since
     is_current: bool = True
+    # the name of the rule that the end of the run implies, whatever the log says
+    end_rule: str = ""
 
 
 def last_words(node: Node, component: str, seen: FailedComponent, files: Sequence[ConfigFile]) -> LastWords:
@@ -55,7 +57,8 @@ def last_words(node: Node, component: str, seen: FailedComponent, files: Sequenc
     line = _reason(run.words, has_crashed=is_crash and not run.signal)
     is_refused = bool(line) and not seen.is_pod and (run.code is None or bool(run.reason))
     verb = "is not started" if is_refused else "exits" if line else "ends"
-    return LastWords(line, _describe_end(run, seen), verb, run, is_current=is_current and run.reason != "stopped")
+    ended, rule = _end_of(run, seen)
+    return LastWords(line, ended, verb, run, is_current=is_current and run.reason != "stopped", end_rule=rule)
 
 
 def _last_run(seen: FailedComponent) -> Run | None:
@@ -139,19 +142,19 @@ def _is_outdated(run: Run, seen: FailedComponent, files: Sequence[ConfigFile]) -
     )
 
 
-def _describe_end(run: Run, seen: FailedComponent) -> str:
-    """Describe how the run ended, or return "" if that is unknown."""
+def _end_of(run: Run, seen: FailedComponent) -> tuple[str, str]:
+    """Return how the run ended in words, and the name of the rule for such an end. Each is "" if unknown."""
     if run.reason in ("OOMKilled", "oom-kill"):
-        return "killed for lack of memory"
+        return "killed for lack of memory", "out_of_memory"
     if run.reason in ("timeout", "watchdog"):
-        return f"killed by systemd ({run.reason})"
+        return f"killed by systemd ({run.reason})", ""
     if run.signal:
-        return f"killed by the signal {run.signal}"
+        return f"killed by the signal {run.signal}", "out_of_memory" if run.signal == "KILL" else ""
     if run.code is None or run.reason == _OF_A_REBOOT:
-        return ""
+        return "", ""
     if run.reason == "control":
-        return f"a command of its unit failed, exit code {run.code}"
+        return f"a command of its unit failed, exit code {run.code}", "unit_command_failed"
     # A single stop may have come from a person or a repair.
     if seen.is_pod and sum(each.code in _AFTER_A_REQUEST for each in seen.ending.runs) > 1:
-        return f"stopped by the kubelet, exit code {run.code}"
-    return f"exit code {run.code}" + (f" ({run.reason})" if run.reason.isupper() else "")
+        return f"stopped by the kubelet, exit code {run.code}", "probe_fails"
+    return f"exit code {run.code}" + (f" ({run.reason})" if run.reason.isupper() else ""), ""

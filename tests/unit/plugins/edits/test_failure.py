@@ -7,6 +7,7 @@ from dataclasses import replace
 import pytest
 from builders.captured import captured, changed
 
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._diagnose.edits.failure import failure_of
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._diagnose.edits.failure_conditions import EXAMINATIONS
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._diagnose.edits.failure_rules import (
     Rule,
@@ -30,10 +31,30 @@ def test_a_sample_is_matched_by_its_own_rule(rule: Rule) -> None:
     assert rule.check in EXAMINATIONS
 
 
-@pytest.mark.parametrize("name", table())
+@pytest.mark.parametrize("name", [name for name, row in table().items() if row.pattern])
 def test_each_row_finds_its_sample_and_not_every_line(name: str) -> None:
     assert search(table()[name].sample.replace("\\", ""), name)
     assert not search("Started kubelet", name)
+
+
+@pytest.mark.parametrize(
+    ("run", "rule"),
+    [
+        (Run(code=137, reason="OOMKilled"), "out_of_memory"),
+        (Run(signal="KILL"), "out_of_memory"),
+        (Run(signal="KILL", reason="timeout"), None),
+        (Run(signal="SEGV"), None),
+        (Run(code=1, reason="control"), "unit_command_failed"),
+        (Run(code=0), "probe_fails"),
+        (Run(code=203, reason="EXEC"), None),
+    ],
+)
+def test_the_end_of_a_silent_run_chooses_the_rule(run: Run, rule: str | None) -> None:
+    cluster = captured("current", "healthy")
+    now = cluster.node("m1").apiserver.now
+    ending = Ending((replace(run, began=now - 1, ended=now),) * 2)
+    down = changed(cluster, "m1", "apiserver", listening=False, started=0, ending=ending)
+    assert failure_of(down, down.node("m1"), "kube-apiserver").rule is (table()[rule] if rule else None)
 
 
 def _first(message: str, file_changed: int = -100) -> Finding:
