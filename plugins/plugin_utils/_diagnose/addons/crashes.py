@@ -22,6 +22,9 @@ _OF_A_SERVER = ("server_unreachable", "server_untrusted", "server_hangs_up", "wa
 _QUOTED = re.compile(r"""(?<!\w)["']([^"'\s]{2,})["']|(\d+\.\d+\.\d+\.\d+(?:/\d+)?)""")
 _POD_NETWORK = re.compile(r'("Network": *"|clusterCIDR: *"?)([^"]+)')
 _KEY = re.compile(r'\s*"?([\w.-]*)')
+# The keys of a kubeconfig that logs in as the pod's service account -> the file that the kubelet mounts for it.
+_ACCOUNT = "/var/run/secrets/kubernetes.io/serviceaccount"
+_OF_ACCOUNT = {"tokenFile": f"{_ACCOUNT}/token", "certificate-authority": f"{_ACCOUNT}/ca.crt"}
 # Lines of its own that a Corefile may lose if it can only be replaced as a whole.
 _FEW = 3
 
@@ -144,6 +147,8 @@ def _as_usual(file: Mounted, at: int, crash: Crash, domain: str, network: str) -
     line = file.text.split("\n")[at]
     if file.key == "Corefile":
         return _usual_corefile(file.text, at, crash, corefile.usual(domain))
+    if (path := _OF_ACCOUNT.get(_key(line))) and path not in line and _ACCOUNT in file.text:
+        return corefile.replaced(file.text, at, at + 1, f"{line.partition(':')[0]}: {path}")
     if network and (found := _POD_NETWORK.search(line)) and found[2] in crash.said:
         own = network.partition(",")[0] if "Network" in found[1] else network
         return corefile.replaced(file.text, at, at + 1, line.replace(found[0], found[1] + own))

@@ -219,6 +219,14 @@ def test_a_value_in_the_error_leads_to_its_line(name, text, said, diff):
     assert World(text, name, "conf").crashes(said).diff() == diff
 
 
+@pytest.mark.parametrize("is_in_cluster", [True, False])
+def test_a_wrong_path_returns_to_the_service_account_only_if_the_kubeconfig_uses_it(is_in_cluster):
+    account = "/var/run/secrets/kubernetes.io/serviceaccount"
+    text = f"certificate-authority: {account if is_in_cluster else '/own'}/ca.crt\ntokenFile: /var/runn/token\n"
+    world = World(text, "kube-proxy", "conf").crashes("open /var/runn/token: no such file or directory")
+    assert world.diff()[1:] == [f"+ line 2: tokenFile: {account}/token"] * is_in_cluster
+
+
 def test_only_the_named_line_returns_to_what_was_applied():
     world = World("a: 2\nc: 1\nb: fast\n", "ceph-csi-node", "conf").crashes('unknown speed "fast"')
     applied = {"data": {"conf": "a: 1\nc: 1\nb: slow\n"}}
