@@ -78,16 +78,16 @@ def _rows_of_findings() -> dict[str, list[tuple[str, ...]]]:
         means, _, repair = " ".join((doc or "").split()).partition(" Repair: ")
         prefix = code.partition(".")[0]
         rows.setdefault(prefix if prefix in LAYERS else layer, []).append(
-            (f"`{code}`", letters, means.removesuffix("."), repair.removesuffix("."), _undo_of_finding(code))
+            (f"`{code}`", letters, means.removesuffix("."), repair.removesuffix("."), _undo_of_finding(code, repair))
         )
     return rows
 
 
-def _undo_of_finding(code: str) -> str:
-    """Say whether the finding's repairs are undone: in one word if all agree, else for each repair."""
+def _undo_of_finding(code: str, repair: str) -> str:
+    """Say whether the finding's repairs are undone: in one word if all agree and the row offers one, else for each."""
     kinds = (kind for kind in registry.KINDS.values() if any(case.code == code for case in kind.cases))
     words = {kind.kind: _UNDO[undone_when(kind)] for kind in kinds}
-    if len(set(words.values())) > 1:
+    if len(set(words.values())) > 1 or (words and repair.startswith("reported")):
         return "; ".join(f"`{name}`: {word}" for name, word in sorted(words.items()))
     return next(iter(words.values()), "–")
 

@@ -1,5 +1,5 @@
 says: |
-  No fault yet: the disk with the backup directory has no room for a copy of the data of etcd.
+  No fault yet: the disk with the run directory has no room for a copy of the data of etcd.
 nodes: [m2]
 steps:
   - sh: |

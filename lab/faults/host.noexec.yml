@@ -1,5 +1,5 @@
 says: |
-  No fault: the machine is hardened. No program can be run from the disk of etcd, from the backup directory or from /run.
+  No fault: the machine is hardened. No program can be run from the disk of etcd, from the run directory or from /run.
 nodes: [m1]
 steps:
   - sh: |

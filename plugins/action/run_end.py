@@ -1,5 +1,5 @@
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""Ends the repairs of a run: releases the cluster's lock, and removes old backups on the changed nodes."""
+"""Ends the repairs of a run: releases the cluster's lock, and removes old saved files on the changed nodes."""
 
 from __future__ import annotations
 
@@ -17,7 +17,7 @@ from ..plugin_utils.model import Step
 
 __all__ = ["ActionModule"]
 
-_MIB = 2048  # all backups of a node together; and a tenth of the disk at most
+_MIB = 2048  # all saved files of a node together; and a tenth of the disk at most
 _LIMIT = 120  # seconds
 
 
@@ -35,7 +35,7 @@ class ActionModule(StepBase):
         try:
             lines, changed = self._prune(named)
         except (AnsibleError, StepRefused) as error:  # the next run removes them
-            lines, changed = [f"old backups were not removed: {error}"], False
+            lines, changed = [f"old saved files were not removed: {error}"], False
         finally:
             self.unlock()
             self.leave()
@@ -44,7 +44,7 @@ class ActionModule(StepBase):
         return {"changed": changed, "lines": lines, "msg": "; ".join(lines)}
 
     def _prune(self, named: list[str]) -> tuple[list[str], bool]:
-        """Remove old backups and those of the named runs. Return the messages, and whether a named run was removed."""
+        """Remove the saved files of old and named runs. Return the messages, and whether a named run was removed."""
         if not boolean(self._task.args.get("healthy", True)):
             return [
                 f"the backups of run {run} are not removed while the cluster is not healthy" for run in named
@@ -54,11 +54,11 @@ class ActionModule(StepBase):
         keep = int(self._task.args.get("keep", 10)) if self._may_have_backups() else 0
         if not keep and not named:
             return [], False
-        with self.store.running(Step(self.KIND, "host", self.host, "remove old backups", (), {})):
+        with self.store.running(Step(self.KIND, "host", self.host, "remove old saved files", (), {})):
             if named:  # another run may be undoing one of them
                 self.lock(_LIMIT)
             answer = self.pipe("run_prune.sh", {"keep": keep, "mib": _MIB, "remove": named}, _LIMIT)
-        lines = answer.lines if answer.done else [*answer.lines, f"old backups were not removed: {answer.why}"]
+        lines = answer.lines if answer.done else [*answer.lines, f"old saved files were not removed: {answer.why}"]
         if needed := answer.values.get("needed"):
             lines.append(
                 f"kept, with data that cannot be recreated: {needed}; the consent {removal_consent('RUN')} removes it"

@@ -6,16 +6,16 @@ from __future__ import annotations
 
 DOCUMENTATION = r"""
 module: run_end
-short_description: Release the cluster lock and remove old backups
+short_description: Release the cluster lock and remove old saved files
 version_added: 1.0.0
 description:
   - The first repair of a run locks the cluster on all control plane nodes that can be reached, so that no other run
-    changes it at the same time. This module releases the lock. Without it, the lock expires within minutes, and a run
-    on the same machine ignores it as soon as this run has ended.
-  - On nodes that the run changed, and on all control plane nodes if it changed one, the backups of old runs are
+    changes it at the same time. This module releases the lock. Without it, the lock expires after the time limit of
+    the last step, and a run on the same machine ignores it as soon as this run has ended.
+  - On nodes that the run changed, and on all control plane nodes if it changed one, the saved files of old runs are
     removed, until they take at most 2 GiB and a tenth of the disk. This run, data that was moved away and encryption
     keys are kept, and so is the newest snapshot of etcd for 90 days.
-  - All backups of the runs that C(backup.remove=RUN) names in C(kuberevive_allow) are removed, unless a process uses
+  - All files of the runs that C(backup.remove=RUN) names in C(kuberevive_allow) are removed, unless a process uses
     them.
 options:
   keep:

@@ -39,7 +39,7 @@ CONSENTS: dict[str, str] = {
     ),
     "apiserver.webhook_ignore": ("accept objects that an admission webhook would check, as long as it does not answer"),
     _REMOVAL: (
-        "delete all backups of that run if the cluster is healthy at the end, also those that cannot be recreated: "
+        "delete that run's saved files if the cluster is healthy at the end, also those that cannot be recreated: "
         "etcd data and logs that were moved away, mails, earlier encryption keys. The run can no longer be undone"
     ),
     "backup.restore=TIME": (
@@ -232,10 +232,10 @@ def names_in(consent: str) -> list[str]:
 
 
 def removal_consent(run: str) -> str:
-    """Return the consent that allows deleting this run's backups."""
+    """Return the consent that allows deleting this run's saved files."""
     return _REMOVAL.replace("RUN", run)
 
 
 def removals(allow: Collection[str]) -> list[str]:
-    """Return the ids of the runs whose backups the operator allows to be deleted."""
+    """Return the ids of the runs whose saved files the operator allows to be deleted."""
     return [run for name in allow for run in re.findall(RUN_ID, str(name)) if name == removal_consent(run)]

@@ -57,5 +57,7 @@ def _recap(store: RunStore) -> Iterator[Line]:
     for step in unfinished:
         yield from event("", f"  {step.host}", f"interrupted: {step.title}", tone="warning")
     yield from event(
-        "", "", f"Backups are in /var/lib/kuberevive/{store.run_id} on these nodes. Every node is inspected again now."
+        "",
+        "",
+        f"Saved files are in /var/lib/kuberevive/{store.run_id} on these nodes. Every node is inspected again now.",
     )

@@ -144,7 +144,7 @@ def _allowing(consent: str, cluster: Cluster, again: Collection[str]) -> Iterato
 
 
 def _done(done: Collection[StepReport], cluster: Cluster, again: Collection[str]) -> Iterator[Line]:
-    """Yield the section of attempted repairs, with their results and backups."""
+    """Yield the section of attempted repairs, with their results and saved files."""
     yield Line(repairs_title(done))
     if not done:
         return
@@ -161,5 +161,5 @@ def _done(done: Collection[StepReport], cluster: Cluster, again: Collection[str]
             yield from _allowing(step.consent, cluster, again)
     kept = dict.fromkeys(f"{step.host}:{step.backup}" for step in done if step.backup)
     if kept:
-        yield from (Line(""), Line("Backups: " + ", ".join(kept)))
+        yield from (Line(""), Line("Saved files: " + ", ".join(kept)))
     yield Line("")

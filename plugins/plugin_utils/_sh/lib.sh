@@ -73,7 +73,7 @@ kr_alone() {
 # kr_trap_signals: make signals run the EXIT trap, which dash skips if a signal ends it (as when SSH is lost).
 kr_trap_signals() { trap 'exit 143' HUP INT TERM PIPE; }
 
-# kr_backup_dir: create and print the run's backup directory, in the first location that has room.
+# kr_backup_dir: create and print the run directory, in the first location that has room.
 kr_backup_dir() {
   if [ -n "$KR_BACKUP" ]; then echo "$KR_BACKUP"; return 0; fi # cached for the step
   for kr_root in $KR_BACKUP_ROOTS; do
@@ -248,7 +248,7 @@ kr_as_seen() {
   kr_refuse changed "$1 was changed after it was inspected: run again"
 }
 
-# kr_need_backups: set KR_BACKUP to the run's backup directory, or refuse.
+# kr_need_backups: set KR_BACKUP to the run directory, or refuse.
 kr_need_backups() {
   KR_BACKUP=$(kr_backup_dir) || kr_refuse no_room "there is no place on this node for a backup: free some space first"
 }
@@ -312,7 +312,7 @@ kr_carry() {
   rm -rf "$1"
 }
 
-# kr_move_away PATH: move a file or directory into the run's backup directory; set KR_MOVED_TO to the new path.
+# kr_move_away PATH: move a file or directory into the run directory; set KR_MOVED_TO to the new path.
 kr_move_away() {
   kr_v=$(kr_backup_dir) || kr_refuse no_room "there is no place on this node to move $1 to: free some space first"
   KR_MOVED_TO=$kr_v/files$1

@@ -42,7 +42,7 @@
 - name: Delete the canary pods
   ansible.builtin.import_tasks: canary_end.yml
 
-- name: Release the cluster lock and remove old backups
+- name: Release the cluster lock and remove old saved files
   kuberevive.cluster.run_end:
     keep: "{{ kuberevive_keep_runs | kuberevive.cluster.typed('count') }}"
     healthy: "{{ survey_judgement.state == 'healthy' }}"

@@ -40,8 +40,8 @@ def _merge_verdicts(verdicts: Iterable[Verdict]) -> Verdict:
 def _disk_full(node: Node, cluster: Cluster) -> Verdict:
     """A file system that Kubernetes writes to is full or almost full, or logs put its kubelet under DiskPressure.
 
-    Repair: `disk_space`: removes rotated logs, journal files, package caches and container logs; never etcd data, and
-    no images while the API server is down.
+    Repair: `disk_space`: removes rotated logs, journal files, package caches and container logs; never etcd data or
+    images.
     """
     host = facts_of(node, HostFacts)
     return _merge_verdicts(_full(node, host)) if host.disks else CouldNotTell("df did not answer")
@@ -100,8 +100,8 @@ def _first_inspected_master(cluster: Cluster) -> Node | None:
 def _other_run(node: Node, cluster: Cluster) -> Verdict:
     """Another run is repairing the cluster, so its state is changing. No node is changed until that run has ended.
 
-    Repair: reported only. The lock of a run that was killed expires within minutes; `-e kuberevive_break_lock=RUN`
-    removes it now.
+    Repair: reported only. The lock of a run that was killed expires after the time limit of its step;
+    `-e kuberevive_break_lock=RUN` removes it now.
     """
     other = cluster.locked_by
     if other is None:

@@ -115,7 +115,7 @@ def config_missing(node: Node, cluster: Cluster) -> Iterator[Verdict]:
 def embedded_admin_credential(node: Node, cluster: Cluster) -> Verdict:
     """The kubelet's files contain a credential with cluster-admin rights.
 
-    Repair: `kubelet_credential` or `kubelet_admin_credential`: moves it to the backup directory and reports it as
+    Repair: `kubelet_credential` or `kubelet_admin_credential`: moves it to the run directory and reports it as
     leaked.
     """
     leaks = leaked(node)

@@ -15,7 +15,7 @@ def manifest_shadowed(node: Node, cluster: Cluster) -> Verdict:
     """The kubelet runs a component of the control plane from a backup in the manifests directory, such as
     `kube-apiserver.yaml.bak`, so that changes of the manifest have no effect.
 
-    Repair: `manifest_copy_remove`: moves the copy to the backup directory; with consent if the component runs.
+    Repair: `manifest_copy_remove`: moves the copy to the run directory; with consent if the component runs.
     """
     if not facts_of(node, KubeletFacts).healthy:
         return NotApplicable("the kubelet does not run static pods")

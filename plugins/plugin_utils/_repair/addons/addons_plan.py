@@ -89,7 +89,7 @@ StepKind[FinishArgs](
     _plan_finish,
     answers=(Case("addon.repair_unfinished", consent="addon.repair_unfinished"),),
     precheck="api.sh x509.sh admin.sh addon_lib.sh addon_finish.sh",
-    undo=Undoing("never", "the objects that it replaced are in the backup directory"),
+    undo=Undoing("never", "the objects that it replaced are in the run directory"),
     doc="""Finish an interrupted repair of CoreDNS or kube-proxy.
 
 Puts back the objects that M(kuberevive.cluster.addon_restore) had backed up before it ran kubeadm, or replaces the pods

@@ -46,11 +46,11 @@ StepKind[_OwnerArgs](
     scripts="kubelet_lib.sh etcd_user.sh etcd_data_owner.sh",
     limit=300,
     restarts=Restarts("kubelet", when=lambda args: args["restart"]),
-    undo=Undoing("never", "etcd would not start; the earlier owners are in etcd-owners in the backup directory"),
+    undo=Undoing("never", "etcd would not start; the earlier owners are in etcd-owners in the run directory"),
     doc="""Give the data of an etcd member to the user that etcd runs as.
 
 That is the user that the manifest (C(runAsUser)) or the systemd unit (C(User=)) names. Directories get the mode 0700.
-The earlier owners and modes are written to C(etcd-owners) in the backup directory. The content is not changed.
+The earlier owners and modes are written to C(etcd-owners) in the run directory. The content is not changed.
 
 Restarts the kubelet, because it would wait up to five minutes before it started etcd again.
 """,

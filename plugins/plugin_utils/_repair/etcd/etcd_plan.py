@@ -334,7 +334,7 @@ StepKind[ReplaceMemberArgs](
     visits=Visits(place="last"),
     undo=Undoing(
         "never",
-        "the cluster does not accept the replaced member any more; its data is still in the backup directory",
+        "the cluster does not accept the replaced member any more; its data is still in the run directory",
     ),
     doc="""Replace an etcd member that has lost its data, after verifying the quorum.
 

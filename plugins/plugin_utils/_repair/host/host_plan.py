@@ -132,11 +132,11 @@ StepKind[_DiskArgs](
     urgent="always",
     touches=LAYERS,
     limit=1200,
-    undo=Undoing("never", "the files that it removed have no backup"),
+    undo=Undoing("never", "the files that it removed were not saved"),
     doc="""Free space on a full disk.
 
 Removes files that are safe to remove, in a fixed order, until the target is reached - rotated logs, archived journal
-files, package caches, core dumps, oversized container and system logs, exited containers. If an etcd member is lost,
+files, package caches, core dumps, oversized container and system logs. If an etcd member is lost,
 the target includes the room that its replacement needs.
 
 The result lists every file with its size. Only files are removed, selected by pattern and age, never directories.

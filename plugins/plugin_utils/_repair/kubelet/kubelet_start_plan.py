@@ -317,7 +317,7 @@ _WhileStopped[PathsArgs](
 The kubelet does not start with these files, and recreates them by itself. If they may contain the devices, CPUs or
 memory of running pods, this needs the consent C(kubelet.checkpoint_broken).
 
-The files are moved to the backup directory of the run on that node.
+The files are moved to the run directory on that node.
 """,
 ).register()
 # Never stops two API servers at once. It checks which ports are in use, hence api.sh.

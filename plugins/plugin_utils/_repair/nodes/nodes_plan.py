@@ -117,11 +117,11 @@ StepKind[DeleteArgs](
     _plan_delete,
     answers=("node.gone",),
     limit=120,
-    undo=Undoing("never", "the object is in the backup directory; a kubelet creates its own when it starts"),
+    undo=Undoing("never", "the object is in the run directory; a kubelet creates its own when it starts"),
     doc="""Delete the Node object of a node that will not come back.
 
 Its pods are then started on other nodes, and its volumes are detached after a few minutes. The object is kept as a file
-in the backup directory. The C(ClusterStatus) of kubeadm (up to 1.21) also loses the node, because C(kubeadm join) would
+in the run directory. The C(ClusterStatus) of kubeadm (up to 1.21) also loses the node, because C(kubeadm join) would
 query its etcd.
 
 Needs the consents C(host.gone=HOST) and C(node.gone=HOST). Refused if the node is reachable, or if its kubelet renews

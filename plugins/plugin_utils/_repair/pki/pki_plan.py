@@ -363,7 +363,7 @@ StepKind[PathsArgs](
     scripts="x509.sh kubeconfig_refresh.sh",
     touches=("pki",),
     moves=lambda node, args: args["paths"],
-    undo=Undoing("never", "a user's own file is not written again: copy it from the backup directory"),
+    undo=Undoing("never", "a user's own file is not written again: copy it from the run directory"),
     doc="""Update the client certificate in old copies of admin.conf.
 
 Replaces the client certificate and key in copies of admin.conf in home directories, which are never renewed otherwise.

@@ -199,7 +199,7 @@ StepKind(
     doc="""Free IP addresses of pods that no longer exist.
 
 The plugin host-local keeps a file for each address that it gave to a pod. After a power loss, those of the ended pods
-stay. Files whose container is unknown to the container runtime are moved to the backup directory, if they are older
+stay. Files whose container is unknown to the container runtime are moved to the run directory, if they are older
 than ten minutes.
 """,
 ).register()

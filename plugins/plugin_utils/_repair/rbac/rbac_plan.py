@@ -254,7 +254,7 @@ StepKind(
     answers=(Case("apiserver.extension_auth_config", when=_stays_broken),),
     scripts="api.sh x509.sh admin.sh auth_config_reset.sh",
     alone=True,
-    undo=Undoing("never", "kube-apiserver maintains this ConfigMap; the invalid one is in the backup directory"),
+    undo=Undoing("never", "kube-apiserver maintains this ConfigMap; the invalid one is in the run directory"),
     doc="""Recreate an invalid ConfigMap extension-apiserver-authentication.
 
 kube-apiserver never repairs this ConfigMap if it contains an invalid value, but recreates it after it was deleted.

@@ -263,11 +263,11 @@ StepKind(
     answers=("runtime.container_orphaned",),
     scripts="container_remove.sh",
     limit=300,
-    undo=Undoing("never", "the containers had exited, and their logs are in the backup directory"),
+    undo=Undoing("never", "the containers had exited, and their logs are in the run directory"),
     doc="""Remove exited containers whose sandbox or layer is lost.
 
 If Docker has such a container, an old kubelet exits, or does not start its pod. Only containers of Kubernetes that have
-exited are removed, as the garbage collection of the kubelet would do. Their logs are moved to the backup directory.
+exited are removed, as the garbage collection of the kubelet would do. Their logs are moved to the run directory.
 """,
 ).register()
 

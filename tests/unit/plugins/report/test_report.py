@@ -180,7 +180,7 @@ def test_at_the_end_stands_what_was_done() -> None:
     done = [replace(FAILED, lines=("tried",), backup="/var/lib/backup"), replace(FAILED, state="done", host="m2")]
     text = as_text(judged(), CLUSTER, show="end", done=done, full=True)
     assert "  m1  failed  swap off\n            tried\n            it came back\n" in text
-    assert "Backups: m1:/var/lib/backup" in text
+    assert "Saved files: m1:/var/lib/backup" in text
     assert "No repair was made." in as_text(judged(), CLUSTER, show="end")
 
 

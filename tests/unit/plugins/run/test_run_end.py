@@ -76,7 +76,7 @@ def test_not_while_another_run_has_the_lock(sent: list[dict[str, Any]], monkeypa
         raise StepRefused("locked", "another run")
 
     monkeypatch.setattr(StepBase, "lock", lock)
-    assert (task(run_end, "m1", NAMED)["msg"], sent) == ("old backups were not removed: another run", [])
+    assert (task(run_end, "m1", NAMED)["msg"], sent) == ("old saved files were not removed: another run", [])
 
 
 @pytest.mark.usefixtures("sent")

@@ -330,8 +330,7 @@ StepKind[RestoreArgs](
     visits=Visits(everyone=("controllers",), others=lambda args: args["others"], place="first"),
     undo=Undoing(
         "never",
-        "etcd has other data since then. The earlier data is in the backup directories: "
-        "restore-etcd.yml can restore it",
+        "etcd has other data since then. The earlier data is in the run directories: restore-etcd.yml can restore it",
     ),
     doc="""Restore a lost etcd quorum from one surviving member.
 
@@ -340,7 +339,7 @@ itself (C(--force-new-cluster)), with a copy of the data. The copy replaces the 
 linearizable read. Its revision is raised where C(etcdutl) can do that. The previous data is moved to the backup
 directory.
 
-Before that, the data of every member is copied with checksums: to its backup directory if that has room; that of the
+Before that, the data of every member is copied with checksums: to its run directory if that has room; that of the
 other members to another control plane node if not.
 
 If no member starts with its data, for example because the write-ahead logs are damaged, new data is made from a

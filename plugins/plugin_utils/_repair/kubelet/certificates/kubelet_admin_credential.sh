@@ -1,5 +1,5 @@
 # shellcheck shell=sh
-# Moves cluster-admin credentials that the kubelet does not use into the run's backup directory.
+# Moves cluster-admin credentials that the kubelet does not use into the run directory.
 # Requires: paths
 IFS=$NL
 for kr_admin in $KR_ARG_PATHS; do

@@ -37,7 +37,7 @@ StepKind[PathsArgs](
     doc="""Move cluster-admin credentials out of the kubelet's files.
 
 Moves certificates of C(system:masters) or C(kubeadm:cluster-admins) and their keys from the kubelet's certificate
-directory to the backup directory of the run on that node.
+directory to the run directory on that node.
 
 They are listed in the result. Treat them as leaked.
 """,

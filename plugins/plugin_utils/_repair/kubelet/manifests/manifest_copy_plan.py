@@ -91,13 +91,13 @@ StepKind[ShadowArgs](
     limit=900,
     alone=True,
     restarts=Restarts(lambda args: [each["component"] for each in args["pods"]]),
-    undo=Undoing("never", "the kubelet would run the copy again; it is in the backup directory"),
+    undo=Undoing("never", "the kubelet would run the copy again; it is in the run directory"),
     doc="""Move copies of the manifests of the control plane out of the manifests directory.
 
 The kubelet reads every file in that directory whose name does not start with a dot. Of two files for one pod, it runs
 the last one in alphabetical order, which is usually the backup.
 
-The copies are moved to the backup directory, one component and one node at a time, and moved back if the component does
+The copies are moved to the run directory, one component and one node at a time, and moved back if the component does
 not work with its manifest. For etcd, the others must have a quorum without this member, and both files must name the
 same data and image.
 

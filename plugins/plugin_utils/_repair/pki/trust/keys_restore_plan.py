@@ -328,9 +328,7 @@ StepKind[KeysArgs](
     ),
     limit=120,
     visits=Visits(everyone=AFTER_KEYS),
-    undo=Undoing(
-        "never", "the earlier keys were damaged or not those of the cluster; they are in the backup directory"
-    ),
+    undo=Undoing("never", "the earlier keys were damaged or not those of the cluster; they are in the run directory"),
     doc="""Restore the CAs and service account keys of the cluster on a control plane node.
 
 Copies a missing, damaged or wrong certificate or key from another control plane node. It is encrypted on the way, and
