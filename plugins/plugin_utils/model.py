@@ -396,6 +396,8 @@ class Refusal:
     is_final: bool = False
     # A backup would supply what the repair lacks.
     wants_backup: bool = field(default=False, metadata=INTERNAL)
+    # The reasons of other refusals that this one only passes on.
+    repeats: tuple[str, ...] = field(default=(), metadata=INTERNAL)
 
 
 @dataclass(frozen=True)

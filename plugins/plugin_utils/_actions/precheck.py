@@ -58,7 +58,7 @@ def with_obstacles(judgement: Judgement, found: Obstacles) -> Judgement:
         """Return the refusal with the node's obstacle in place of the question, or with the affected pods added."""
         obstacle, pods = found.get((refusal.host, refusal.consent), _Found())
         if obstacle:
-            return replace(refusal, reason=obstacle, consent="", diff=())
+            return replace(refusal, reason=obstacle, consent="", diff=(), repeats=())
         return replace(refusal, diff=(*refusal.diff, *pods))
 
     return replace(judgement, refusals=tuple(map(told, judgement.refusals)))

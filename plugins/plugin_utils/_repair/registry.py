@@ -105,6 +105,7 @@ class Refuse(Exception):
     diff: tuple[str, ...] = ()
     is_final: bool = False
     wants_backup: bool = False
+    repeats: tuple[str, ...] = ()
 
     def __post_init__(self) -> None:
         """Make the reason the exception's message."""
@@ -112,7 +113,7 @@ class Refuse(Exception):
 
     def after(self, words: str) -> Refuse:
         """Return a copy with these words before the reason, for a repair that depends on the refused one."""
-        return replace(self, reason=f"{words}: {self.reason}")
+        return replace(self, reason=f"{words}: {self.reason}", repeats=(*self.repeats, self.reason))
 
 
 # (node, cluster, the findings it is to repair) -> what to do; raises Refuse. Pure.

@@ -284,7 +284,7 @@ def _by_repair(refusals: Collection[Refusal]) -> list[list[Refusal]]:
     first: dict[tuple[str, str], str] = {}  # the kind under which a reason is listed
     repairs: dict[tuple[str, str], list[Refusal]] = {}
     for each in refusals:
-        if not any(each.reason.endswith(f": {other}") for other in reasons[each.host, each.consent]):
+        if set(each.repeats).isdisjoint(reasons[each.host, each.consent]):
             kind = first.setdefault((each.reason, each.consent), each.kind)
             repairs.setdefault((kind, each.consent), []).append(each)
     return list(repairs.values())

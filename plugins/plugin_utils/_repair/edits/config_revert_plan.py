@@ -16,7 +16,7 @@ from ..._diagnose.start_needs import is_running
 from ..._inspect.runtime.runtimes import abilities
 from ...model import Cluster, Finding, Node, once
 from ..apiserver.apiserver_plan import asking_args, kubelet_reset_args, refuse_if_last_keys
-from ..etcd.etcd_start import start_problem, unheld, unheld_of_etcd, unheld_of_kubelet
+from ..etcd.etcd_start import check_etcd_start, unheld, unheld_of_etcd, unheld_of_kubelet
 from ..kubelet.kubelet_flags import is_obsolete
 from ..registry import Case, Conditions, Planned, Refuse, Restarts, StepKind, Undoing, Visits, with_sh
 from .config_syntax import parses
@@ -220,8 +220,8 @@ def check_start(node: Node, cluster: Cluster, component: str) -> str:
                 "restarting Docker would stop all containers, because live-restore is off: correct its files manually"
             )
         return unheld(node, cluster)
-    if component in ("kubelet", "etcd") and (problem := start_problem(node, cluster)):
-        raise Refuse(problem)
+    if component in ("kubelet", "etcd"):
+        check_etcd_start(node, cluster)
     if component == "kubelet":
         for name in reported_names(node):
             if why := may_be_taken(node, name, cluster):

@@ -129,7 +129,7 @@ def _plan_rewrite(node: Node, cluster: Cluster, findings: tuple[Finding, ...]) -
         try:
             masters.append(_master_args(each, proof, cluster))
         except Refuse as no:
-            raise Refuse(f"{each.name}: {no.reason}", later=no.later) from None
+            raise Refuse(no.reason, later=no.later).after(each.name) from None
     args: RewriteArgs = {**peer_args(peer), "masters": masters, "places": ranges(rules, _prefix(cluster))}
     return Planned("re-encrypt all records in etcd with one key, and configure it on all control plane nodes", args)
 

@@ -12,7 +12,7 @@ from ..registry import Refuse
 from .etcd_args import member_of
 from .etcd_plan import plan_hold
 
-__all__ = ["StartArgs", "start_args", "start_problem", "unheld", "unheld_of_etcd", "unheld_of_kubelet"]
+__all__ = ["StartArgs", "check_etcd_start", "start_args", "unheld", "unheld_of_etcd", "unheld_of_kubelet"]
 
 
 class StartArgs(TypedDict):
@@ -23,25 +23,24 @@ class StartArgs(TypedDict):
     etcd_overdue: str
 
 
-def start_problem(node: Node, cluster: Cluster) -> str:
-    """Return why the kubelet must not be started on this master because it would start etcd, or ""."""
+def check_etcd_start(node: Node, cluster: Cluster) -> None:
+    """Refuse if the kubelet must not be started on this master because it would start etcd."""
     facts = member_of(node)
     if facts.manifest is None or facts.manifest_held:
-        return ""
+        return
     seen = view.condition(node, cluster)
     if seen.state == "unknown" and facts.data_unreadable and facts.status is None:
-        return f"the kubelet would start etcd, whose data could not be inspected ({facts.data_unreadable})"
+        raise Refuse(f"the kubelet would start etcd, whose data could not be inspected ({facts.data_unreadable})")
     if seen.state in view.LOST and (why := _not_held(node, cluster)):
-        return (
-            f"the kubelet would start etcd before its member is replaced, and etcd cannot be kept from starting: {why}"
+        raise Refuse(why).after(
+            "the kubelet would start etcd before its member is replaced, and etcd cannot be kept from starting"
         )
     loose = ", ".join(_loose(cluster))
     if loose and not view.quorum(cluster).possible and seen.state not in view.LOST:
-        return (
+        raise Refuse(
             f"the kubelet would start etcd, which would fill the lost member of {loose} and form a quorum with it; "
             f"the etcd of {loose} cannot be kept from starting"
         )
-    return ""
 
 
 def start_args(node: Node, cluster: Cluster) -> StartArgs:

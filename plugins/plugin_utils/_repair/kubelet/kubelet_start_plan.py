@@ -15,7 +15,7 @@ from ..._diagnose.runtime.runtime_data import corruption
 from ..._inspect.kubelet.kubelet import KubeletFacts
 from ...model import LAYERS, Args_co, Cluster, Finding, Node, facts_of
 from ..apiserver.apiserver_plan import loopback
-from ..etcd.etcd_start import StartArgs, start_args, start_problem, unheld
+from ..etcd.etcd_start import StartArgs, check_etcd_start, start_args, unheld
 from ..registry import Case, PathsArgs, Plan, Planned, Refuse, Restarts, StepKind, Undoing, critical, guarded
 from ..runtime.runtime_plan import plan_database
 from .certificates.kubelet_credential import CredentialArgs, effect_credential, plan_credential
@@ -59,8 +59,7 @@ def plan_start(node: Node, cluster: Cluster, findings: tuple[Finding, ...]) -> P
     if node.is_master and node.etcd is None:
         why = node.sections.get("etcd", "not requested")
         raise Refuse(f"the kubelet would start etcd, whose data could not be inspected ({why})", later=True)
-    if problem := start_problem(node, cluster):
-        raise Refuse(problem)
+    check_etcd_start(node, cluster)
     if setting := rejected_setting(kubelet):
         raise Refuse(f"the kubelet exits immediately with its configuration: {setting}. Correct it first")
     for kind in (*(["runtime_database"] if corruption(node) else []), *needed_to_start(node, cluster)):

@@ -35,7 +35,7 @@ from ...model import Cluster, Finding, Node, facts_of
 from ..apiserver.apiserver_plan import refuse_if_last_keys
 from ..etcd.etcd_args import MemberArgs, member_args, member_of
 from ..etcd.etcd_plan import quorum_peer
-from ..etcd.etcd_start import start_problem, unheld
+from ..etcd.etcd_start import check_etcd_start, unheld
 from ..pki.certificate_rows import own_name_problem, rows_with_address
 from ..pki.pki_plan import signing_args
 from ..rbac.rbac_plan import admin_args
@@ -175,8 +175,8 @@ def _allowed_moves(cluster: Cluster) -> dict[str, str]:
 def _file_args(node: Node, cluster: Cluster) -> dict[str, Any]:
     """Return the arguments of address_move.sh. Refuse if restarting the kubelet or kube-apiserver would be unsafe."""
     kubelet = facts_of(node, KubeletFacts)
-    if kubelet.running and (why := start_problem(node, cluster)):
-        raise Refuse(why)
+    if kubelet.running:
+        check_etcd_start(node, cluster)
     if node.is_master:
         refuse_if_last_keys(node, cluster)
     names = {name for each in cluster.masters for name in (each.name, *reported_names(each))}

@@ -11,7 +11,7 @@ from ..._diagnose.nodes.node_names import may_be_taken, reported_names
 from ..._inspect.kubelet.kubelet import KubeletFacts
 from ..._inspect.text.flags import initial_members
 from ...model import Cluster, Finding, Node, facts_of
-from ..etcd.etcd_start import start_problem, unheld
+from ..etcd.etcd_start import check_etcd_start, unheld
 from ..registry import Case, Conditions, Planned, Refuse, StepKind, Undoing
 
 __all__ = ["AddressArgs"]
@@ -43,8 +43,8 @@ def _plan(node: Node, cluster: Cluster, findings: tuple[Finding, ...]) -> Planne
             raise Refuse(f"{node.name} uses the node name {name}, but {why}")
     if begun := move_begun(node, cluster):
         raise Refuse(f"its etcd member was already moved to {begun}: finish the move", move_consent(node, place.now))
-    if node.is_master and (problem := start_problem(node, cluster)):
-        raise Refuse(problem)
+    if node.is_master:
+        check_etcd_start(node, cluster)
     title = f"add the old address {old} to {place.interface} until the next boot"
     if _CONSENT not in cluster.allow:
         raise Refuse(

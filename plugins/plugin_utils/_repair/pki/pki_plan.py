@@ -244,7 +244,7 @@ def _plan_refresh(node: Node, cluster: Cluster, findings: tuple[Finding, ...]) -
     if needs_renewal(admin, facts, cluster.now, renew_within(cluster)):
         problem = authority_problem(facts, admin, cluster.now)
         if problem:
-            raise Refuse(f"the credentials in {admin.path} are not valid either and cannot be renewed: {problem}")
+            raise Refuse(problem).after(f"the credentials in {admin.path} are not valid either and cannot be renewed")
     codes = {f.code for f in findings}
     wanted = {"pki.admin_kubeconfig_stale": True, "pki.user_kubeconfig_stale": False}
     chosen = [c for c in stale_copies(node, cluster) if any(wanted.get(w) is (c.keeper == "root") for w in codes)]

@@ -12,6 +12,7 @@ import pytest
 
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._repair import registry
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._repair.consents import CONSENTS
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._repair.registry import Refuse
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._repair.step_report import StepReport
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._report.node_ranges import NodeNames
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._report.report_text import as_text
@@ -142,7 +143,7 @@ def test_the_plan_has_each_repair_once() -> None:
 def test_a_refusal_has_the_command_that_allows_it_and_what_was_allowed_before() -> None:
     refusals = (
         Refusal("x", "m1", ("etcd.start_unsafe",), "/ is full"),
-        Refusal("y", "m1", ("kubelet.down",), "it would start etcd: / is full"),
+        Refusal("y", "m1", ("kubelet.down",), **vars(Refuse("/ is full").after("it would start etcd"))),
         *(Refusal("z", m, ("etcd.member_data_lost",), f"{m} may have data", "etcd.member_data_lost") for m in MASTERS),
     )
     lines = shown(refusals=refusals, cluster=replace(CLUSTER, allow=frozenset(["a.b"])))

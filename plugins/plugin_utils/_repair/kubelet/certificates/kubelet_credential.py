@@ -104,18 +104,20 @@ def _spare(kubelet: KubeletFacts, name: str, cluster: Cluster) -> Cert | None:
 def _signer(node: Node, cluster: Cluster) -> tuple[Node, Cert]:
     """Return a master that can sign for the node, preferably the node itself, and its CA. Refuse if there is none."""
     reasons: list[str] = []
+    why = ""
     own_first = sorted(cluster.masters, key=lambda m: m.name != node.name)
     for master in own_first:
         try:
             authority = _authority(master, node, cluster)
         except Refuse as no:
-            reasons.append(f"{master.name}: {no.reason}")
+            why = no.reason
+            reasons.append(f"{master.name}: {why}")
             continue
         if not (why := clock_problem(master, cluster)):
             return master, authority
         reasons.append(why)
-    why = "; ".join(reasons) or "the inventory has none"
-    raise Refuse(f"no control plane node can sign a certificate for this node: {why}")
+    listed = "; ".join(reasons) or "the inventory has none"
+    raise Refuse(f"no control plane node can sign a certificate for this node: {listed}", repeats=(why,))
 
 
 def _authority(master: Node, node: Node, cluster: Cluster) -> Cert:

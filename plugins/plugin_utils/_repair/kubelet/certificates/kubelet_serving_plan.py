@@ -46,7 +46,7 @@ def _check_start(node: Node, cluster: Cluster, reason: str) -> None:
     try:
         plan_start(node, cluster, ())
     except Refuse as no:
-        raise Refuse(f"{reason}: {no.reason}", later=no.later) from None
+        raise Refuse(no.reason, later=no.later, repeats=no.repeats).after(reason) from None
 
 
 def _own_pair(node: Node, args: _ServingArgs) -> list[str]:
