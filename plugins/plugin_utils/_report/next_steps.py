@@ -25,7 +25,6 @@ from .report import not_attempted, packages, skipped
 __all__ = ["NextStep", "first_of", "next_steps"]
 
 _REPAIR = "Run the planned repairs."
-_OTHERWISE = "If that is not possible,"
 
 
 class NextStep(NamedTuple):
@@ -33,6 +32,8 @@ class NextStep(NamedTuple):
 
     text: str
     command: tuple[str, ...]
+    # Only for an operator who cannot take the step before this one.
+    is_last_resort: bool = False
 
 
 def next_steps(
@@ -87,7 +88,7 @@ def next_steps(
 
 def first_of(steps: Sequence[NextStep]) -> list[NextStep]:
     """Return the first next step and its last resort, for an operator who cannot solve the problem by hand."""
-    return [*steps[:1], *(each for each in steps[1:2] if each.text.startswith(_OTHERWISE))]
+    return [*steps[:1], *(each for each in steps[1:2] if each.is_last_resort)]
 
 
 Stopped = dict[tuple[str, str], Refusal]  # by code and host
@@ -177,8 +178,8 @@ def _last_resort(
     asking = (no for tree in trees for f in tree if (no := stopped.get((f.code, f.host))) and no.consent)
     if _consent(trees[0], stopped) or (first := next(asking, None)) is None:
         return []
-    text, command = _for_refusal(first, cluster, again)
-    return [NextStep(f"{_OTHERWISE} r{text[1:]}", command)]
+    step = _for_refusal(first, cluster, again)
+    return [NextStep(f"If that is not possible, r{step.text[1:]}", step.command, is_last_resort=True)]
 
 
 def _for_refusal(no: Refusal, cluster: Cluster, again: Collection[str]) -> NextStep:

@@ -29,7 +29,6 @@ __all__ = [
     "SKIPPED",
     "cannot_settle",
     "end",
-    "ending",
     "nodes",
     "not_attempted",
     "packages",
@@ -127,11 +126,6 @@ def _untried(judgement: Judgement, done: Collection[StepReport]) -> list[Step]:
     """Return the planned steps that were not attempted."""
     tried = {(step.kind, step.host) for step in done}
     return [step for step in judgement.steps if (step.kind, step.host) not in tried]
-
-
-def ending(judgement: Judgement, would: int, done: Collection[StepReport] = ()) -> str:
-    """Return why the run ends with exit code 2, or "" for exit code 0."""
-    return end(judgement, would, done)[1]
 
 
 def save(

@@ -196,9 +196,9 @@ def _shown(facts: PkiFacts) -> Iterator[_Place]:
         file = facts.cert(served.file)
         if file is None or not served.sha256 or not file.sha256 or served.sha256 == file.sha256:
             continue
-        name = f"shown by {served.component}"
+        name, usages = f"shown by {served.component}", ("serverAuth",)
         yield (
-            Cert(name, served.address, "pair", "ok", not_after=served.not_after, sha256=served.sha256),
+            Cert(name, served.address, "pair", "ok", not_after=served.not_after, sha256=served.sha256, usages=usages),
             of_shown(served),
             True,
         )
@@ -228,5 +228,5 @@ def _kind(cert: Cert) -> Kind:
         return "user_copy"
     if cert.usages:
         return "serving" if "serverAuth" in cert.usages else "client"
-    serving = cert.name in _SERVING or cert.name.startswith("shown by ") or " --tls-" in cert.name
+    serving = cert.name in _SERVING or " --tls-" in cert.name
     return "serving" if serving else "client"

@@ -4,7 +4,6 @@ from __future__ import annotations
 
 from collections.abc import Collection
 from dataclasses import dataclass
-from datetime import datetime
 
 from ..calendar.calendar import Row
 from ..node_ranges import NodeNames
@@ -37,7 +36,7 @@ class Expiries:
     unreadable: int
 
 
-def expiries(rows: Collection[Row], now: datetime, names: NodeNames) -> Expiries:
+def expiries(rows: Collection[Row], names: NodeNames) -> Expiries:
     """Summarise the calendar's rows that the cluster relies on: counts per period, and the first to expire."""
     known = [row for row in rows if row.relied_on and row.days_left is not None]
     counts = dict.fromkeys([label for __, label in _COLUMNS] + [_LATER], 0)

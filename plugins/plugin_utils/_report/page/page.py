@@ -129,7 +129,7 @@ def page_of(
         ending=end(judgement, would, done or (), repairs=done is not None)[1]
         .partition(" The report above")[0]
         .replace(" above)", " below)"),
-        to_do=[(text, _shell(words)) for text, words in next_steps(judgement, cluster, done or (), inside, again)],
+        to_do=[(s.text, _shell(s.command)) for s in next_steps(judgement, cluster, done or (), inside, again)],
         functions=table(observed[1], observed[0].findings),
         cluster=overview(*observed, writer.names),
         problems=writer.problems(judgement),
@@ -146,7 +146,7 @@ def page_of(
         playbooks={kind: rerun.mention(Path(rerun.playbook_for(kind)).stem, again) for kind in kinds},
         left_out=max(0, len(judgement.findings) - _MOST),
         timeline=timeline(done or (), waits),
-        certificates=expiries(rows, cluster.now, writer.names) if rows else None,
+        certificates=expiries(rows, writer.names) if rows else None,
         logs=logs,
     )
 

@@ -250,9 +250,9 @@ def test_a_phase_is_visited_where_a_step_or_a_finding_or_blindness_is(kinds: dic
 def test_a_repair_that_left_its_finding_is_no_good_end(state: StepState, host: str, phrase: str) -> None:
     warning = Judgement((Finding("pki.cert_near_expiry", "m1", "warning", "x"),), (), (), ())
     done = [StepReport("certs_renew", host, "renew", ("pki.cert_near_expiry",), state, msg="it was put back")]
-    assert phrase in report.ending(warning, 0, done)
-    assert bool(report.ending(warning, 0, done)) is bool(phrase)
-    assert report.ending(Judgement((), (), (), ()), 0, done) == ""
+    assert phrase in report.end(warning, 0, done)[1]
+    assert bool(report.end(warning, 0, done)[1]) is bool(phrase)
+    assert report.end(Judgement((), (), (), ()), 0, done)[1] == ""
 
 
 def test_what_a_step_leads_to_is_visited_too_and_leaders_last() -> None:
@@ -326,7 +326,7 @@ def test_good_input_has_no_problem() -> None:
 
 def test_check_mode_ends_with_rc_2_when_it_would_do_something() -> None:
     empty = Judgement((), (), (), ())
-    assert report.ending(empty, 0) == ""
-    assert "would make 2 repairs" in report.ending(empty, 2)
+    assert report.end(empty, 0)[1] == ""
+    assert "would make 2 repairs" in report.end(empty, 2)[1]
     critical = Judgement((Finding("host.disk_full", "m1", "critical", "full"),), (), (), ())
-    assert "host.disk_full on m1" in report.ending(critical, 0)
+    assert "host.disk_full on m1" in report.end(critical, 0)[1]

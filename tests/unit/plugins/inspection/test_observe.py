@@ -14,7 +14,7 @@ from builders.wire import observe
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._inspect.distributions import DISTRIBUTIONS, foreign
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._repair.plan import plan
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._repair.visits import order
-from ansible_collections.kuberevive.cluster.plugins.plugin_utils._report.report import cannot_settle, ending
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._report.report import cannot_settle, end
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._run.observe import merge
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._sh.files import script_path
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils.model import LAYERS, Cluster, Judgement, Node
@@ -81,7 +81,7 @@ def test_of_another_distribution_one_sentence_is_reported_and_nothing_is_done_an
     assert findings[0].summary.endswith("nothing was changed")
     assert outcomes == ()
     assert cannot_settle(Judgement(findings, (), (), ()))
-    assert ending(Judgement(findings, (), (), ()), 0)
+    assert end(Judgement(findings, (), (), ()), 0)[1]
     # Beside it a master that would get steps gets none either.
     other = captured("current", "power-loss")
     mixed = replace(other, nodes=(*other.nodes, replace(node, name="x1", groups=("workers",))))

@@ -68,7 +68,6 @@ def test_how_a_run_ends(judgement: Judgement, would: int, done: list[StepReport]
     assert word == state
     assert phrase in sentence
     assert bool(sentence) is (state != "healthy")
-    assert report.ending(judgement, would, done) == sentence
 
 
 @pytest.mark.parametrize(
@@ -190,7 +189,7 @@ def test_report_json_has_the_end_in_a_word_and_marks_what_is_vital(tmp_path: Pat
     data = json.loads(Path(path).read_text(encoding="utf-8"))
     assert [entry.name for entry in (tmp_path / "new").iterdir()] == ["report.json"]
     assert (data["schema"], data["run"], data["state"]) == (1, "r1", "not_proven")
-    assert data["ending"] == report.ending(judgement, 0)
+    assert data["ending"] == report.end(judgement, 0)[1]
     assert data["verdict"].startswith("Verdict: 1 warning, and not proven healthy")
     assert [(o["code"], o["host"], bool(o["vital"]), o["lacks"]) for o in data["could_not_tell"]] == [
         ("apiserver.not_ready", "m1", True, "curl"),
