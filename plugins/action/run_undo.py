@@ -14,11 +14,9 @@ from ..plugin_utils._repair.consents import RUN_ID
 from ..plugin_utils._repair.step_report import Part
 from ..plugin_utils._repair.undo import run_undo
 from ..plugin_utils._repair.work import StepRefused
-from ..plugin_utils._run.groups import groups_of
-from ..plugin_utils._run.judgement import cluster_of, settings_of
 from ..plugin_utils._run.options import check_options
 from ..plugin_utils._run.rerun import mention
-from ..plugin_utils.model import Cluster, Step
+from ..plugin_utils.model import Step
 
 __all__ = ["ActionModule"]
 
@@ -46,7 +44,7 @@ class ActionModule(StepBase):
             return self.do(Step(self.KIND, "host", host, f"undo run {run}", (), args), variables)
         self.begin(host, variables)
         try:
-            undo = run_undo.read(self, run, named, self._cluster())
+            undo = run_undo.read(self, run, named, self.cluster_known())
             due = run_undo.describe_changes(undo)
             lines = [*(f"would {line}" for line in due), *run_undo.kept(undo)]
         except (AnsibleError, StepRefused) as error:
@@ -63,7 +61,4 @@ class ActionModule(StepBase):
 
     def apply(self, step: Step[Any]) -> Iterator[Part]:
         """Undo the run's changes, and yield the outcome of each part."""
-        yield from run_undo.apply(self, step, self._cluster())
-
-    def _cluster(self) -> Cluster:
-        return cluster_of(self.store, groups_of(self._vars), settings_of(self._templar, self._vars), False)
+        yield from run_undo.apply(self, step, self.cluster_known())

@@ -103,6 +103,10 @@ class Section:
         """Return the output of a command, or "" if the command did not run."""
         return self.outputs[name].text if name in self.outputs else ""
 
+    def lines(self, name: str) -> tuple[str, ...]:
+        """Return the non-empty lines of a command's output, stripped."""
+        return tuple(line.strip() for line in self.text(name).splitlines() if line.strip())
+
     def file(self, path: str) -> FileFact:
         """Return the facts about a file, with state "not reported" if the probe did not mention it."""
         return self.files.get(path, FileFact(path=path, state="not reported"))

@@ -203,7 +203,7 @@ def parse(section: Section) -> HostFacts:
         fstab_swaps=_fstab_swaps(section),
         swap_units=_swap_units(section),
         units=units,
-        kernel_errors=_lines(section.outputs.get("kernel")),
+        kernel_errors=section.lines("kernel"),
         runtime_unit=section.value("runtime").replace("none", ""),
         fail_swap_on=section.value("fail_swap_on") != "false",
         active_swaps=swaps,
@@ -362,10 +362,6 @@ def _counted(lines: tuple[str, ...]) -> list[tuple[int, str]]:
     """Parse lines of the form "NUMBER NAME"."""
     pairs = (line.partition(" ") for line in lines)
     return [(int(count), name) for count, __, name in pairs if count.isdigit()]
-
-
-def _lines(output: Output | None) -> tuple[str, ...]:
-    return tuple(line.strip() for line in output.text.splitlines() if line.strip()) if output else ()
 
 
 def _seconds(text: str) -> float:

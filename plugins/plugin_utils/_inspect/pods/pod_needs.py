@@ -9,7 +9,7 @@ from typing import Any
 
 import yaml
 
-from ..records import FileFact, Output, Section
+from ..records import FileFact, Section
 from ..text.yaml_text import load_yaml
 from .pods import Pods
 from .pods import parse as parse_pods
@@ -155,7 +155,6 @@ def parse(section: Section) -> PodNeeds:
     state, __, resolver = section.value("resolver").partition(" ")
     config = section.value("network_config")
     network = _network(section.file(config).content) if config else {}
-    output = section.outputs.get("pod_errors")
     named = (row.split("|", 2) for row in section.all("named_file"))
     listens = (row.split("|", 2) for row in section.all("listens_at"))
     leases = (row.split(" ", 2) for row in section.all("reserved"))
@@ -185,14 +184,10 @@ def parse(section: Section) -> PodNeeds:
         ),
         default_route=section.value("default_route"),
         empty_pause=section.value("empty_pause"),
-        api_error="".join(_lines(section.outputs.get("api_errors"))),
-        errors=_lines(output),
+        api_error="".join(section.lines("api_errors")),
+        errors=section.lines("pod_errors"),
         pods=parse_pods(section),
     )
-
-
-def _lines(output: Output | None) -> tuple[str, ...]:
-    return tuple(line.strip() for line in output.text.splitlines() if line.strip()) if output else ()
 
 
 def _addresses(text: str) -> list[str]:
