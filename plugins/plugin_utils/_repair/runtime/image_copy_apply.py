@@ -33,20 +33,32 @@ _CONTROL_PLANE = re.compile(r"/(etcd|kube-apiserver|kube-controller-manager|kube
 
 
 def apply(work: Work, step: Step[ImageCopyArgs]) -> Iterator[Part]:
-    """Copy the damaged and missing images, then restart the kubelet, which would wait up to five minutes to retry."""
-    replaced = (
-        part
-        for name in step.args["damaged"]
-        for part in (_replace_pause(work, step) if name == PAUSE else [_copy(work, step, name, is_damaged=True)])
-    )
-    copied = False
-    for part in chain(replaced, (_copy(work, step, image) for image in step.args["images"]), copy_needed(work, step)):
+    """Copy the damaged and missing images, then restart the kubelet, which would wait up to five minutes to retry.
+
+    An image that cannot be copied is only refused at the end: other pods need the other images.
+    """
+    copied, refusals = False, list[StepRefused]()
+    for part in chain(_copy_named(work, step, refusals), copy_needed(work, step)):
         copied = copied or part.changed
         yield part
     if copied:
         yield work.outcome(work.pipe("kubelet_lib.sh kubelet_again.sh", {"healthz": step.args["healthz"]}), step.title)
     elif not (step.args["images"] or step.args["damaged"] or _listed(work, step, "pause")):
         raise StepRefused("no_image", f"no other node has a pause image: {_BY_HAND}")
+    if refusals:
+        raise StepRefused(refusals[0].code, "; ".join(map(str, refusals)))
+
+
+def _copy_named(work: Work, step: Step[ImageCopyArgs], refusals: list[StepRefused]) -> Iterator[Part]:
+    """Copy the images that the findings name, and add a refusal for each one that cannot be copied."""
+    for image in dict.fromkeys((*step.args["damaged"], *step.args["images"])):
+        is_damaged = image in step.args["damaged"]
+        try:
+            yield from _replace_pause(work, step) if image == PAUSE else [_copy(work, step, image, is_damaged)]
+        except StepRefused as refusal:
+            if image == PAUSE or "/pause" in image:  # without that one, no pod starts
+                raise
+            refusals.append(refusal)
 
 
 def copy_needed(work: Work, step: Step[NeededArgs]) -> Iterator[Part]:

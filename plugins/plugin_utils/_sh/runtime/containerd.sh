@@ -17,6 +17,34 @@ kr_ctr() {
 kr_ctr_tasks() { kr_ctr 40 tasks ls 2>/dev/null | awk '$3 == "RUNNING" { print $1 }'; }
 kr_ctr_ended() { ! kr_rt_runs "$1"; }
 
+# kr_cri_name IMAGE: print the name under which the CRI plugin stores the image that a pod names: with its registry, and
+# with either a digest or a tag.
+kr_cri_name() {
+  case $1 in '' | sha256:*) echo "$1"; return ;; esac
+  case $1 in */*) ;; *) set -- "docker.io/$1" ;; esac
+  case ${1%%/*} in
+    index.docker.io) set -- "docker.io/${1#*/}" ;;
+    localhost | *[.:[:upper:]]*) ;;
+    *) set -- "docker.io/$1" ;;
+  esac
+  case $1 in docker.io/*/*) ;; docker.io/*) set -- "docker.io/library/${1#*/}" ;; esac
+  case ${1##*/} in
+    *:*@*) echo "${1%:*@*}@${1#*@}" ;;
+    *:*) echo "$1" ;;
+    *) echo "$1:latest" ;;
+  esac
+}
+
+# kr_ctr_name IMAGE: print the name for ctr, which completes none: that of the CRI plugin, unless the store only has the
+# name as it is given.
+kr_ctr_name() {
+  set -- "$1" "$(kr_cri_name "$1")"
+  [ "$1" != "$2" ] || { echo "$1"; return; }
+  kr_rt_images 2>/dev/null | awk -v given="$1" -v full="$2" '
+    { stored[$1] = 1 }
+    END { if ((given in stored) && !(full in stored)) print given; else print full }'
+}
+
 kr_rt_answers() { if kr_have ctr; then kr_ctr 10 version; else kr_runtime_active; fi; }
 # containerd answers even if it could not load its CRI plugin.
 kr_rt_serves_kubelet() { ! kr_have ctr || kr_ctr 10 plugins ls | grep -qE '^io\.containerd\.grpc\.v1 +cri .* ok *$'; }
@@ -34,29 +62,29 @@ kr_rt_stop() {
   kr_wait 30 "the container to exit after TERM" kr_ctr_ended "$1" || kr_ctr 40 tasks kill -s KILL "$1" >/dev/null 2>&1
 }
 kr_rt_containers() { kr_ctr 30 containers ls -q; }
-kr_rt_start() { kr_ctr 60 run -d --null-io "$1" "$2"; }
+kr_rt_start() { kr_ctr 60 run -d --null-io "$(kr_ctr_name "$1")" "$2"; }
 kr_rt_runs() { kr_ctr_tasks | grep -qxF -e "$1"; }
-kr_rt_run() { kr_ctr 30 run --rm "$@"; }
+kr_rt_run() { kr_ctr 30 run --rm "$(kr_ctr_name "$1")" "$2" "$3" "$4"; }
 kr_rt_discard() { { kr_ctr 30 tasks rm -f "$1"; kr_ctr 30 containers rm "$1"; } >/dev/null 2>&1 || :; }
 
 kr_rt_images() { kr_ctr 20 images ls -q; }
 kr_rt_system_images() { kr_ctr 20 containers ls "$KR_IN_KUBE_SYSTEM" | awk 'NR > 1 { print $2 }'; }
 kr_rt_used_images() { kr_ctr 20 containers ls 2>/dev/null | awk 'NR > 1 { print $2 }'; }
-kr_rt_has() { kr_ctr 20 images ls -q "name==$1" 2>/dev/null | grep -q .; }
+kr_rt_has() { kr_ctr 20 images ls -q "name==$(kr_ctr_name "$1")" 2>/dev/null | grep -q .; }
 # The CRI plugin gives each image its ID as one more name.
 kr_rt_id() { kr_rt_names "$1" | grep '^sha256:' | head -n 1; }
 kr_rt_names() {
-  kr_ctr 20 images ls 2>/dev/null | awk -v name="$1" '
+  kr_ctr 20 images ls 2>/dev/null | awk -v name="$(kr_ctr_name "$1")" '
     { digest[$1] = $3 }
     END { if (name in digest) for (each in digest) if (digest[each] == digest[name]) print each }'
 }
-kr_rt_export() { kr_ctr 86400 images export "$2" "$1"; }
+kr_rt_export() { kr_ctr 86400 images export "$2" "$(kr_ctr_name "$1")"; }
 kr_rt_import() { kr_ctr 86400 images import "$1"; }
 # Only the CRI plugin knows the mirrors and the credentials.
-kr_rt_pull() { if kr_cri_answers; then kr_cri_pull "$1"; else kr_ctr 600 images pull "$1"; fi; }
-kr_rt_tag() { kr_ctr 20 images tag "$1" "$2"; }
+kr_rt_pull() { if kr_cri_answers; then kr_cri_pull "$1"; else kr_ctr 600 images pull "$(kr_cri_name "$1")"; fi; }
+kr_rt_tag() { kr_ctr 20 images tag "$(kr_ctr_name "$1")" "$2"; }
 kr_rt_extract() {
-  kr_ctr 60 images mount "$1" "$2" >/dev/null 2>&1 || return 1
+  kr_ctr 60 images mount "$(kr_ctr_name "$1")" "$2" >/dev/null 2>&1 || return 1
   "$3"
   kr_ctr 60 images unmount --rm "$2" >/dev/null 2>&1 || umount "$2"
 }
@@ -74,13 +102,15 @@ kr_rt_remove() {
   # shellcheck disable=SC2046 # names without blanks
   kr_ctr 120 images rm --sync $(kr_rt_names "$1")
 }
-kr_rt_keep() { kr_ctr 20 images label "$1" io.cri-containerd.pinned=pinned; }
+kr_rt_keep() { kr_ctr 20 images label "$(kr_ctr_name "$1")" io.cri-containerd.pinned=pinned; }
 kr_rt_pin() {
+  set -- "$(kr_ctr_name "$1")"
   kr_labels=$(kr_ctr 10 images ls "name==$1") || return 1
   case $kr_labels in *io.cri-containerd.pinned=pinned*) return 0 ;; esac
   kr_ctr 10 images label "$1" io.cri-containerd.pinned=pinned kuberevive.held=yes
 }
 kr_rt_unpin() {
+  set -- "$(kr_ctr_name "$1")"
   kr_ctr 10 images ls "name==$1" | grep -qF kuberevive.held=yes || return 0
   kr_ctr 10 images label "$1" io.cri-containerd.pinned= kuberevive.held=
 }

@@ -175,6 +175,22 @@ def test_copies_of_images_stay_nowhere() -> None:
         list(image_copy.apply(work, planned("image_copy", args, "m2")))
 
 
+def test_images_that_no_peer_has_do_not_hold_up_the_others() -> None:
+    loaded: list[str] = []
+
+    def stores(script: str, args: dict[str, Any], host: str) -> str:
+        loaded.extend([args["image"]] if args.get("do") == "load" else [])
+        return "@done\n" if args.get("image", "").startswith("lost") else answer(script, args, host)
+
+    args = {"images": ["lost:2", "a:1"], "damaged": ["lost:1"], "also": ["b:1"], "peers": ["m3"]}
+    step = planned("image_copy", {**args, "runtime": "containerd", "socket": "/s", "healthz": ""}, "m2")
+    work = Work(stores, "m2")
+    with pytest.raises(StepRefused, match=r"no other node has lost:1.*no other node has lost:2"):
+        list(image_copy.apply(work, step))
+    assert loaded == ["a:1", "b:1"]
+    assert "kubelet" in work.asked[-1][0]
+
+
 def test_an_image_that_is_there_is_not_copied_and_the_kubelet_goes_on() -> None:
     done: list[str] = []
 

@@ -18,7 +18,7 @@ PINNED = "io.cri-containerd.pinned=pinned"
 RUNTIME = """#!/bin/sh
 case $* in
   *" images ls "* | "ps "*) cat {state} ;;
-  *" images label etcd "*) shift 7; printf '%s\\n' "$@" | grep '=.' >{state} ;;
+  *" images label docker.io/library/etcd:latest "*) shift 7; printf '%s\\n' "$@" | grep '=.' >{state} ;;
   "create "*" etcd held") echo 1f2e >>{state} ;;
   "rm -v 1f2e") : >{state} ;;
 esac
