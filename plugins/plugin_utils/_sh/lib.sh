@@ -402,6 +402,9 @@ kr_unit_activity() { kr_limit 10 systemctl is-active "$1.service" </dev/null 2>/
 # kr_unit_property UNIT PROPERTY: print the value that systemd shows.
 kr_unit_property() { kr_limit 10 systemctl show --no-pager -p "$2" "$1.service" </dev/null | cut -d= -f2-; }
 
+# kr_boot_wants UNIT: succeed if the boot starts the unit, even if systemd calls it disabled, as on Flatcar.
+kr_boot_wants() { kr_unit_property "$1" WantedBy,UpheldBy | tr ' ' '\n' | grep -qxF multi-user.target; }
+
 # kr_unit_start SECONDS UNIT start|restart [--no-block]: start a unit, even one that has reached its start limit.
 kr_unit_start() {
   kr_limit 10 systemctl reset-failed "$2.service" </dev/null 2>/dev/null

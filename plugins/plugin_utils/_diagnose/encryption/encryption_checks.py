@@ -98,14 +98,16 @@ def _two_of_one_name(node: Node, cluster: Cluster) -> Verdict:
 
 @check("apiserver.encryption_config_exposed", on="masters", needs=("apiserver",))
 def exposed(node: Node, cluster: Cluster) -> Verdict:
-    """Users other than root can read the file with the encryption keys.
+    """Users other than root can read the file with the encryption keys. Kubespray's group `kube-cert` may read it.
 
     Repair: reported only.
     """
     facts = encryption_of(node)
     if facts is None or facts.file is None or not facts.file.mode:
         return NotApplicable("there is no encryption configuration")
-    if not int(facts.file.mode, 8) & 0o077 and facts.file.owner.split(":")[0] == "root":
+    # Kubespray gives that group only to its own account, which has no login, and sets the mode again in each run.
+    forbidden = 0o037 if facts.file.owner == "root:kube-cert" else 0o077
+    if not int(facts.file.mode, 8) & forbidden and facts.file.owner.split(":")[0] == "root":
         return Ok()
     access = f"mode {facts.file.mode}, owner {facts.file.owner}"
     return Found(

@@ -7,9 +7,10 @@ from dataclasses import dataclass
 
 from ..records import Output, Section
 
-__all__ = ["HOLD", "Unit", "held_by", "properties", "read_units", "unit_of"]
+__all__ = ["HOLD", "Unit", "enablement", "held_by", "properties", "read_units", "unit_of"]
 
 HOLD = "90-kuberevive-hold.conf"  # the drop-in by which a step keeps a unit from being started
+_BOOT = "multi-user.target"
 
 
 @dataclass(frozen=True)
@@ -21,7 +22,7 @@ class Unit:
     load: str
     # active | inactive | failed | activating …
     active: str
-    # enabled | disabled | masked | static | ""
+    # enabled | disabled | masked | static | "" …, see enablement
     enabled: str
     # success | start-limit-hit | exit-code …
     result: str = ""
@@ -59,6 +60,16 @@ def properties(output: Output | None) -> list[dict[str, str]]:
     return [values for values in units if values.get("Id")]
 
 
+def enablement(values: dict[str, str]) -> str:
+    """Return a unit's UnitFileState, which is only "disabled" if the boot does not start the unit.
+
+    systemd also says "disabled" of a unit that the system's image starts from /usr, as on Flatcar.
+    """
+    state = values.get("UnitFileState", "")
+    is_wanted = any(_BOOT in values.get(key, "").split() for key in ("WantedBy", "UpheldBy"))
+    return f"disabled (but {_BOOT} starts it)" if state == "disabled" and is_wanted else state
+
+
 def read_units(output: Output | None) -> tuple[Unit, ...]:
     """Return the units in the output of systemctl show."""
     return tuple(
@@ -66,7 +77,7 @@ def read_units(output: Output | None) -> tuple[Unit, ...]:
             name=values["Id"].removesuffix(".service"),
             load=values.get("LoadState", ""),
             active=values.get("ActiveState", ""),
-            enabled=values.get("UnitFileState", ""),
+            enabled=enablement(values),
             result=values.get("Result", ""),
             restarts=int(restarts) if (restarts := values.get("NRestarts", "")).isdigit() else 0,
             restart=values.get("Restart", ""),

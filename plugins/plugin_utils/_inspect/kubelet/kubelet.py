@@ -10,6 +10,7 @@ import yaml
 
 from ..edits.ending import Ending, ending_of
 from ..excerpt import excerpt
+from ..host.units import enablement
 from ..layout import Layout
 from ..network.connections import Unreached, unreached
 from ..pki.certificates import (
@@ -110,7 +111,7 @@ class KubeletFacts:
     name_sources: tuple[str, ...] = ()
     # ActiveState of its unit
     active: str = ""
-    # UnitFileState
+    # UnitFileState, see enablement
     enabled: str = ""
     # LoadState: loaded | masked | not-found
     load: str = ""
@@ -243,7 +244,7 @@ def _running(section: Section) -> KubeletFacts:
         running=bool(section.value("pid")),
         healthz=section.value("healthz").strip(),
         active=unit.get("ActiveState", ""),
-        enabled=unit.get("UnitFileState", ""),
+        enabled=enablement(unit),
         load=unit.get("LoadState", ""),
         active_for=_active_for(section, unit),
         healthz_at=section.value("healthz_at", "127.0.0.1:10248"),

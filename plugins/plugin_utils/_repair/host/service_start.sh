@@ -10,7 +10,7 @@
 kr_unit_is() { [ "$(kr_unit_property "$1" "$2")" = "$3" ]; }
 
 kr_service_enable() {
-  if kr_unit_is "$1" UnitFileState disabled; then
+  if kr_unit_is "$1" UnitFileState disabled && ! kr_boot_wants "$1"; then
     kr_limit 30 systemctl enable "$1.service" >/dev/null 2>&1 || kr_fail "systemctl enable $1 failed"
     kr_journal "enable $1"
     kr_did "enabled $1"

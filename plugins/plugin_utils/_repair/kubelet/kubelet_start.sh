@@ -84,6 +84,7 @@ if [ -n "$KR_OWED" ] || ! kr_kubelet_healthy "$KR_ARG_HEALTHZ"; then
   KR_DUE=yes
   kr_no_empty_etcd # before it is enabled: the next boot would start it
 fi
+if [ "$KR_ENABLED" = disabled ] && kr_boot_wants kubelet; then KR_ENABLED=static; fi
 case $KR_ENABLED in
   enabled | static | indirect | generated | enabled-runtime | linked) ;;
   *)

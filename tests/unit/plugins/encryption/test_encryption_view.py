@@ -394,8 +394,16 @@ def test_an_api_server_that_may_have_the_only_copy_of_a_key_is_not_restarted() -
 
 
 @pytest.mark.parametrize(
-    ("mode", "owner", "found"), [("600", "root", False), ("640", "root", True), ("600", "ops", True)]
+    ("mode", "owner", "found"),
+    [
+        ("600", "root:root", False),
+        ("640", "root:root", True),
+        ("600", "ops:root", True),
+        ("640", "root:kube-cert", False),
+        ("660", "root:kube-cert", True),
+        ("644", "root:kube-cert", True),
+    ],
 )
 def test_keys_that_others_than_root_can_read_are_reported(mode: str, owner: str, found: bool) -> None:
-    node = master(1, rules(A), file=FileFact(PATH, "ok", 300, mode, f"{owner}:root"))
+    node = master(1, rules(A), file=FileFact(PATH, "ok", 300, mode, owner))
     assert ("apiserver.encryption_config_exposed" in {f.code for f in judge(Cluster((node,), NOW))[0]}) is found
