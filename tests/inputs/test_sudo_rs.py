@@ -1,4 +1,4 @@
-"""A sudo that puts words of its own around the password prompt, as sudo-rs does, with nodes as they once were."""
+"""A sudo that puts words of its own around the password prompt, as sudo-rs does, or that demands a terminal."""
 
 from __future__ import annotations
 
@@ -43,3 +43,15 @@ def test_the_report_names_the_sudo_that_works(tmp_path: Path) -> None:
     else:
         assert ["ansible_become_exe: sudo.ws" in why for why in reasons(ansible_ssh_timeout=1)] == [True] * 4
     assert reasons(ansible_become_exe="sudo.ws") == [""] * 4
+
+
+def test_the_report_names_the_remedy_for_requiretty(tmp_path: Path) -> None:
+    inventory = replayed(tmp_path, "echo @done", "healthy")
+    ssh = tmp_path / "without-tty"
+    said = "a banner\n" * 3 + "sudo: sorry, you must have a tty to run sudo"
+    ssh.write_text(f"#!/bin/sh\necho '{said}' >&2\nexit 1\n", encoding="utf-8")
+    ssh.chmod(0o755)
+    values = {"ansible_become": True, "ansible_ssh_executable": str(ssh), "kuberevive_report_dir": str(tmp_path)}
+    ansible_playbook("-i", str(inventory), "-e", json.dumps(values), "playbooks/diagnose.yml")
+    nodes = json.loads((tmp_path / "report.json").read_text(encoding="utf-8"))["nodes"]
+    assert ["!requiretty" in node["why"] for node in nodes] == [True] * 4, nodes

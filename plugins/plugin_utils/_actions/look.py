@@ -32,6 +32,8 @@ T = TypeVar("T")
 _PATIENCE = 300  # seconds; the probe stops itself after half of that, if the node responds
 # sudo-rs puts its own words before the prompt that Ansible waits for.
 _SUDO_RS = "If sudo is sudo-rs there, as from Ubuntu 25.10 on, set ansible_become_exe: sudo.ws for this host"
+# Scripts arrive on standard input, so SSH gives them no terminal.
+_NO_TTY = ". Add the line `Defaults:USER !requiretty` for this login with visudo there, or log in as root"
 # Kubespray's roles set ansible_ssh_common_args; its inventories do not.
 _BASTION = (
     " If it is behind the host bastion, set ansible_ssh_common_args: -o ProxyJump=USER@ADDRESS for the cluster's hosts"
@@ -264,6 +266,8 @@ def _address(text: str) -> str:
 
 
 def _one_line(error: object) -> str:
-    """Join the first three lines of an error into one, leaving out warnings."""
+    """Join the first three lines of an error into one, leaving out warnings. Add the remedy for sudo's requiretty."""
     lines = [line.strip() for line in str(error).splitlines() if line.strip() and not line.startswith("Warning:")]
+    if said := next((line for line in lines if "must have a tty" in line), ""):  # a banner may come before it
+        return said + _NO_TTY
     return " ".join(lines[:3]) or "unknown reason"
