@@ -62,7 +62,6 @@
     - node.unlisted_not_ready
     - pki.account_key_lost
     - pki.kubeconfig_server_silent
-    - pki.loaded_before_renewal
     - pki.other_cert_damaged
     - pki.signer_untrusted
 - reason: A scenario plays its repair for another finding. Unit tests plan it for this one.
@@ -73,6 +72,7 @@
     - kubelet.client_cert_untrusted
     - kubelet.serving_cert_unusable
     - pki.ca_copy_differs
+    - pki.loaded_before_renewal
     - pki.cert_not_yet_valid
     - pki.cert_untrusted
     - rbac.bootstrap_rules_missing
@@ -109,3 +109,6 @@
 - reason: This symptom follows from its cause in packets-lost and forward-dropped.
   codes:
     - node.pod_network_broken
+- reason: The scenario vip-pod finds and repairs it as a consequence. Unit tests have it as the root cause.
+  codes:
+    - pki.virtual_ip_lost

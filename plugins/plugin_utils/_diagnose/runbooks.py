@@ -13,7 +13,9 @@ RUNBOOKS = {
     "after-a-power-loss": "kubelet.down apiserver.down etcd.member_unreachable host.unit_damaged",
     "an-empty-cluster-answers": "etcd.data_dir_empty etcd.data_not_kept etcd.start_unsafe",
     "cannot-assign-requested-address": "host.address_changed kubelet.address_outdated etcd.address_outdated",
-    "certificate-has-expired": "pki.cert_expired pki.kubeconfig_expired pki.ca_expired pki.served_cert_stale",
+    "certificate-has-expired": (
+        "pki.cert_expired pki.kubeconfig_expired pki.ca_expired pki.served_cert_stale pki.virtual_ip_lost"
+    ),
     "certificate-is-not-yet-valid": "host.clock_wrong pki.cert_not_yet_valid kubelet.client_cert_not_yet_valid",
     "certificate-signed-by-unknown-authority": (
         "pki.account_key_differs pki.ca_differs pki.ca_missing pki.shared_key_damaged pki.ca_copy_differs "

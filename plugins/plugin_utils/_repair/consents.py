@@ -191,6 +191,10 @@ CONSENTS: dict[str, str] = {
         "replace the CAs and service account keys that differ on other control plane nodes with those of this host, "
         "unless others are proven to be right. What the replaced keys have signed is rejected afterwards"
     ),
+    "pki.loaded_before_renewal": (
+        "restart the named static pods, which mount a renewed file, one node at a time. What they provide, such as a "
+        "virtual IP, is down meanwhile, and stays down if they have to pull their image and cannot"
+    ),
     "pki.new_keys": (
         "move all nodes of the inventory to the CAs and service account keys that the control plane has now, and make "
         "new ones for those that are lost. All components restart, and the pods of kube-proxy and CoreDNS are "

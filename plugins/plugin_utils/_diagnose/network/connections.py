@@ -22,6 +22,7 @@ __all__ = [
     "dead_endpoints",
     "kubelets_tried",
     "stopped_balancers",
+    "vacant_endpoint",
 ]
 
 BALANCER_UNITS = ("keepalived", "haproxy", "kube-vip", "kube-lb")
@@ -89,6 +90,24 @@ def dead_endpoints(cluster: Cluster) -> dict[str, Failed]:
             if to.how and not own and _host_of(to.address, cluster) not in masters:
                 found[node.name] = Failed(node.name, to)
     return found
+
+
+@once
+def vacant_endpoint(cluster: Cluster) -> Failed | None:
+    """Return a kubelet's failed connection to an address of the API server that no machine holds, or None.
+
+    No API server has to be ready for this. A machine that refuses a connection has the address.
+    """
+    kubelets = [(n, n.kubelet) for n in cluster.nodes if n.kubelet is not None and n.reachable]
+    held = {canonical_address(address) for n, k in kubelets for __, address in k.addresses}
+    beats = heartbeats(cluster)
+    working = {k.kubeconfig_server for n, k in kubelets if beats and (pulse := beats.node(n)) and pulse.fresh}
+    for node, kubelet in kubelets:
+        for to in kubelet.unreached if kubelet.kubeconfig_server not in working else ():
+            is_held = canonical_address(to.address) in held or to.address.startswith("127.")
+            if to.how not in ("", "refused") and not is_held and _host_of(to.address, cluster) is None:
+                return Failed(node.name, to)
+    return None
 
 
 def stopped_balancers(node: Node, cluster: Cluster) -> tuple[Unit, ...]:

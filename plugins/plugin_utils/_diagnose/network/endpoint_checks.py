@@ -49,6 +49,7 @@ def _unresolved(node: Node, cluster: Cluster) -> Verdict:
         "host.balancer_stopped",
         "kubelet.manifest_broken",
         "host.balancer_stopped@any",
+        "pki.virtual_ip_lost@master",
         "host.unreachable@master",
     ),
 )

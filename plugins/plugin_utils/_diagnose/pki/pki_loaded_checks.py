@@ -5,11 +5,13 @@ from __future__ import annotations
 from collections.abc import Iterator
 from datetime import datetime, timezone
 
+from ..._inspect.kubelet.static_pods import StaticPod
 from ..._inspect.pki.pki import PkiFacts
 from ...model import Cluster, Node, facts_of
 from ..engine import Found, NotApplicable, Ok, Verdict, check
-from ..file_owners import mount_of
-from .certificates import age, managed
+from ..network.connections import vacant_endpoint
+from .certificates import age
+from .loading_pods import idle_holders, mounted, outdated_pods, renewed_under, running_pods
 
 __all__: list[str] = []
 
@@ -34,22 +36,40 @@ def loaded_before_renewal(node: Node, cluster: Cluster) -> Verdict:
     """An additional static pod, for example kube-vip, uses a kubeconfig or certificate that was renewed after the pod
     started.
 
-    Repair: reported only, with the times; the pod is not restarted.
+    Repair: `static_pod_restart`, with consent.
     """
-    pods = [p for p in (node.kubelet.pods if node.kubelet is not None else ()) if p.began]
-    old = []
-    for pod in pods:
-        newer = [c for c in managed(node) if c.state == "ok" and c.mtime > pod.began + 2 and mount_of(pod, c.path)]
-        if newer:
-            last = max(c.mtime for c in newer)
-            renewed = age(datetime.fromtimestamp(last, timezone.utc), cluster.now)
-            began = age(datetime.fromtimestamp(pod.began, timezone.utc), cluster.now)
-            line = f"{pod.pod} has been running since {began}; {', '.join(c.path for c in newer)} modified {renewed}"
-            old.append((pod.pod, line))
-    if not old:
-        return Ok() if pods else NotApplicable("no additional static pod runs on this node")
-    return Found(
-        "warning",
-        f"{', '.join(name for name, __ in old)} may still use the old certificates: restart when convenient",
-        tuple(line for __, line in old),
-    )
+    pods = outdated_pods(node, cluster)
+    if not pods:
+        return Ok() if running_pods(node) else NotApplicable("no additional static pod runs on this node")
+    summary = f"{', '.join(pod.pod for pod in pods)} may still use the old certificates, and fail when these expire"
+    return Found("warning", summary, tuple(_evidence(pod, node, cluster) for pod in pods))
+
+
+@check(
+    "pki.virtual_ip_lost",
+    on="masters",
+    needs=("pki", "kubelet"),
+    explained_by=("pki.kubeconfig_expired", "pki.cert_expired"),
+)
+def virtual_ip_lost(node: Node, cluster: Cluster) -> Verdict:
+    """No machine holds the address of the API server, and the static pod kube-vip runs with a kubeconfig that has
+    expired or was renewed since. kube-vip reads that file only at its start.
+
+    Repair: `static_pod_restart`, after the renewal.
+    """
+    pods = idle_holders(node, cluster)
+    if not pods or (failed := vacant_endpoint(cluster)) is None:
+        return Ok() if running_pods(node) else NotApplicable("no additional static pod runs on this node")
+    summary = f"kube-vip runs with an old credential, and no machine holds the API server's address {failed.to.address}"
+    return Found("critical", summary, (*(_evidence(pod, node, cluster) for pod in pods), failed.line))
+
+
+def _evidence(pod: StaticPod, node: Node, cluster: Cluster) -> str:
+    """Say when the pod started, and what has happened to its files."""
+    newer = renewed_under(pod, node, cluster)
+    files = ", ".join(c.path for c in newer or (c for c in mounted(pod, node) if c.expired(cluster.now)))
+    what = "would be renewed" if newer else "has expired"
+    if newer and (last := max(c.mtime for c in newer)) > pod.began:
+        what = f"modified {age(datetime.fromtimestamp(last, timezone.utc), cluster.now)}"
+    began = age(datetime.fromtimestamp(pod.began, timezone.utc), cluster.now)
+    return f"{pod.pod} has been running since {began}; {files} {what}"

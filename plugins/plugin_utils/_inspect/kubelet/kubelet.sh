@@ -221,7 +221,7 @@ kr_kubelet_pods() {
     # shellcheck disable=SC2086 # a list of paths below /proc
     kr_oldest=$(cat /proc/stat $kr_stats 2>/dev/null | awk -v hz="$(getconf CLK_TCK 2>/dev/null || echo 100)" '
       $1 == "btime" { b = $2 }
-      /^[0-9]+ \(pause\)/ { next }
+      /^[0-9]+ \((pause|conmon)\)/ { next }
       /^[0-9]+ \(/ { sub(/^[0-9]+ \(.*\) /, ""); if ($1 != "Z" && (s == "" || $20 + 0 < s)) s = $20 + 0 }
       END { if (s != "") printf "%d\n", b + s / hz }')
     kr_val pod_began "${kr_d##*/}|$kr_oldest"

@@ -34,12 +34,15 @@ class StaticPod:
     began: int = 0
     # The text without secrets; only kept for the control plane.
     content: str = field(default="", compare=False, repr=False)
+    # The UID of the running pod; reported together with `began`.
+    uid: str = ""
 
 
 def static_pods(section: Section) -> tuple[StaticPod, ...]:
     """Parse the files of the manifests directory, in the order of their names."""
     files = map(section.file, section.all("static_pod"))
-    return tuple(_begun(replace(_static_pod(file), content=_own_content(file)), section) for file in files)
+    pods = [replace(_static_pod(file), content=_own_content(file)) for file in files]
+    return tuple(_begun(pod, pods, section) for pod in pods)
 
 
 def _own_content(file: FileFact) -> str:
@@ -66,8 +69,15 @@ def _static_pod(fact: FileFact) -> StaticPod:
     return StaticPod(fact.path, "", name, mounts_of(data), paths_of(data), image_of(data, metadata["name"]), digest)
 
 
-def _begun(pod: StaticPod, section: Section) -> StaticPod:
-    """Add the start time of the pod's processes, from the records <namespace>_<name>-<node>_<uid>|<second>."""
-    start = pod.pod.replace("/", "_") + "-"
-    rows = [row.rpartition("|")[2] for row in section.all("pod_began") if pod.pod and row.startswith(start)]
-    return replace(pod, began=max((int(row) for row in rows if row.isdigit()), default=0))
+def _begun(pod: StaticPod, pods: list[StaticPod], section: Section) -> StaticPod:
+    """Add the UID and the start of the pod's processes, from the records <namespace>_<name>-<node>_<uid>|<second>."""
+    start = _prefix(pod)
+    longer = tuple(each for each in map(_prefix, pods) if len(each) > len(start))  # such as vip-exporter beside vip
+    own = (row for row in section.all("pod_began") if pod.pod and row.startswith(start) and not row.startswith(longer))
+    rows = (row.rpartition("_")[2].partition("|") for row in own)
+    began, uid = max(((int(second), uid) for uid, __, second in rows if second.isdigit()), default=(0, ""))
+    return replace(pod, began=began, uid=uid)
+
+
+def _prefix(pod: StaticPod) -> str:
+    return pod.pod.replace("/", "_") + "-"

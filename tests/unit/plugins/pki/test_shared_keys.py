@@ -43,7 +43,7 @@ def test_who_loaded_a_file_before_it_was_renewed(mounts: tuple[str, ...], began:
     given = replace(node, pki=replace(node.pki, certs=certs), kubelet=parsed_kubelet(pods=(pod,)))
     findings, _ = judge(Cluster((given,), NOW), ("pki",))
     seen = {f.code: (f.severity, f.repair) for f in findings}
-    assert seen == ({"pki.loaded_before_renewal": ("warning", "")} if found_ else {})
+    assert seen == ({"pki.loaded_before_renewal": ("warning", "static_pod_restart")} if found_ else {})
 
 
 def test_the_probe_finds_static_pods_by_their_uid(shell: list[str], tmp_path: Path) -> None:
