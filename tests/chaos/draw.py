@@ -24,6 +24,7 @@ LEFT_OUT = {
     "etcd.no_space_slow_disk": "it needs ballast; etcd.no_space is the same fault",
     "host.address_changed": "the operator would have to edit the inventory",
     "host.forward_dropped": "only a canary pod finds it, and a run without a repair starts none",
+    "host.virtual_ip_pod": "it holds no election, and would take the address of host.virtual_ip",
     "incident.namespace_deleted": "it deletes the objects that must be kept",
     "kubelet.network_plugin_broken": "it changes a Deployment that must be kept",
     "kubelet.only_etcd_manifest_emptied": "it needs a single control plane node",
