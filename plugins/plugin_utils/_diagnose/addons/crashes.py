@@ -19,7 +19,8 @@ from .workloads import Addon, Cause, Mounted, applied, changed_at
 __all__ = ["Crash", "complaint_of", "crash_of", "in_arguments", "in_files"]
 
 _OF_A_SERVER = ("server_unreachable", "server_untrusted", "server_hangs_up", "waited_in_vain", "client_rejected")
-_QUOTED = re.compile(r"""(?<!\w)["']([^"'\s]{2,})["']|(\d+\.\d+\.\d+\.\d+(?:/\d+)?)""")
+# A quoted word, an address, or a file that could not be opened.
+_VALUES = re.compile(r"""(?<!\w)["']([^"'\s]{2,})["']|(\d+\.\d+\.\d+\.\d+(?:/\d+)?)|\b(?:open|l?stat) (/\S+): """)
 _POD_NETWORK = re.compile(r'("Network": *"|clusterCIDR: *"?)([^"]+)')
 _KEY = re.compile(r'\s*"?([\w.-]*)')
 # The keys of a kubeconfig that logs in as the pod's service account -> the file that the kubelet mounts for it.
@@ -57,7 +58,7 @@ class Crash:
         """Return the flags and values that the error names, the likeliest first."""
         found = match(self.said)
         named = [found.groups["subject"]] if found and "subject" in found.groups else []
-        return [*named, *(quoted or address for quoted, address in _QUOTED.findall(self.said))]
+        return [*named, *map("".join, _VALUES.findall(self.said))]
 
 
 def crash_of(down: Down, facts: AddonFacts) -> Crash | None:

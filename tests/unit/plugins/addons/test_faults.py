@@ -227,6 +227,14 @@ def test_a_wrong_path_returns_to_the_service_account_only_if_the_kubeconfig_uses
     assert world.diff()[1:] == [f"+ line 2: tokenFile: {account}/token"] * is_in_cluster
 
 
+def test_a_file_in_a_wrapped_error_leads_to_its_line():
+    said = "invalid configuration: unable to read ca /a/caa.crt due to open /a/caa.crt: no such file or directory"
+    assert (
+        "line 2 (ca: /a/caa.crt)"
+        in World("a: 1\nca: /a/caa.crt\n", "kube-proxy", "conf").crashes(said).judged().summary
+    )
+
+
 def test_only_the_named_line_returns_to_what_was_applied():
     world = World("a: 2\nc: 1\nb: fast\n", "ceph-csi-node", "conf").crashes('unknown speed "fast"')
     applied = {"data": {"conf": "a: 1\nc: 1\nb: slow\n"}}
