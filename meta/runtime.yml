@@ -94,6 +94,7 @@ plugin_routing:
     runtime_database: {redirect: kuberevive.cluster.step}
     runtime_start: {redirect: kuberevive.cluster.step}
     service_start: {redirect: kuberevive.cluster.step}
+    static_pod_restart: {redirect: kuberevive.cluster.step}
     swap_off: {redirect: kuberevive.cluster.step}
     unit_restore: {redirect: kuberevive.cluster.step}
     upgrade_undo: {redirect: kuberevive.cluster.step}

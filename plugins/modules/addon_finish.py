@@ -15,7 +15,7 @@ description:
 options:
   allow:
     description:
-      - Names of the consents that you give. The manual lists them in docs/safety.md.
+      - Names of the consents that you give. The manual lists them in docs/consents.md.
     type: list
     elements: str
 extends_documentation_fragment:
@@ -25,7 +25,7 @@ extends_documentation_fragment:
 EXAMPLES = r"""
 - name: Finish an interrupted repair of CoreDNS or kube-proxy
   kuberevive.cluster.addon_finish:
-    allow: [addon.repair_unfinished] # read in docs/safety.md what this consent allows
+    allow: [addon.repair_unfinished] # read in docs/consents.md what this consent allows
   register: repair
 
 - name: Show what was changed, and where the earlier files are
@@ -37,7 +37,7 @@ EXAMPLES = r"""
 
 - name: Only check whether the node needs this repair
   kuberevive.cluster.addon_finish:
-    allow: [addon.repair_unfinished] # read in docs/safety.md what this consent allows
+    allow: [addon.repair_unfinished] # read in docs/consents.md what this consent allows
   check_mode: true
   register: preview
 

@@ -10,12 +10,12 @@ short_description: Remove exited containers whose sandbox or layer is lost
 version_added: 1.0.0
 description:
   - If Docker has such a container, an old kubelet exits, or does not start its pod. Only containers of Kubernetes that
-    have exited are removed, as the garbage collection of the kubelet would do. Their logs are moved to the backup
+    have exited are removed, as the garbage collection of the kubelet would do. Their logs are moved to the run
     directory.
 options:
   allow:
     description:
-      - Names of the consents that you give. The manual lists them in docs/safety.md.
+      - Names of the consents that you give. The manual lists them in docs/consents.md.
     type: list
     elements: str
 extends_documentation_fragment:

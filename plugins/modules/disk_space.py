@@ -10,15 +10,15 @@ short_description: Free space on a full disk
 version_added: 0.1.0
 description:
   - Removes files that are safe to remove, in a fixed order, until the target is reached - rotated logs, archived
-    journal files, package caches, core dumps, oversized container and system logs, exited containers. If an etcd member
-    is lost, the target includes the room that its replacement needs.
+    journal files, package caches, core dumps, oversized container and system logs. If an etcd member is lost, the
+    target includes the room that its replacement needs.
   - The result lists every file with its size. Only files are removed, selected by pattern and age, never directories.
   - Never touches images, volumes, data of pods, the storage of the container runtime or etcd data. If that is not
     enough, the largest remaining files are listed.
 options:
   allow:
     description:
-      - Names of the consents that you give. The manual lists them in docs/safety.md.
+      - Names of the consents that you give. The manual lists them in docs/consents.md.
     type: list
     version_added: 1.0.0
     elements: str

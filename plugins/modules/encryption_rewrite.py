@@ -18,7 +18,7 @@ description:
 options:
   allow:
     description:
-      - Names of the consents that you give. The manual lists them in docs/safety.md.
+      - Names of the consents that you give. The manual lists them in docs/consents.md.
     type: list
     version_added: 1.0.0
     elements: str
@@ -29,7 +29,7 @@ extends_documentation_fragment:
 EXAMPLES = r"""
 - name: Re-encrypt records that API servers wrote with different keys, so that one key decrypts all of them
   kuberevive.cluster.encryption_rewrite:
-    allow: [apiserver.encryption_mixed_keys] # read in docs/safety.md what this consent allows
+    allow: [apiserver.encryption_mixed_keys] # read in docs/consents.md what this consent allows
   register: repair
 
 - name: Show what was changed, and where the earlier files are
@@ -41,7 +41,7 @@ EXAMPLES = r"""
 
 - name: Only check whether the node needs this repair
   kuberevive.cluster.encryption_rewrite:
-    allow: [apiserver.encryption_mixed_keys] # read in docs/safety.md what this consent allows
+    allow: [apiserver.encryption_mixed_keys] # read in docs/consents.md what this consent allows
   check_mode: true
   register: preview
 

@@ -10,13 +10,12 @@ short_description: Give the data of an etcd member to the user that etcd runs as
 version_added: 1.0.0
 description:
   - That is the user that the manifest (C(runAsUser)) or the systemd unit (C(User=)) names. Directories get the mode
-    0700. The earlier owners and modes are written to C(etcd-owners) in the backup directory. The content is not
-    changed.
+    0700. The earlier owners and modes are written to C(etcd-owners) in the run directory. The content is not changed.
   - Restarts the kubelet, because it would wait up to five minutes before it started etcd again.
 options:
   allow:
     description:
-      - Names of the consents that you give. The manual lists them in docs/safety.md.
+      - Names of the consents that you give. The manual lists them in docs/consents.md.
     type: list
     elements: str
 extends_documentation_fragment:

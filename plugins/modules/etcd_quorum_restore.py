@@ -13,8 +13,8 @@ description:
     that itself (C(--force-new-cluster)), with a copy of the data. The copy replaces the data only after it has answered
     a linearizable read. Its revision is raised where C(etcdutl) can do that. The previous data is moved to the backup
     directory."
-  - "Before that, the data of every member is copied with checksums: to its backup directory if that has room; that of
-    the other members to another control plane node if not."
+  - "Before that, the data of every member is copied with checksums: to its run directory if that has room; that of the
+    other members to another control plane node if not."
   - "If no member starts with its data, for example because the write-ahead logs are damaged, new data is made from a
     database file or a snapshot on a control plane node, with C(etcdutl) or C(etcdctl) from the image of etcd: from the
     one with the highest revision, or from the snapshot that C(kuberevive_etcd_snapshot) names. A file that turns out to
@@ -36,7 +36,7 @@ description:
 options:
   allow:
     description:
-      - Names of the consents that you give. The manual lists them in docs/safety.md.
+      - Names of the consents that you give. The manual lists them in docs/consents.md.
     type: list
     elements: str
 extends_documentation_fragment:

@@ -10,12 +10,12 @@ short_description: Move cluster-admin credentials out of the kubelet's files
 version_added: 0.1.0
 description:
   - Moves certificates of C(system:masters) or C(kubeadm:cluster-admins) and their keys from the kubelet's certificate
-    directory to the backup directory of the run on that node.
+    directory to the run directory on that node.
   - They are listed in the result. Treat them as leaked.
 options:
   allow:
     description:
-      - Names of the consents that you give. The manual lists them in docs/safety.md.
+      - Names of the consents that you give. The manual lists them in docs/consents.md.
     type: list
     version_added: 1.0.0
     elements: str

@@ -11,11 +11,11 @@ version_added: 0.1.0
 description:
   - The kubelet does not start with these files, and recreates them by itself. If they may contain the devices, CPUs or
     memory of running pods, this needs the consent C(kubelet.checkpoint_broken).
-  - The files are moved to the backup directory of the run on that node.
+  - The files are moved to the run directory on that node.
 options:
   allow:
     description:
-      - Names of the consents that you give. The manual lists them in docs/safety.md.
+      - Names of the consents that you give. The manual lists them in docs/consents.md.
     type: list
     version_added: 1.0.0
     elements: str

@@ -11,7 +11,7 @@ version_added: 1.0.0
 description:
   - The kubelet reads every file in that directory whose name does not start with a dot. Of two files for one pod, it
     runs the last one in alphabetical order, which is usually the backup.
-  - The copies are moved to the backup directory, one component and one node at a time, and moved back if the component
+  - The copies are moved to the run directory, one component and one node at a time, and moved back if the component
     does not work with its manifest. For etcd, the others must have a quorum without this member, and both files must
     name the same data and image.
   - "If the component runs from the copy, this needs the consent C(kubelet.manifest_shadowed): changes that were made
@@ -19,7 +19,7 @@ description:
 options:
   allow:
     description:
-      - Names of the consents that you give. The manual lists them in docs/safety.md.
+      - Names of the consents that you give. The manual lists them in docs/consents.md.
     type: list
     elements: str
 extends_documentation_fragment:

@@ -18,7 +18,7 @@ description:
 options:
   allow:
     description:
-      - Names of the consents that you give. The manual lists them in docs/safety.md.
+      - Names of the consents that you give. The manual lists them in docs/consents.md.
     type: list
     elements: str
 extends_documentation_fragment:
@@ -28,7 +28,7 @@ extends_documentation_fragment:
 EXAMPLES = r"""
 - name: Replace the pod of the network plugin on a node, so that it installs its configuration and programs again
   kuberevive.cluster.network_pod:
-    allow: [network.delete_pod] # read in docs/safety.md what this consent allows
+    allow: [network.delete_pod] # read in docs/consents.md what this consent allows
   register: repair
 
 - name: Show what was changed, and where the earlier files are
@@ -40,7 +40,7 @@ EXAMPLES = r"""
 
 - name: Only check whether the node needs this repair
   kuberevive.cluster.network_pod:
-    allow: [network.delete_pod] # read in docs/safety.md what this consent allows
+    allow: [network.delete_pod] # read in docs/consents.md what this consent allows
   check_mode: true
   register: preview
 

@@ -10,14 +10,14 @@ short_description: Delete the Node object of a node that will not come back
 version_added: 1.0.0
 description:
   - Its pods are then started on other nodes, and its volumes are detached after a few minutes. The object is kept as a
-    file in the backup directory. The C(ClusterStatus) of kubeadm (up to 1.21) also loses the node, because C(kubeadm
-    join) would query its etcd.
+    file in the run directory. The C(ClusterStatus) of kubeadm (up to 1.21) also loses the node, because C(kubeadm join)
+    would query its etcd.
   - Needs the consents C(host.gone=HOST) and C(node.gone=HOST). Refused if the node is reachable, or if its kubelet
     renews its lease.
 options:
   allow:
     description:
-      - Names of the consents that you give. The manual lists them in docs/safety.md.
+      - Names of the consents that you give. The manual lists them in docs/consents.md.
     type: list
     elements: str
 extends_documentation_fragment:

@@ -19,7 +19,7 @@ description:
 options:
   allow:
     description:
-      - Names of the consents that you give. The manual lists them in docs/safety.md.
+      - Names of the consents that you give. The manual lists them in docs/consents.md.
     type: list
     elements: str
 extends_documentation_fragment:
@@ -29,7 +29,7 @@ extends_documentation_fragment:
 EXAMPLES = r"""
 - name: Change the interface, route, sysctl or rule that loses the cluster's packets
   kuberevive.cluster.packet_path:
-    allow: [network.open_path] # read in docs/safety.md what this consent allows
+    allow: [network.open_path] # read in docs/consents.md what this consent allows
   register: repair
 
 - name: Show what was changed, and where the earlier files are
@@ -41,7 +41,7 @@ EXAMPLES = r"""
 
 - name: Only check whether the node needs this repair
   kuberevive.cluster.packet_path:
-    allow: [network.open_path] # read in docs/safety.md what this consent allows
+    allow: [network.open_path] # read in docs/consents.md what this consent allows
   check_mode: true
   register: preview
 

@@ -10,12 +10,12 @@ short_description: Free IP addresses of pods that no longer exist
 version_added: 1.0.0
 description:
   - The plugin host-local keeps a file for each address that it gave to a pod. After a power loss, those of the ended
-    pods stay. Files whose container is unknown to the container runtime are moved to the backup directory, if they are
+    pods stay. Files whose container is unknown to the container runtime are moved to the run directory, if they are
     older than ten minutes.
 options:
   allow:
     description:
-      - Names of the consents that you give. The manual lists them in docs/safety.md.
+      - Names of the consents that you give. The manual lists them in docs/consents.md.
     type: list
     elements: str
 extends_documentation_fragment:

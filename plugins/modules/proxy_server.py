@@ -14,7 +14,7 @@ description:
 options:
   allow:
     description:
-      - Names of the consents that you give. The manual lists them in docs/safety.md.
+      - Names of the consents that you give. The manual lists them in docs/consents.md.
     type: list
     elements: str
 extends_documentation_fragment:
@@ -24,7 +24,7 @@ extends_documentation_fragment:
 EXAMPLES = r"""
 - name: Let kube-proxy use the API server that the kubelets use
   kuberevive.cluster.proxy_server:
-    allow: [addon.proxy_server_unreachable] # read in docs/safety.md what this consent allows
+    allow: [addon.proxy_server_unreachable] # read in docs/consents.md what this consent allows
   register: repair
 
 - name: Show what was changed, and where the earlier files are
@@ -36,7 +36,7 @@ EXAMPLES = r"""
 
 - name: Only check whether the node needs this repair
   kuberevive.cluster.proxy_server:
-    allow: [addon.proxy_server_unreachable] # read in docs/safety.md what this consent allows
+    allow: [addon.proxy_server_unreachable] # read in docs/consents.md what this consent allows
   check_mode: true
   register: preview
 

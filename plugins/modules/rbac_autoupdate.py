@@ -15,7 +15,7 @@ description:
 options:
   allow:
     description:
-      - Names of the consents that you give. The manual lists them in docs/safety.md.
+      - Names of the consents that you give. The manual lists them in docs/consents.md.
     type: list
     version_added: 1.0.0
     elements: str
@@ -26,7 +26,7 @@ extends_documentation_fragment:
 EXAMPLES = r"""
 - name: Enable autoupdate for incomplete bootstrap roles and bindings
   kuberevive.cluster.rbac_autoupdate:
-    allow: [rbac.autoupdate_off] # read in docs/safety.md what this consent allows
+    allow: [rbac.autoupdate_off] # read in docs/consents.md what this consent allows
   register: repair
 
 - name: Show what was changed, and where the earlier files are
@@ -38,7 +38,7 @@ EXAMPLES = r"""
 
 - name: Only check whether the node needs this repair
   kuberevive.cluster.rbac_autoupdate:
-    allow: [rbac.autoupdate_off] # read in docs/safety.md what this consent allows
+    allow: [rbac.autoupdate_off] # read in docs/consents.md what this consent allows
   check_mode: true
   register: preview
 
