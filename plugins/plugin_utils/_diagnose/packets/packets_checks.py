@@ -21,6 +21,8 @@ __all__: list[str] = []
         "host.address_changed@any",
         "addon.network_broken@any",
         "network.config_wrong",
+        # Its pods may have addresses to which no other node should have a route.
+        "network.config_wrong@any",
         "network.plugin_removed",
     ),
 )

@@ -139,7 +139,9 @@ def file_fault(node: Node, cluster: Cluster) -> FileFault | None:
         if _form(text) == _form(first.content):
             break
         is_foreign = _values(first.content, "name")[:1] != _values(text, "name")[:1]
-        is_wrong = has_failed or right != first.content or (is_foreign and text == own.cni_used)
+        # Other nodes have routes to the subnets of the earlier pods. A second subnet, as for dual stack, is no fault.
+        is_elsewhere = not set(_values(text, "subnet")) <= set(_values(first.content, "subnet"))
+        is_wrong = has_failed or right != first.content or ((is_foreign or is_elsewhere) and text == own.cni_used)
         # The pod of a plugin puts its file first on purpose.
         is_stray = not _AGENTS.keys() & _values(first.content, "type") or (has_failed and len(_networks(cluster)) > 1)
         if later and is_wrong and is_stray and _is_usable(later[0]) and _form(later[0].content) == _form(text):

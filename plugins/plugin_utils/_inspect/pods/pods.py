@@ -82,7 +82,7 @@ class Pods:
     # pods, cpu, memory
     allocatable: dict[str, str] = field(default_factory=dict)
     errors: tuple[StartError, ...] = ()
-    # The path of the CNI file, if no pod has got or given up a network since the file was written.
+    # The path of the CNI file, if the file is newer than the network of every running pod.
     unused_network: str = ""
     placement: Placement = field(default_factory=Placement)
 

@@ -2,15 +2,24 @@
 # Part of section kubelet: whether the pods of this node start. Each node asks for its own, as its kubelet does, so the
 # cost does not grow with the cluster. The log of the kubelet is only read if a pod may be waiting.
 
+# kr_pods_network: report the CNI file kr_cni if no running pod got its network from it: the pods then prove nothing
+# about that file. The runtime keeps a result for each running pod.
+kr_pods_network() {
+  [ -n "${kr_cni:-}" ] && [ -d /var/lib/cni/results ] || return 0
+  for kr_f in /var/lib/cni/results/*-eth0; do
+    # shellcheck disable=SC3013 # every shell of a node has -nt
+    [ ! -e "$kr_f" ] || [ "$kr_cni" -nt "$kr_f" ] || return 0
+  done
+  # shellcheck disable=SC3013 # every shell of a node has -nt
+  if [ -e "$kr_f" ] || [ "$kr_cni" -nt /var/lib/cni/results ]; then kr_val unused_network "$kr_cni"; fi
+}
+
 kr_pods() {
   kr_since kubelet || return 0
   read -r kr_up _ </proc/uptime
   kr_now=$((KR_BOOT + ${kr_up%.*}))
   kr_val pods_at "$kr_now"
-  # shellcheck disable=SC3013 # every shell of a node has -nt
-  if [ -d /var/lib/cni/results ] && [ "${kr_cni:-}" -nt /var/lib/cni/results ]; then
-    kr_val unused_network "$kr_cni"
-  fi
+  kr_pods_network
   kr_bound=$(kr_pods_bound)
   kr_text bound "$kr_bound"
   if kr_pods_kept_off; then kr_out tenants kr_pods_tenants; fi

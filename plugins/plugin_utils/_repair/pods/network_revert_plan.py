@@ -5,6 +5,7 @@ from __future__ import annotations
 from contextlib import suppress
 
 from ..._diagnose.addons.faults import network_fault
+from ..._inspect.functions.questions import CANARY
 from ...model import Cluster, Finding, Node
 from ..edits.hand_written import CONSENT
 from ..rbac.rbac_plan import admin_args
@@ -36,7 +37,7 @@ def _plan(node: Node, cluster: Cluster, findings: tuple[Finding, ...]) -> Planne
     if fault is None:
         raise Refuse("the CNI files of this node were not read", later=True)
     title = f"correct {fault.path}" if fault.content else f"move {fault.path} away"
-    pods = list(node.addons.cni_pods) if node.addons else []
+    pods = [each for each in node.addons.cni_pods if not each.startswith(CANARY)] if node.addons else []
     args = RevertArgs(path=fault.path, content=fault.content, pods=pods, master="", working="yes")
     planned = Planned(title, args, CONSENT)
     if pods and (_REPLACE in cluster.allow or CONSENT not in cluster.allow):

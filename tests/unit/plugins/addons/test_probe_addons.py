@@ -6,6 +6,7 @@ import base64
 import json
 import os
 
+import pytest
 from builders.probe_functions import probe_section, second_look, tool
 
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._inspect.addons.addon_facts import parse
@@ -37,3 +38,13 @@ def test_last_words_and_the_configuration_of_earlier_pods(tmp_path, shell):
     assert [(each.pod, each.lines[-1].text) for each in facts.words] == [("a/dns", "wrong password=blanked")]
     assert [each.content for each in facts.cni_files] == [by_age["net.d/10.conflist"]]
     assert (facts.cni_used, facts.cni_pods, facts.bridges) == (CONFIG, ("shop/new",), {"cni0": "10.244.1.1/24"})
+
+
+@pytest.mark.parametrize(("pods", "is_unused"), [([10, 20], True), ([10, 40], False), ([], False)])
+def test_a_pod_that_has_come_and_gone_proves_nothing_about_the_cni_file(tmp_path, shell, pods, is_unused):
+    (results := tmp_path / "var/lib/cni/results").mkdir(parents=True)
+    for path, second in {tmp_path / "10.conflist": 30, **{results / f"lab-{each}-eth0": each for each in pods}}.items():
+        path.touch()
+        os.utime(path, (second, second))
+    section = probe_section(shell, f"kr_cni={tmp_path}/10.conflist\nkr_pods_network", root=tmp_path)
+    assert bool(section.value("unused_network")) is is_unused

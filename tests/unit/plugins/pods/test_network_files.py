@@ -47,6 +47,8 @@ def looked(pods, texts, used=RIGHT, **needs):
     [
         (UNUSED, [config(subnet="10.9.0.0/24")], "", RIGHT),
         (UNUSED, [config("other", bridge="br9"), RIGHT], RIGHT, ""),
+        (UNUSED, [config(subnet="10.88.0.0/16", bridge="br9"), RIGHT], RIGHT, ""),
+        (UNUSED, [config(mtu=1400), RIGHT], RIGHT, None),
         (FAILS, ["{", RIGHT], "", ""),
         (FAILS, [config(type="brigde")], RIGHT, RIGHT),
         (FAILS, [config(mtu=1)], "", RIGHT),
@@ -65,7 +67,7 @@ def test_the_first_file(pods, texts, used, content):
 
 def test_pods_with_the_wrong_network_are_replaced_only_with_their_own_consent():
     node, subject = looked(UNUSED, [config("other", bridge="br9"), RIGHT])
-    subject = changed(subject, node.name, "addons", cni_pods=("shop/web-1",))
+    subject = changed(subject, node.name, "addons", cni_pods=("kube-system/kuberevive-canary-1", "shop/web-1"))
     findings = judge(subject)[0]
     steps, (no,) = plan(subject, findings)
     assert (steps, no.consent) == ((), "config.revert network.replace_pods")
