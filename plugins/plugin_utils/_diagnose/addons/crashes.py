@@ -85,7 +85,9 @@ def _restarted(pod: ApiObject) -> Iterator[ApiObject]:
     for key in ("initContainerStatuses", "containerStatuses"):
         for status in dig(pod, "status", key) or ():
             has_failed = dig(status, "lastState", "terminated", "reason") in ("Error", "OOMKilled")
-            if has_failed and status.get("restartCount") and not status.get("ready"):
+            # A container that waits for something else, such as its image, is not down because of its last exit.
+            is_looping = dig(status, "state", "waiting", "reason") in (None, "CrashLoopBackOff")
+            if has_failed and is_looping and status.get("restartCount") and not status.get("ready"):
                 yield status
 
 

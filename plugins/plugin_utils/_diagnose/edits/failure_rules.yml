@@ -676,7 +676,7 @@
 
 # The last words of add-ons. The rows addon_* come before the rules; `about` selects a line of a mounted ConfigMap.
 - name: routine_of_addon
-  pattern: '\[(INFO|WARNING)\]|^W\d{4} |^maxprocs: |^CoreDNS-|^linux/|^\S*\.:\d+|^\s'
+  pattern: '\[(INFO|WARNING)\]|\[ERROR\] plugin/errors: |^W\d{4} |^maxprocs: |^CoreDNS-|^linux/|^\S*\.:\d+|^\s'
   sample: "[INFO] SIGTERM: Shutting down servers then terminating"
 - name: setting_of_addon
   pattern: '(?:Configuration(?:\.\w+)*\.|plugin/)(?P<subject>\w+)(?::| of type)'

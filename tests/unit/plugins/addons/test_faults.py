@@ -247,6 +247,20 @@ def test_a_single_error_or_that_of_a_server_is_no_cause(said, before):
     assert World(UPSTREAM).crashes(said, before).judged() is None
 
 
+def test_a_failed_query_in_the_log_is_not_why_the_name_server_ended():
+    assert (
+        World().crashes("[ERROR] plugin/errors: 2 1.2. HINFO: read udp 10.244.0.4:9->10.0.0.1:53: i/o timeout").judged()
+        is None
+    )
+
+
+def test_the_last_exit_is_no_cause_while_the_image_is_missing():
+    world = World(UPSTREAM).crashes(UNKNOWN)
+    assert world.judged()
+    world.state["state"] = {"waiting": {"reason": "ImagePullBackOff"}}
+    assert world.judged() is None
+
+
 def test_a_line_number_of_an_earlier_file_removes_nothing():
     assert World().crashes(UNKNOWN).diff() == []
 
