@@ -59,7 +59,10 @@ def _plan(node: Node, cluster: Cluster, findings: tuple[Finding, ...]) -> Planne
     mending = mend(world_of(cluster), walked, _restartable(cluster))
     owned = list(dict.fromkeys((each.owner, each.host) for each in mending.left if each.owner in _restartable(cluster)))
     if not mending.mended and not owned:
-        raise Refuse("; ".join(dict.fromkeys(map(_why_not, mending.left))) or "the path was not followed")
+        reasons: dict[tuple[str, str], str] = {}  # one rule may stop many connections
+        for lost in mending.left:
+            reasons.setdefault((lost.host, lost.culprit or lost.says), _why_not(lost))
+        raise Refuse("; ".join(reasons.values()) or "the path was not followed")
     for host in (*(each.host for each in mending.mended), *(host for __, host in owned)):
         other = cluster.node(host)
         if why := "--limit excludes it" if other.outside else exclusion(other):
