@@ -164,7 +164,8 @@ class ActionModule(ActionBase):
         seconds = 0 if self._task.check_mode or self._task.delegate_to else int(self._task.args.get("wait") or 0)
         while seconds and time.monotonic() - start < (limit := scaled(proving.patience(judgement, cluster, seconds))):
             with self._work(variables) as work:
-                if (symptom := next(each.summary for each in judgement.findings if shown_by(each))) != awaited:
+                symptoms = (each.summary for each in judgement.findings if shown_by(each))
+                if (symptom := next(symptoms, "an add-on is not ready yet")) != awaited:
                     work.say("wait", f"waiting up to {limit} s, because {(awaited := symptom)}")
                 time.sleep(_PAUSE)
                 work.look_again(proving.failing_hosts(cluster))

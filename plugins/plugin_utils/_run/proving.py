@@ -4,6 +4,7 @@ from __future__ import annotations
 
 from collections.abc import Collection
 
+from .._diagnose.addons.addons import unserved
 from .._diagnose.controllers.leases import heartbeats
 from .._diagnose.functions.answers import failed_questions
 from .._diagnose.functions.functions import broken_by, shown_by
@@ -73,7 +74,13 @@ def patience(judgement: Judgement, cluster: Cluster, seconds: int) -> int:
     The wait is brief if something seems to need a repair, because a starting add-on can look like a lasting fault.
     """
     findings = settling.expected(judgement.findings, cluster)
-    if not any(each.settling and shown_by(each) for each in findings):
+    # The pods are asked after the inspection, so an add-on may answer although the facts still call it not ready.
+    is_behind = bool(judgement.unproven and unserved(cluster)) and _has_answers(cluster)
+    if not is_behind and not any(each.settling and shown_by(each) for each in findings):
         return 0
     is_stuck = settling.stuck(findings) or any(each.code == "host.unreachable" for each in findings)
     return min(seconds, _BRIEFLY) if is_stuck or late_steps(judgement, cluster) else seconds
+
+
+def _has_answers(cluster: Cluster) -> bool:
+    return any(each.questions for each in cluster.asked.values()) and not failed_questions(cluster)

@@ -233,7 +233,8 @@ def _has_ipv6_services(cluster: Cluster) -> bool:
 @check("host.bridge_unfiltered", needs=("host",))
 def _bridge(node: Node, cluster: Cluster) -> Verdict:
     """Pods are connected by a bridge, but the kernel does not pass its packets to iptables, usually because the module
-    br_netfilter was not loaded at boot: pods cannot use a service whose pod is on the same node.
+    br_netfilter was not loaded at boot: pods cannot use a service whose pod is on the same node. A warning unless the
+    node's CNI file uses a bridge and kube-proxy runs.
 
     Repair: `bridge_netfilter`: loads the module and enables it persistently.
     """
@@ -244,7 +245,11 @@ def _bridge(node: Node, cluster: Cluster) -> Verdict:
         f"iptables does not see the traffic between pods of {node.name}, "
         "so services fail if their pods are on the same node"
     )
-    return Found("warning", summary, (f"bridge {bridge}, net.bridge.bridge-nf-call-iptables is not 1",))
+    workloads = (each for n in cluster.masters if n.controllers is not None for each in n.controllers.workloads or ())
+    is_bridged = node.kubelet is not None and "bridge" in node.kubelet.needs.plugins
+    is_needed = is_bridged and any(each.name == "kube-proxy" and each.ready for each in workloads)
+    evidence = (f"bridge {bridge}, net.bridge.bridge-nf-call-iptables is not 1",)
+    return Found("critical" if is_needed else "warning", summary, evidence)
 
 
 @once

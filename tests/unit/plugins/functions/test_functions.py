@@ -6,12 +6,13 @@ from dataclasses import replace
 from types import SimpleNamespace
 
 import pytest
-from builders.captured import captured
+from builders.captured import captured, changed
 
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._diagnose.functions import ring
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._diagnose.functions.functions import Proof
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._diagnose.functions.policies import forbidding
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._diagnose.functions.table import table
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._inspect.controllers.controllers import Workload
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._inspect.functions.listing import (
     Listing,
     Place,
@@ -133,6 +134,30 @@ def test_collected_garbage_does_not_hide_that_namespaces_cannot_be_deleted(code,
     cluster = replace(asked(GOOD), pod_canaries={"w1": PodCanary(garbage="collected")})
     findings = (*judged(cluster).findings, Finding(code, "m1", "warning", "it is so"))
     assert {row.function: row.state for row in table(cluster, findings)}["cleanup"] == state
+
+
+def with_addons(cluster, dns, proxy):
+    workloads = (Workload("Deployment", "coredns", dns, 2), Workload("DaemonSet", "kube-proxy", proxy, proxy))
+    for node in cluster.masters:
+        cluster = changed(
+            changed(cluster, node.name, "controllers", workloads=workloads), node.name, "kubelet", active_for=30
+        )
+    return cluster
+
+
+@pytest.mark.parametrize(("ready", "ending", "seconds"), [(0, "not_proven", 240), (1, "healthy", 0)])
+def test_a_name_server_that_answers_is_waited_for_until_the_facts_agree(ready, ending, seconds):
+    judgement = judged(cluster := with_addons(asked(GOOD), ready, 4))
+    assert (end(judgement, 0)[0], proving.patience(judgement, cluster, 240)) == (ending, seconds)
+
+
+@pytest.mark.parametrize(
+    ("plugin", "proxies", "severity"), [("bridge", 4, "critical"), ("calico", 4, "warning"), ("bridge", 0, "warning")]
+)
+def test_an_unfiltered_bridge_is_critical_if_the_services_need_it(plugin, proxies, severity):
+    cluster = changed(with_addons(asked(GOOD), 2, proxies), "w1", "host", unfiltered_bridge="cni0")
+    cluster = changed(cluster, "w1", "kubelet", needs=replace(cluster.node("w1").kubelet.needs, plugins=(plugin,)))
+    assert [each.severity for each in judged(cluster).findings if each.code == "host.bridge_unfiltered"] == [severity]
 
 
 def test_a_cluster_whose_pods_cannot_be_asked_is_not_proven():
