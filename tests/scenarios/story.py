@@ -65,6 +65,7 @@ class Story:
     also: tuple[str, ...] = ()
     fails: frozenset[tuple[str, str]] = frozenset()  # steps that are begun, and end with all as it was before
     leaves: frozenset[tuple[str, str]] = frozenset()  # findings that are there at the end as well: a person's turn
+    unknown: frozenset[tuple[str, str]] = frozenset()  # checks that must have no result at the end
     changes: tuple[str, ...] = ()  # patterns of the objects in the API whose content the repair must change
     refuses: dict[str, str] = field(default_factory=dict)  # finding code -> words of the reason
     ends: str = "healthy"
@@ -181,7 +182,7 @@ def read_story(path: Path) -> Story:
     known = set(Story.__dataclass_fields__) - {"name"}
     if unknown := set(raw) - known:
         raise ValueError(f"{path}: unknown {', '.join(sorted(unknown))}; known: {', '.join(sorted(known))}")
-    for pairs in ("finds", "steps", "fails", "leaves"):
+    for pairs in ("finds", "steps", "fails", "leaves", "unknown"):
         raw[pairs] = frozenset((word, host) for word, hosts in raw.get(pairs, {}).items() for host in hosts)
     for parts in ("breaks", "off", "moved", "allow", "follows", "also", "beside", "changes", "shows", "roles"):
         raw[parts] = tuple(raw.get(parts, ()))

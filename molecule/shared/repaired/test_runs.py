@@ -63,7 +63,8 @@ def test_the_second_run_had_nothing_to_do(story: Story) -> None:
 @pytest.mark.only.with_args(lambda story: story.is_successful)
 def test_nothing_is_left(story: Story) -> None:
     assert {(f["code"], f["host"]) for f in report_of(story, "converge-2")["findings"]} == story.leaves
-    assert report_of(story, "converge-2")["could_not_tell"] == []
+    unknown = report_of(story, "converge-2")["could_not_tell"]
+    assert {(each["code"], each["host"]) for each in unknown} == story.unknown, unknown
 
 
 @pytest.mark.only.with_args(lambda story: story.is_successful)

@@ -253,7 +253,7 @@ def canary_failed(node: Node, cluster: Cluster) -> Verdict:
     if state == "ok" or not facts_of(node, ApiserverFacts).listening:
         return Ok()
     if state == "unproven":
-        return CouldNotTell(f"no test write succeeded: {message}")  # what leases and nodes show is judged elsewhere
+        return CouldNotTell(f"a test write has no result: {message}")  # what leases and nodes show is judged elsewhere
     return Found(
         "critical",
         "kube-apiserver answers, but the canary through it failed",
