@@ -1,8 +1,8 @@
 """Times a recovery or renewal by Kuberevive and by reference scripts, each on a fresh lab with the same fault.
 
-Prints a Markdown table; `run.py recovery` and `run.py renewal` call it.
+Prints a Markdown table; run.py calls it.
 
-PYTHONPATH=collections:tests .venv/bin/python tests/bench/repairs.py RUNS PROFILE recovery|renewal
+PYTHONPATH=collections:tests .venv/bin/python tests/bench/repairs.py RUNS PROFILE recovery|incident|renewal
 
 A recovery has two finish lines (wait_well.sh). Leases: nodes and leaders renew them; Kuberevive runs without canary
 pods. DNS: CoreDNS answers, too; Kuberevive runs as it does by default, with canary pods, which wait for that.
@@ -16,7 +16,18 @@ import time
 from collections.abc import Callable
 from pathlib import Path
 
-from bench.run import HERE, inventory, lab, line, playbook, print_table, run, ssh_config
+from bench.run import (
+    HERE,
+    WITHOUT_FUNCTIONS,
+    inventory,
+    lab,
+    line,
+    playbook,
+    playbooks_of,
+    print_table,
+    run,
+    ssh_config,
+)
 
 Repair = Callable[[Path, Path], object]  # with the inventory and the configuration of ssh
 Times = dict[tuple[str, str], list[float]]  # by contender and finish line
@@ -64,6 +75,17 @@ def recovery(folder: Path, runs: int, profile: str) -> list[str]:
     ]
 
 
+def incident(folder: Path, runs: int, profile: str) -> list[str]:
+    """Compare the recovery from incident.power_loss with that of the last release that proved no functions."""
+    book, former = "recover_power_loss.yml", playbooks_of(WITHOUT_FUNCTIONS, folder)
+    contenders: dict[str, Repair] = {
+        "ours": lambda path, config: playbook(path, book, folder),
+        "former": lambda path, config: former(path, book),
+    }
+    took = timed("incident.power_loss", contenders, folder, runs, profile, is_alive=False)
+    return [line(f"recovery, {profile}", took["ours", "DNS"], took["former", "DNS"], f"that of {WITHOUT_FUNCTIONS}")]
+
+
 def renewal(folder: Path, runs: int, profile: str) -> list[str]:
     """All certificates of a cluster that keeps running."""
     contenders: dict[str, Repair] = {
@@ -79,7 +101,8 @@ def renewal(folder: Path, runs: int, profile: str) -> list[str]:
 def main() -> None:
     """The one that is named."""
     with tempfile.TemporaryDirectory() as folder:
-        rows = {"recovery": recovery, "renewal": renewal}[sys.argv[3]](Path(folder), int(sys.argv[1]), sys.argv[2])
+        bench = {"recovery": recovery, "incident": incident, "renewal": renewal}[sys.argv[3]]
+        rows = bench(Path(folder), int(sys.argv[1]), sys.argv[2])
     print_table(rows)
 
 

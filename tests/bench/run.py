@@ -9,6 +9,7 @@ healthy   recover-power-loss of a healthy 3+1 ÷ one `raw` of them
           (these three also ÷ one raw task that sends the probe's text)
 functions  on a healthy 1+1: diagnose ÷ that of commit 455b6be1, which asks no pod; recover-power-loss ÷ one_pod.sh
 recovery  recover-power-loss after incident.power_loss ÷ oracle.sh, and ÷ by_the_book.sh: see repairs.py
+incident  the same recovery ÷ that of commit 455b6be1
 renewal   renew-certificates of a living 3+1 (pki.certs_near_expiry) ÷ oracle_renewal.sh, to the same finish line
 dead_ends  recover-power-loss that can repair nothing ÷ diagnose of the same fault: see dead_ends.py
 simulated  diagnose of up to 1,000 pretended hosts ÷ `raw` of them, in the controller's processor time; needs no lab
@@ -45,7 +46,7 @@ ROOT = Path(__file__).resolve().parents[2]
 BIN = ROOT / ".venv" / "bin"
 HERE = Path(__file__).resolve().parent
 LAB = "bench"
-_WITHOUT_FUNCTIONS = "455b6be1"
+WITHOUT_FUNCTIONS = "455b6be1"
 # The sections named, all where none is.
 _PROBE = (
     "import sys; "
@@ -138,6 +139,17 @@ def playbook(
     return run([BIN / "ansible-playbook", *options, f"playbooks/{book}"], check=check, env=env)
 
 
+def playbooks_of(commit: str, folder: Path) -> Callable[[Path, str], str]:
+    """Unpack and compile an earlier commit. Return a function that runs one of its playbooks with an inventory."""
+    old = folder / commit
+    run(["git", "archive", f"--prefix={commit}/", "-o", folder / "old.tar", commit])
+    run(["tar", "-C", folder, "-xf", folder / "old.tar"])
+    run([BIN / "python", "-m", "compileall", "-q", old / "plugins"])
+    command = [BIN / "ansible-playbook", "-f", 20, "-e", f"kuberevive_report_dir={old}"]
+    settings = {"ANSIBLE_CONFIG": f"{old}/ansible.cfg", "ANSIBLE_COLLECTIONS_PATH": f"{old}/collections"}
+    return lambda path, book: run([*command, "-i", path, old / "playbooks" / book], env=settings)
+
+
 def raw(path: Path, forks: int = 20) -> str:
     """The floor: one task that does nothing."""
     return run([BIN / "ansible", "-i", path, "-f", forks, "masters:workers", "-m", "ansible.builtin.raw", "-a", "true"])
@@ -222,21 +234,17 @@ def functions(folder: Path, runs: int, profile: str) -> list[str]:
     """Time what the proof of a healthy cluster's functions costs. The targets are 1.25 and 2."""
     lab("down")
     lab("up", "--profile", profile, "--masters", "1", "--workers", "1")
-    path, old = inventory(folder, 2), folder / "old"
-    run(["git", "archive", "--prefix=old/", "-o", folder / "old.tar", _WITHOUT_FUNCTIONS])
-    run(["tar", "-C", folder, "-xf", folder / "old.tar"])
-    former = [BIN / "ansible-playbook", "-i", path, "-f", 20, "-e", f"kuberevive_report_dir={old}"]
-    settings = {"ANSIBLE_CONFIG": f"{old}/ansible.cfg", "ANSIBLE_COLLECTIONS_PATH": f"{old}/collections"}
+    path = inventory(folder, 2)
     contenders: dict[str, Callable[[], object]] = {
         "recover": partial(_proving, 9, path, "recover_power_loss.yml", folder),
         "script": partial(run, [HERE / "one_pod.sh", ssh_config(folder)]),
         "diagnose": partial(_proving, 5, path, "diagnose.yml", folder),
-        "former": partial(run, [*former, old / "playbooks" / "diagnose.yml"], env=settings),
+        "former": partial(playbooks_of(WITHOUT_FUNCTIONS, folder), path, "diagnose.yml"),
     }
     took = rounds(runs, contenders)
     lab("down")
     return [
-        line("diagnose, healthy 1+1", took["diagnose"], took["former"], f"that of {_WITHOUT_FUNCTIONS}"),
+        line("diagnose, healthy 1+1", took["diagnose"], took["former"], f"that of {WITHOUT_FUNCTIONS}"),
         line("recover-power-loss, healthy 1+1", took["recover"], took["script"], "one_pod.sh"),
     ]
 
@@ -368,6 +376,7 @@ BENCHES: dict[str, Callable[[Path, int, str], list[str]]] = {
     "output": output,
     "judging": judging,
     "recovery": partial(script, "repairs.py", words=["recovery"]),
+    "incident": partial(script, "repairs.py", words=["incident"]),
     "renewal": partial(script, "repairs.py", words=["renewal"]),
     "dead_ends": partial(script, "dead_ends.py"),
     "quorum": partial(script, "quorum.py"),
