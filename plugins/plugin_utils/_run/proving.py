@@ -75,7 +75,8 @@ def patience(judgement: Judgement, cluster: Cluster, seconds: int) -> int:
     """
     findings = settling.expected(judgement.findings, cluster)
     # The pods are asked after the inspection, so an add-on may answer although the facts still call it not ready.
-    is_behind = bool(judgement.unproven and unserved(cluster)) and _has_answers(cluster)
+    may_be_starting = bool(judgement.unproven) or settling.has_repaired(cluster)
+    is_behind = may_be_starting and bool(unserved(cluster)) and _has_answers(cluster)
     if not is_behind and not any(each.settling and shown_by(each) for each in findings):
         return 0
     is_stuck = settling.stuck(findings) or any(each.code == "host.unreachable" for each in findings)
