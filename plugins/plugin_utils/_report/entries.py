@@ -260,7 +260,7 @@ class Writer:
     def backups(self, done: Collection[StepReport], again: Collection[str]) -> list[Entry]:
         """Return entries for the run directories and, if anything can be undone, the rollback command."""
         backups = grouped((each.backup, each.host) for each in done if each.backup)
-        entries = [Entry(f"backups on {self.names.short(hosts)}: {path}") for path, hosts in backups.items()]
+        entries = [Entry(f"saved files on {self.names.short(hosts)}: {path}") for path, hosts in backups.items()]
         undoable = [each for each in done if each.undoable and each.backup]
         if undoable:
             whole = all(each.undoable for each in done if each.state == "done")

@@ -75,7 +75,7 @@ class RunStore:
 
     @property
     def run_id(self) -> str:
-        """Return the run's id, which names its backups on the nodes: start time and four random bytes."""
+        """Return the run's id, which names its saved files on the nodes: start time and four random bytes."""
         path = self.directory / "run_id"
         if not path.exists():
             stamp = datetime.now(timezone.utc).strftime("%Y%m%dT%H%M%SZ")

@@ -210,7 +210,7 @@ def test_at_the_end_stands_what_was_done_and_what_failed() -> None:
         "   - m1, m2: tried",
         "   failed on m3: renew 9 certificates: no space",
         "   - m3: tried",
-        "   backups on m1, m2, m3: /b/run1",
+        "   saved files on m1, m2, m3: /b/run1",
     ]
 
 
