@@ -107,6 +107,7 @@ class _Talk:
     errors: bytearray = field(default_factory=bytearray)
 
     def __call__(self, exchange: Exchange) -> None:
+        """Send the script and its input, pass the output to `take`, and keep what that leaves unread."""
         chunks = self._output(exchange(chain([self.script], self.feed), _POLL))
         try:
             with self.undisturbed():

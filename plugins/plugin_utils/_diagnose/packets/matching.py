@@ -22,7 +22,7 @@ def every(answers: Iterable[bool | None]) -> bool | None:
 
 
 def holds(condition: Match, fields: Mapping[str, object]) -> bool | None:
-    """Tell whether a packet with these fields meets the condition."""
+    """Tell whether a packet with these fields meets the condition. Return None if that cannot be evaluated."""
     if any(name not in fields for name in condition.fields):
         return None
     found = {

@@ -234,6 +234,7 @@ def _name(meta: dict[str, Any]) -> str:
 
 
 def _object(item: dict[str, Any]) -> RbacObject:
+    """Return what a role or binding grants, whether the API server updates it, and whether that server wrote it."""
     meaning = {key: item[key] for key in ("rules", "aggregationRule", "roleRef", "subjects") if item.get(key)}
     notes = item["metadata"].get("annotations") or {}
     own = (
