@@ -13,6 +13,11 @@ evidence:
 follows: [addon.not_ready, node.pod_network_broken]
 steps:
   object_change: [m1]
+dormant:
+  addon.dns_broken: |
+    api="kubectl --kubeconfig $ADMIN -n kube-system"
+    $api delete pod -l k8s-app=kube-dns
+    timeout 120 sh -c "until $api get pod -l k8s-app=kube-dns -o yaml | grep -q 'restartCount: [2-9]'; do sleep 2; done"
 prove:
   - {at: m1, sh: "kubectl --kubeconfig $ADMIN -n kube-system get configmap coredns -o yaml | grep -q 'cache 31'"}
 everyday: false # only in make test-all: unit tests judge the same objects and log lines

@@ -89,6 +89,8 @@ class Story:
     known_to: str = ""  # from this node's address alone, the broken cluster's inventory is made
     kept: bool = False  # at the end, a kubeconfig and the logs are fetched as well
     removes: bool = False  # at the very end, the backups of the repair are removed with consent
+    # Findings that only return after the undo when pods start again, each with the sh for m1 that restarts those pods.
+    dormant: dict[str, str] = field(default_factory=dict)
     undo: bool = True  # false: the scenario itself changes what the repair has made, so no undo would touch that
     must_fail: bool = False  # a scenario that claims something untrue
     traceless: bool = (

@@ -49,6 +49,8 @@ def undo(story: Story, repair: Run) -> bool:
     for step in repair.report["done"]:
         if step["kind"] == "swap_off":  # a kubelet only minds swap when it starts
             ask(story, step["host"], "systemctl restart kubelet", rc=None)
+    for script in story.dormant.values():
+        ask(story, "m1", script)
     return run.changed > 0
 
 

@@ -94,7 +94,8 @@ def test_the_findings_of_what_is_undone_are_back_and_no_other(story: Story) -> N
     restarted.add("network.service_rules_missing")
     due = {(code, host) for code, host in story.finds if (is_whole or code in undone) and code not in restarted}
     anew = {step["host"] for step in report_of(story, "rollback")["done"] if "restarted the kubelet" in step["lines"]}
-    assert due - found <= {(_SWAP, host) for host in story.on if host not in anew}
+    dormant = {(code, host) for code, host in due if code in story.dormant}
+    assert due - found - dormant <= {(_SWAP, host) for host in story.on if host not in anew}
     again = report_of(story, "repaired-again")["done"] if due - found else []
     assert due - found - {(code, step["host"]) for step in again for code in step["codes"]} == set()
     left = {(each["code"], each["host"]) for each in report_of(story, "converge-1")["findings"]}
