@@ -115,6 +115,12 @@ def _has_failed(role: Role, cluster: Cluster) -> bool:
     return bool(failed_functions(cluster) & own)
 
 
+def _has_stale_rules(addon: Addon, cluster: Cluster) -> bool:
+    """Tell whether kube-proxy has no ready pod. Its old rules then hide a wrong Service, until it starts again."""
+    proxies = (each for each in addons_in(addon.facts) if each.role is PROXY)
+    return any(not each.counts[0] and not may_be_replaced(each.name, cluster) for each in proxies)
+
+
 def _crash(cluster: Cluster, workload: str) -> Crash | None:
     master = reader(cluster)
     if master is None or master.addons is None:
@@ -139,7 +145,7 @@ def _causes(addon: Addon, crash: Crash | None, cluster: Cluster) -> Iterator[Cau
             yield in_arguments(addon, crash)
     if addon.resource == "deployments":
         yield from in_corefile(addon, cluster)
-        if addon.role is not DNS or _has_failed(DNS, cluster):
+        if addon.role is not DNS or _has_failed(DNS, cluster) or _has_stale_rules(addon, cluster):
             yield from in_service(addon, cluster)
     if is_read and not crash:
         yield from (reverted(addon, *_stage(each), cluster.now) for each in down if _is_new_failure(addon, each))

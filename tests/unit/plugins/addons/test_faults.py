@@ -52,6 +52,7 @@ class World:
         ports = [{"name": "dns", "port": 53, "protocol": "UDP", "targetPort": 53}]
         self.services = [self.made("kube-dns", spec={"clusterIP": "10.96.0.10", "selector": labels, "ports": ports})]
         self.revisions, self.logs, self.status, self.state, self.dns, self.code = [], [], "", {}, "", 200
+        self.daemons = []
 
     def made(self, name, age=600, **rest):
         writes = [{"manager": "kubectl-edit", "time": ago(age), "fieldsV1": {"f:data": {}}}]
@@ -78,6 +79,7 @@ class World:
     def _answer(self, path):
         kind = "deployments" if self.is_dns else "daemonsets"
         known = {
+            "daemonsets": self.daemons,
             **{end: [self.workload] for end in (kind, f"{kind}/{self.name}")},
             **dict.fromkeys(("replicasets", "controllerrevisions"), self.revisions),
             f"configmaps/{self.name}": [self.map] if self.map else [],
@@ -324,6 +326,15 @@ def test_a_service_that_leads_to_no_pod(edit):
     right = deepcopy(spec[key])
     (spec if key == "selector" else spec["ports"][0]).update(edit)
     assert world.diff()[-1] == f"+ spec.{key}: {json.dumps(right)}"
+
+
+@pytest.mark.parametrize(("proxies", "is_named"), [(0, True), (4, False)])
+def test_answers_by_the_old_rules_of_a_stopped_proxy_do_not_clear_the_service(proxies, is_named):
+    world, proxy = World(), World("", "kube-proxy").workload
+    proxy["status"] = {"desiredNumberScheduled": 4, "numberReady": proxies}
+    world.daemons, world.dns, world.services[0]["spec"]["selector"] = [proxy], "answered", {"a": "b"}
+    world.judged()
+    assert ("addon.dns_broken" in {each.code for each in world.findings}) is is_named
 
 
 def test_deleted_objects_are_created_again_but_unread_ones_are_not():
