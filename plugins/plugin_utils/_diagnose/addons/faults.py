@@ -117,8 +117,8 @@ def _has_failed(role: Role, cluster: Cluster) -> bool:
 
 def _has_stale_rules(addon: Addon, cluster: Cluster) -> bool:
     """Tell whether kube-proxy has no ready pod. Its old rules then hide a wrong Service, until it starts again."""
-    proxies = (each for each in addons_in(addon.facts) if each.role is PROXY)
-    return any(not each.counts[0] and not may_be_replaced(each.name, cluster) for each in proxies)
+    idle = (each for each in addons_in(addon.facts) if each.role is PROXY and not each.counts[0])
+    return any(each.counts[1] or not may_be_replaced(each.name, cluster) for each in idle)
 
 
 def _crash(cluster: Cluster, workload: str) -> Crash | None:
