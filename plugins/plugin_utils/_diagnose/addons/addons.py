@@ -21,6 +21,7 @@ __all__ = [
     "lacks_proxy",
     "may_be_replaced",
     "restorable",
+    "system_workloads",
     "unserved",
     "without_workload",
 ]
@@ -61,9 +62,14 @@ def unserved(cluster: Cluster) -> frozenset[str]:
     return frozenset(each.name for each in _essential(cluster) if not each.ready)
 
 
+def system_workloads(cluster: Cluster) -> list[Workload]:
+    """Return the Deployments and DaemonSets of kube-system, as each control plane node has listed them."""
+    return [each for n in cluster.masters if n.controllers is not None for each in n.controllers.workloads or ()]
+
+
 def _essential(cluster: Cluster) -> list[Workload]:
     """Return the workloads of essential add-ons that should have at least one pod."""
-    workloads = (each for n in cluster.masters if n.controllers is not None for each in n.controllers.workloads or ())
+    workloads = system_workloads(cluster)
     return [each for each in workloads if each.wanted and each.name in ESSENTIAL]
 
 
@@ -145,7 +151,7 @@ def may_be_replaced(workload: str, cluster: Cluster) -> bool:
     name = workload.removeprefix("kube-system/")
     if name not in _IN_PLACE_OF or _has_calico(name, cluster):
         return True
-    workloads = (each for n in cluster.masters if n.controllers is not None for each in n.controllers.workloads or ())
+    workloads = system_workloads(cluster)
     if any(each.wanted and _IN_PLACE_OF[name].search(each.name) for each in workloads):
         return True
     if name == "kube-proxy":

@@ -11,6 +11,7 @@ from ..._inspect.excerpt import excerpt
 from ..._inspect.host.host import Disk, Freeable, HostFacts, MissingMount
 from ..._inspect.text.flags import flag_values
 from ...model import Cluster, Node, facts_of, once
+from ..addons.addons import system_workloads
 from ..edits.failure_rules import match_last_line
 from ..engine import CouldNotTell, Found, NotApplicable, Ok, Verdict, check
 from ..node_gates import _vital, clock_problem, is_critical, is_low, lacks_inodes, usual_skew
@@ -245,7 +246,7 @@ def _bridge(node: Node, cluster: Cluster) -> Verdict:
         f"iptables does not see the traffic between pods of {node.name}, "
         "so services fail if their pods are on the same node"
     )
-    workloads = (each for n in cluster.masters if n.controllers is not None for each in n.controllers.workloads or ())
+    workloads = system_workloads(cluster)
     is_bridged = node.kubelet is not None and "bridge" in node.kubelet.needs.plugins
     is_needed = is_bridged and any(each.name == "kube-proxy" and each.ready for each in workloads)
     evidence = (f"bridge {bridge}, net.bridge.bridge-nf-call-iptables is not 1",)

@@ -11,6 +11,7 @@ from ..._inspect.edits.history import ConfigFile
 from ..._inspect.network.clients import ClientFacts
 from ..._inspect.network.traces import Connection
 from ...model import Cluster, once
+from ..addons.addons import system_workloads
 from ..edits.config_lines import Place, places_in
 from ..node_gates import briefly
 from ..nodes.node_names import owns_address
@@ -171,7 +172,7 @@ def _known_servers(cluster: Cluster) -> list[str]:
 
 def _is_cache(cluster: Cluster, host: str, server: str) -> bool:
     """Tell whether the address is meant for a DNS cache on the node. If that is down, the setting is still right."""
-    workloads = (each for m in cluster.masters if m.controllers is not None for each in m.controllers.workloads or ())
+    workloads = system_workloads(cluster)
     has_cache = any(each.kind == "DaemonSet" and "dns" in each.name for each in workloads)
     address = address_in(server)
     return bool(owns_address(cluster.node(host), server)) or (has_cache and bool(address and address.is_link_local))
