@@ -286,7 +286,7 @@ KR_READER=$KR_URLS'
 KR_SEP=$(printf '\036')
 
 # kr_conf_word KUBECONFIG KEY [CERTIFICATE]: print a value (see want and whose above). Fail if parsing fails.
-kr_conf_word() { awk -v want="$2" -v whose="${3:-}" "$KR_READER" "$1" 2>/dev/null; }
+kr_conf_word() { awk -v want="$2" -v whose="${3:-}" "$KR_READER" "${1:-/dev/null}" 2>/dev/null; }
 
 # kr_beside FILE PATH: print PATH, resolved against the directory of the kubeconfig FILE.
 kr_beside() { case $2 in /* | '') echo "$2" ;; *) echo "${1%/*}/$2" ;; esac; }

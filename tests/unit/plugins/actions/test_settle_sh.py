@@ -319,8 +319,8 @@ def test_a_refused_write_is_reported_in_the_servers_own_words(api: Api) -> None:
     assert "etcdserver: request timed out" in output
 
 
-def test_a_server_whose_certificate_does_not_verify_is_never_believed(api: Api) -> None:
-    answer = api.settle(["dash"], ca="other.crt")
+def test_a_server_whose_certificate_does_not_verify_is_never_believed(shell: list[str], api: Api) -> None:
+    answer = api.settle(shell, ca="other.crt")
     assert "its kube-apiserver to be ready" in answer.values["waits"]
     assert "curl: (60)" in answer.values["waits"]
     assert answer.values["canary"].startswith("could not be tried")
