@@ -21,6 +21,8 @@ from ansible_collections.kuberevive.cluster.plugins.plugin_utils._salvage.stream
 
 PAGE = 4096
 EVENT, ENDED = b"/registry/events/shop/e", b"/registry/events/shop/ended"
+# By default, the clock decides what a transaction contains, so each run would test another database.
+COMMIT_BY_COUNT = ("--backend-batch-interval=1h", "--backend-batch-limit=40")
 
 
 @dataclass(frozen=True)
@@ -35,12 +37,12 @@ class Member:
 @pytest.fixture(scope="module", params=list(RECIPES))
 def member(request, tmp_path_factory) -> Member:
     data, chance = tmp_path_factory.mktemp("member") / "data", random.Random(59)
-    with running(request.param, data) as etcd:
+    with running(request.param, data, *COMMIT_BY_COUNT) as etcd:
         etcd.churn(chance, 1500)
         assert "header" in etcd.ask("kv/compaction", revision=etcd.revision - 100, physical=True)
         etcd.churn(chance, 200)
     earlier, history = (data / "member/snap/db").read_bytes(), etcd.history
-    with running(request.param, data) as etcd:
+    with running(request.param, data, *COMMIT_BY_COUNT) as etcd:
         etcd.history = history
         for lease, key in ((7, EVENT), (8, ENDED)):
             etcd.ask("lease/grant", ID=lease, TTL=9000)
@@ -141,6 +143,20 @@ def test_a_log_that_ends_early_does_not_cover_a_later_gap(member):
     copies = [found.start() // PAGE + 1 for found in re.finditer(re.escape(value[:40]), member.database)]
     found, summary = saved(destroyed(member.database, copies), member.log[: len(member.log) // 2])
     assert (value in found.values(), summary.gaps > 0) == (False, True)
+
+
+def test_the_previous_tree_does_not_hide_what_only_the_damaged_last_transaction_had(tmp_path):
+    value = b"k8s:enc:" + random.Random(1).randbytes(9000)
+    with running("3.6", tmp_path / "data", "--backend-batch-interval=1h") as etcd:
+        etcd.churn(random.Random(2), 100)
+        assert "hash" in etcd.ask("maintenance/hash")  # commits: the next two writes are the last transaction
+        etcd.write(b"/registry/secrets/shop/damaged", value)
+        etcd.write(b"/registry/configmaps/shop/last", b"{}")
+    database = (tmp_path / "data/member/snap/db").read_bytes()
+    log = next((tmp_path / "data/member/wal").glob("*.wal")).read_bytes().rstrip(b"\0")
+    found, summary = saved(destroyed(database, [database.index(value) // PAGE + 1]), log[: len(log) // 2])
+    assert (summary.gaps, summary.lost) == (1, ("secrets/shop/damaged",))
+    assert b"/registry/configmaps/shop/last" in found
 
 
 def test_the_log_replaces_garbage_that_no_key_and_no_parser_shows(member):

@@ -229,6 +229,8 @@ def _best(files: Files, pages: Pages, log: wal.Log) -> Remains:
     if found.state.gaps.ranges and len(pages.roots) > 1:
         tree = trees.read(pages, pages.roots[1])
         earlier = Remains(files, tree, replayed(tree, log))
+        # A log that ends early does not bring back the last transaction.
+        earlier.state.gaps = Gaps((*earlier.state.gaps.ranges, (earlier.state.revision + 1, found.tree.revision)))
         is_as_new = earlier.state.has_end or (not found.tree.buckets and bool(tree.buckets))
         if is_as_new and (len(earlier.state.gaps.ranges) < len(found.state.gaps.ranges) or not found.tree.buckets):
             return earlier
