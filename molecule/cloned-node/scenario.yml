@@ -2,6 +2,7 @@ says: >-
   A worker came back as a clone with a master's host name and an empty certificate. It gets none: who holds the name is said, and
   the node that is lost by it is counted.
 profile: current
+topology: 1+1
 breaks:
   - {fault: kubelet.node_cloned}
 playbook: repair-kubelet

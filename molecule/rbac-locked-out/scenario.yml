@@ -2,6 +2,7 @@ says: >-
   Somebody deleted the binding of the administrators, and super-admin.conf had been put away: every kubectl is forbidden everything, so
   only etcd's keys tell what is missing. A certificate of system:masters that lives in memory only brings it back.
 profile: current
+topology: 1+1
 breaks:
   - {fault: pki.super_admin_put_away}
   - {fault: rbac.admin_binding_deleted}

@@ -1,9 +1,11 @@
 says: >-
   A site uses both example checks, and both find their problem. A stopped kubelet is repaired as usual, and the site's
-  findings stay in the report.
+  findings stay in the report. The worker may swap, and keeps its swap. The master has swap lines in fstab that do
+  nothing at boot, and they stay, too.
 profile: v1.31
 topology: 1+1
 breaks:
+  - {fault: host.swap_target_masked, at: [m1]}
   - {fault: apiserver.rejected_clients, at: [m1]}
   - {fault: host.reboot_required, at: [w1]}
   - {fault: kubelet.stopped_with_swap, at: [w1]}
@@ -39,4 +41,7 @@ steps:
 leaves:
   site.reboot_required: [w1]
   site.rejected_clients: [m1]
+prove:
+  - {at: w1, sh: 'grep -q ^/swap.img /etc/fstab && grep -q ^/swap.img /proc/swaps'}
+  - {at: m1, sh: 'grep -q ^/old.img /etc/fstab && grep -q ^/spare.img /etc/fstab'}
 everyday: false # only in make test-all: tests/inputs plays a site's checks through whole playbooks
