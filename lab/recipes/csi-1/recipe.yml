@@ -1,0 +1,6 @@
+---
+kind: go
+packages:
+  csi: .
+images:
+  csi: [csi]
