@@ -13,7 +13,7 @@ from pathlib import Path
 from kr_lab import podman
 from kr_lab.build import Profile
 from kr_lab.host import LAB_DIR, LabError, lock, run, step
-from kr_lab.recipes import Plan
+from kr_lab.recipes import HOST_RELEASE, Plan
 from kr_lab.store import STORE, attach, clone, detach, new_disk, ssh_key
 
 __all__ = ["base_key", "bootstrap", "ensure_base", "image_tags", "import_images", "prepare_base", "tree_hash"]
@@ -26,6 +26,7 @@ _PACKAGES = (
 _HOST_BINARIES = ("kubeadm", "kubelet", "kubectl", "containerd", "containerd-shim-runc-v2", "ctr", "crictl")
 _CNI_PLUGINS = Path("/usr/lib/cni")
 _CNI_NAMES = ("bridge", "host-local", "loopback", "portmap")
+_SETUP = "usr/local/lib/lab/setup.sh"  # a layer may bring this script, which runs once on the base disk
 _MASKED = (
     *("systemd-udevd.service", "systemd-udevd-kernel.socket", "systemd-udevd-control.socket"),
     *("systemd-modules-load.service", "systemd-logind.service", "getty.target", "console-getty.service"),
@@ -82,7 +83,7 @@ def ensure_base(profile: Profile) -> Path:
             _discard(old)
         fresh = disk.with_suffix(".new")
         place = STORE / "base" / f"{profile.name}-root"
-        clone(_debian(profile.apt), fresh)
+        clone(_debian(profile.release, profile.apt), fresh)
         attach(fresh, place)
         try:
             _configure(profile, place)
@@ -98,18 +99,18 @@ def ensure_base(profile: Profile) -> Path:
 def prepare_base(plan: Plan) -> None:
     """Build the Debian disk for a profile's first base disk. This need not wait for the profile's programs."""
     if not any((STORE / "base").glob(f"{plan.name}-*.ext4")):
-        _debian(plan.apt)
+        _debian(plan.release, plan.apt)
 
 
-def _debian(extra: Sequence[str]) -> Path:
+def _debian(release: str, extra: Sequence[str]) -> Path:
     """Return a cached disk with only Debian and its packages: slow to build, and shared by profiles of one runtime."""
     packages = [*_PACKAGES, *extra]
-    disk = STORE / "base" / f"debian-{hashlib.sha256(' '.join(packages).encode()).hexdigest()[:12]}.ext4"
+    disk = STORE / "base" / f"{release}-{hashlib.sha256(' '.join(packages).encode()).hexdigest()[:12]}.ext4"
     with lock("debian"):
         if not disk.exists() or time.time() - disk.stat().st_mtime > _DEBIAN_DAYS * 86400:
             place = STORE / "base" / "debian-root"
-            with new_disk(disk, place), step("base system (Debian bookworm)"):
-                bootstrap(packages, place)
+            with new_disk(disk, place), step(f"base system (Debian {release})"):
+                bootstrap(packages, place, release)
     return disk
 
 
@@ -121,7 +122,7 @@ def _discard(old: Path) -> None:
         old.unlink()
 
 
-def bootstrap(packages: list[str], root: Path) -> None:
+def bootstrap(packages: list[str], root: Path, release: str = HOST_RELEASE) -> None:
     """Install Debian with these packages on the empty disk that is mounted at root."""
     (root / "lost+found").rmdir()
     proxy = [
@@ -140,7 +141,7 @@ def bootstrap(packages: list[str], root: Path) -> None:
             "--dpkgopt=path-exclude=/usr/share/locale/*",
             "--skip=check/empty",
             *proxy,
-            "bookworm",
+            release,
             root,
         ],
         timeout=1800,
@@ -180,6 +181,8 @@ def _configure(profile: Profile, root: Path) -> None:
     for name in ("swapon", "swapoff"):
         (root / "usr/sbin" / name).symlink_to("/usr/local/lib/lab/swap")
     _add_users(root)
+    if (root / _SETUP).exists():
+        run(["chroot", root, "sh", f"/{_SETUP}"])
 
 
 def _add_users(root: Path) -> None:

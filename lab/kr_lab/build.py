@@ -19,7 +19,7 @@ from kr_lab.host import LabError, each, remove_tree, say
 from kr_lab.images import write_image
 from kr_lab.recipes import RECIPES, Plan, Recipe, load_plan, load_recipe, profile_names
 
-__all__ = ["CACHE", "CONTROL_PLANE", "Profile", "ensure_extra", "ensure_profile", "ensure_program"]
+__all__ = ["CACHE", "CONTROL_PLANE", "Profile", "ensure_image", "ensure_profile", "ensure_program"]
 
 
 def _cache() -> Path:
@@ -43,6 +43,7 @@ class Profile:
     bins: dict[str, Path]
     images: tuple[Path, ...]
     key: str
+    release: str
     apt: tuple[str, ...]
     layers: tuple[str, ...]
     control_plane: dict[str, Path]  # the components' own programs, which are in the images too
@@ -137,6 +138,10 @@ def _build_go(recipe: Recipe, place: Path) -> None:
         for number, (binary, package) in enumerate(recipe.packages.items(), 1):
             say(f"building {recipe.title} {binary} ({number}/{len(recipe.packages)}) …")
             _run(recipe, [go, "build", *flags, "-o", str(place / "bin" / binary), package], recipe.folder, env)
+    for target, source in recipe.sources.items():
+        module, _, folder = source.rpartition("/")
+        home = _run(recipe, [go, "list", "-m", "-f", "{{.Dir}}", module], recipe.folder, env).strip()
+        shutil.copytree(Path(home, folder), place / "tree" / target)
 
 
 def _build_debian(recipe: Recipe, place: Path) -> None:
@@ -252,6 +257,7 @@ def ensure_profile(profile: str) -> Profile:
         bins={name: _binary(components, name) for name in plan.node},
         images=images,
         key=hashlib.sha256("|".join(parts).encode()).hexdigest()[:12],
+        release=plan.release,
         apt=plan.apt,
         layers=plan.layers,
         control_plane={name: _binary(components, name) for name in CONTROL_PLANE},
@@ -263,8 +269,8 @@ def ensure_program(recipe: str, program: str) -> Path:
     return _binary([_ensure_component(load_recipe(RECIPES / recipe))], program)
 
 
-def ensure_extra(program: str, image: str, tag: str, recipes: Sequence[str]) -> tuple[Path, Path]:
-    """Build a program and an image outside any profile from these recipes, and return both paths.
+def ensure_image(image: str, tag: str, recipes: Sequence[str]) -> Path:
+    """Build an image outside any profile from these recipes, and return its archive.
 
     The image runs the program of the same name, and contains the file trees of all the recipes.
     """
@@ -273,7 +279,7 @@ def ensure_extra(program: str, image: str, tag: str, recipes: Sequence[str]) -> 
         _Built(replace(built.recipe, tree_in=(image,) * bool(built.recipe.tree_in)), built.place)
         for built in components
     ]
-    return _binary(components, program), _ensure_image(image, tag, own)
+    return _ensure_image(image, tag, own)
 
 
 def _main(argv: Sequence[str]) -> int:

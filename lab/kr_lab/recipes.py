@@ -13,9 +13,10 @@ import yaml
 
 from kr_lab.host import LAB_DIR, LabError
 
-__all__ = ["RECIPES", "Plan", "Recipe", "load_plan", "load_recipe", "profile_names"]
+__all__ = ["HOST_RELEASE", "RECIPES", "Plan", "Recipe", "load_plan", "load_recipe", "profile_names"]
 
 RECIPES = LAB_DIR / "recipes"
+HOST_RELEASE = "bookworm"  # the Debian that setup-host.sh asks for
 # Raised when the same recipe would be built in another way.
 _BUILD = "1"
 _RECIPE = "recipe.yml"
@@ -38,6 +39,8 @@ class Recipe:
     """Go: it has parts in C, so its image needs the C library."""
     stamp: str
     """Go: the way the version is written into the binaries, or an empty string."""
+    sources: Mapping[str, str]
+    """Go: a folder of the tree -> MODULE/FOLDER, whose files the program needs when it runs."""
     debian: tuple[str, ...]
     """Debian: the packages whose files make the tree."""
     conda: Mapping[str, str]
@@ -64,6 +67,8 @@ class Plan:
     runtime: str
     components: tuple[Recipe, ...]
     node: tuple[str, ...]
+    release: str
+    """The code name of the nodes' Debian."""
     apt: tuple[str, ...]
     layers: tuple[str, ...]
     """The folders of lab/node that are copied onto a node, each over the one before."""
@@ -120,6 +125,7 @@ def load_recipe(folder: Path) -> Recipe:
         tags=_names(data.get("tags")),
         cgo=bool(data.get("cgo")),
         stamp=str(data.get("stamp", "")),
+        sources=_pairs(data.get("sources")),
         debian=_names(data.get("debian")),
         conda=_pairs(data.get("conda")),
         binaries=_pairs(data.get("binaries")),
@@ -144,6 +150,7 @@ def load_plan(profile: str, recipes: Path = RECIPES) -> Plan:
         runtime=str(data["runtime"]),
         components=tuple(load_recipe(recipes / name) for name in _names(data["components"])),
         node=_names(data["node"]),
+        release=str(data.get("release", HOST_RELEASE)),
         apt=_names(data.get("apt")),
         layers=("common", str(data["runtime"]), *_names(data.get("layers"))),
         extra_images=_pairs(data.get("extra_images")),

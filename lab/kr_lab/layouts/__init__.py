@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 from kr_lab.host import LabError
-from kr_lab.layouts import dual_stack, external_etcd, flannel, kubeasz, kubekey, kubespray, sealos
+from kr_lab.layouts import cilium, dual_stack, external_etcd, flannel, kubeasz, kubekey, kubespray, sealos
 from kr_lab.layouts.layout import KUBEADM, Layout
 
 __all__ = ["LAYOUTS", "Layout", "layout_of"]
@@ -14,7 +14,9 @@ LAYOUTS = {
     "kubeasz": kubeasz.LAYOUT,
     "kubekey": kubekey.LAYOUT,
     "sealos": sealos.LAYOUT,
-    "flannel": flannel.LAYOUT,
+    "flannel": flannel.HOST_GW,
+    "vxlan": flannel.VXLAN,
+    "cilium": cilium.LAYOUT,
     "dual-stack": dual_stack.LAYOUT,
     "etcd-units": external_etcd.UNITS,
     "etcd-pods": external_etcd.PODS,

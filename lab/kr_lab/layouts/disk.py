@@ -61,6 +61,12 @@ class Disk:
         for source in sources:
             shutil.copy2(source, self.path(f"{directory}/{source.name}"))
 
+    def replace_network(self, plugin: Path) -> None:
+        """Remove the lab's own pod network, and install the CNI program of another one."""
+        self.sh("systemctl -q disable pod-routes; : >/etc/pod-routes")
+        self.sh("rm -rf /etc/cni/net.d/10-lab.conflist /var/lib/cni/networks")
+        self.programs("/opt/cni/bin", [plugin])
+
     def balancer(self) -> str:
         """Install haproxy, which stands in for nginx, and return its path."""
         install(self._root, _HAPROXY)

@@ -1,4 +1,4 @@
-"""kubeadm with flannel as a DaemonSet, in place of the lab's own routes. Its backend is host-gw."""
+"""kubeadm with flannel as a DaemonSet, in place of the lab's own routes. Its backend is host-gw or VXLAN."""
 
 from __future__ import annotations
 
@@ -7,19 +7,17 @@ from typing import Any
 
 import yaml
 
-from kr_lab.build import Profile, ensure_extra
+from kr_lab.build import Profile, ensure_program
 from kr_lab.cluster import kubectl
 from kr_lab.layouts import stored
 from kr_lab.layouts.disk import Disk
 from kr_lab.layouts.layout import Layout
-from kr_lab.node import node_sh
 from kr_lab.state import Lab
 
-__all__ = ["LAYOUT"]
+__all__ = ["HOST_GW", "VXLAN"]
 
 _PODS = "10.244.0.0/16"
 _IMAGE = "registry.k8s.io/kuberevive/flannel:0.28.4"
-_ARCHIVE = "/var/tmp/flanneld.tar"
 _PLUGINS = [
     {"type": "flannel", "delegate": {"hairpinMode": True, "isDefaultGateway": True}},
     {"type": "portmap", "capabilities": {"portMappings": True}},
@@ -27,14 +25,9 @@ _PLUGINS = [
 
 
 def _reshape(profile: Profile, lab: Lab) -> None:
-    plugin, image = ensure_extra(
-        "flannel", "flanneld", _IMAGE, ("flannel-cni-0.9.1", "flannel-0.28.4", "xtables-1.8.9")
-    )
     for node in lab.nodes:
         disk = Disk(lab, node)
-        disk.sh("systemctl -q disable pod-routes; rm -rf /etc/cni/net.d/10-lab.conflist /var/lib/cni/networks")
-        disk.programs("/opt/cni/bin", [plugin])
-        disk.path(_ARCHIVE).write_bytes(image.read_bytes())
+        disk.replace_network(ensure_program("flannel-cni-0.9.1", "flannel"))
         disk.write(
             "/etc/cni/net.d/10-flannel.conflist",
             json.dumps({"name": "cbr0", "cniVersion": "0.3.1", "plugins": _PLUGINS}),
@@ -43,15 +36,18 @@ def _reshape(profile: Profile, lab: Lab) -> None:
             disk.set_flags("kube-controller-manager", {"allocate-node-cidrs": "true", "cluster-cidr": _PODS})
 
 
-def _store(lab: Lab) -> None:
-    for node in lab.nodes:
-        node_sh(lab, node, f"ctr -n k8s.io images import {_ARCHIVE} && rm {_ARCHIVE}")
-    kubectl(lab, "apply", "-f", "-", stdin=yaml.safe_dump_all(_objects()))
+def _store(lab: Lab, backend: str = "host-gw") -> None:
+    stored.import_image(lab, "flanneld", _IMAGE, ("flannel-0.28.4", "xtables-1.8.9"))
+    kubectl(lab, "apply", "-f", "-", stdin=yaml.safe_dump_all(_objects(backend)))
     kubectl(lab, "-n", "kube-flannel", "rollout", "status", "daemonset/kube-flannel-ds", "--timeout=180s", timeout=200)
     stored.wait_for_pods(lab)
 
 
-def _objects() -> list[dict[str, Any]]:
+def _store_with_addons(lab: Lab) -> None:
+    _store(lab, "vxlan")
+
+
+def _objects(backend: str) -> list[dict[str, Any]]:
     named, rbac = {"name": "flannel", "namespace": "kube-flannel"}, "rbac.authorization.k8s.io"
     rights = {"pods": ["get"], "nodes": ["get", "list", "watch"], "nodes/status": ["patch"]}
     rules = [{"apiGroups": [""], "resources": [name], "verbs": verbs} for name, verbs in rights.items()]
@@ -59,7 +55,7 @@ def _objects() -> list[dict[str, Any]]:
         "roleRef": {"apiGroup": rbac, "kind": "ClusterRole", "name": "flannel"},
         "subjects": [{"kind": "ServiceAccount", **named}],
     }
-    network = json.dumps({"Network": _PODS, "Backend": {"Type": "host-gw"}})
+    network = json.dumps({"Network": _PODS, "Backend": {"Type": backend}})
     labels = {"app": "flannel"}
     pods = {"selector": {"matchLabels": labels}, "template": {"metadata": {"labels": labels}, "spec": _pod()}}
     return [
@@ -98,4 +94,5 @@ def _pod() -> dict[str, Any]:
     }
 
 
-LAYOUT = Layout(_reshape, _store)
+HOST_GW = Layout(_reshape, _store)
+VXLAN = Layout(_reshape, _store_with_addons)  # also metrics-server and a storage driver; needs the profile modern

@@ -4,15 +4,18 @@ from __future__ import annotations
 
 import json
 import re
+import shutil
 from collections.abc import Sequence
 from typing import Any
 
 import yaml
 
+from kr_lab.build import ensure_image
 from kr_lab.cluster import kubectl
+from kr_lab.node import node_sh
 from kr_lab.state import Lab, Node
 
-__all__ = ["configure", "external_etcd", "substitute", "wait_for_pods"]
+__all__ = ["configure", "external_etcd", "import_image", "substitute", "wait_for_pods"]
 
 
 def configure(lab: Lab, **settings: Any) -> None:
@@ -27,6 +30,14 @@ def external_etcd(members: Sequence[Node], ca: str, cert: str, key: str) -> dict
     """Return ClusterConfiguration.etcd for these external members."""
     endpoints = [f"https://{node.ip}:2379" for node in members]
     return {"external": {"endpoints": endpoints, "caFile": ca, "certFile": cert, "keyFile": key}}
+
+
+def import_image(lab: Lab, image: str, tag: str, recipes: Sequence[str]) -> None:
+    """Build an image from these recipes, and import it on every node."""
+    archive = ensure_image(image, tag, recipes)
+    for node in lab.nodes:
+        shutil.copyfile(archive, lab.root(node) / "root/image.tar")
+        node_sh(lab, node, "ctr -n k8s.io images import /root/image.tar && rm /root/image.tar")
 
 
 def substitute(lab: Lab, namespace: str, name: str, pattern: str, replacement: str) -> None:
