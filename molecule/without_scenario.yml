@@ -95,11 +95,9 @@
     - controllers.cleanup_stuck
     - controllers.pods_denied
     - node.pods_pending
-- reason: The lab has no storage driver, balancer or metrics. They and the network plugin share all code with CoreDNS, which has scenarios.
+- reason: The first shares all code with the other add-ons. The others follow from the cause in storage-driver-dead.
   codes:
     - addon.failing
-    - addon.network_broken
-    - addon.storage_broken
     - node.daemon_pod_down
     - node.storage_driver_missing
 - reason: Unit tests judge these. In wrong-dns-address, the pods become a finding once the kubelets are repaired.

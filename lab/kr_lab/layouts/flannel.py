@@ -9,7 +9,7 @@ import yaml
 
 from kr_lab.build import Profile, ensure_program
 from kr_lab.cluster import kubectl
-from kr_lab.layouts import stored
+from kr_lab.layouts import addons, stored
 from kr_lab.layouts.disk import Disk
 from kr_lab.layouts.layout import Layout
 from kr_lab.state import Lab
@@ -45,6 +45,7 @@ def _store(lab: Lab, backend: str = "host-gw") -> None:
 
 def _store_with_addons(lab: Lab) -> None:
     _store(lab, "vxlan")
+    addons.store(lab)
 
 
 def _objects(backend: str) -> list[dict[str, Any]]:

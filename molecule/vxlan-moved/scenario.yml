@@ -1,0 +1,16 @@
+says: Both machines of a cluster with flannel's VXLAN have other addresses. After the move, the tunnel carries packets again.
+like: all-addresses-new
+profile: modern
+layout: vxlan
+topology: 1+1
+user: ops
+moved: [m1, w1]
+finds:
+  host.address_changed: [m1, w1]
+steps:
+  address_move: [m1, w1]
+  address_members: [m1]
+  addon_follow: [m1]
+prove:
+  - {at: m1, sh: 'curl -fsm 5 "http://$(kubectl --kubeconfig $ADMIN -n shop get service web -o jsonpath={.spec.clusterIP})/"'}
+everyday: false # only in make test-all: flannel, metrics-server and crictl have to be compiled
