@@ -3,7 +3,6 @@
 from __future__ import annotations
 
 import json
-import socket
 import subprocess
 import time
 from contextlib import ExitStack, suppress
@@ -17,6 +16,7 @@ from botocore.exceptions import BotoCoreError, ClientError
 from builders.ansible_playbook import ansible_playbook
 from builders.backups import CONTENTS, DATA, INDEX, Key, stored
 from builders.captured import captured
+from builders.ports import reserved_port
 from builders.replayed import replayed
 
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._backup import store
@@ -79,9 +79,10 @@ def test_a_bad_backup_does_not_stop_a_diagnosis(tmp_path):
     assert [words for words in due if words not in text] == [], text
 
 
-def free_ports(count):
+@pytest.fixture
+def new_port():
     with ExitStack() as stack:
-        return [stack.enter_context(socket.create_server(("127.0.0.1", 0))).getsockname()[1] for _ in range(count)]
+        yield lambda: stack.enter_context(reserved_port())
 
 
 @pytest.fixture
@@ -99,10 +100,10 @@ def credentials(monkeypatch):
 
 
 @pytest.fixture
-def endpoint(tmp_path, credentials):
+def endpoint(tmp_path, credentials, new_port):
     """Of seaweedfs, with the bucket "backups"."""
     names = [f"{part}.port{kind}" for part in ("s3", "master", "volume", "filer") for kind in ("", ".grpc")]
-    ports = dict(zip(names, free_ports(len(names)), strict=True))
+    ports = {name: new_port() for name in names}
     argv = [
         ensure_program("seaweedfs-4.18", "weed"),
         "server",
@@ -153,6 +154,6 @@ def test_backups_in_a_bucket(tmp_path, endpoint):
         store.located("s3://none", endpoint)[0].sizes()
 
 
-def test_storage_that_does_not_answer_is_named(credentials):
+def test_storage_that_does_not_answer_is_named(credentials, new_port):
     with pytest.raises(BackupError, match=r"s3://backups could not be written to \(Could not connect"):
-        store.check_writable(store.located("s3://backups", f"http://127.0.0.1:{free_ports(1)[0]}")[0])
+        store.check_writable(store.located("s3://backups", f"http://127.0.0.1:{new_port()}")[0])

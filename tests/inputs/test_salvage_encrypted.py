@@ -7,7 +7,6 @@ import json
 import random
 import re
 import secrets
-import socket
 import ssl
 import subprocess
 import time
@@ -17,6 +16,7 @@ from types import SimpleNamespace
 
 import pytest
 from builders.kms_plugin import kms_plugin
+from builders.ports import reserved_port
 from builders.real_etcd import files_of, restored, running
 from builders.salvage_keys import fetched_keys
 
@@ -49,9 +49,8 @@ def configuration(plugin):
 
 
 @contextmanager
-def api_server(root, etcd):
-    with socket.create_server(("127.0.0.1", 0)) as free:
-        port, token = free.getsockname()[1], secrets.token_hex()
+def api_server(root, etcd, port):
+    token = secrets.token_hex()
     (root / "tokens").write_text(f"{token},admin,1,system:masters\n")
     flags = (
         f"--etcd-servers=http://127.0.0.1:{etcd._connection.port} --bind-address=127.0.0.1 --secure-port={port}"
@@ -111,7 +110,7 @@ def member(tmp_path_factory):
     subprocess.run(["openssl", "genrsa", "-out", root / "sa.key", "2048"], check=True, capture_output=True)
     with kms_plugin(root / "kms"):
         with running("3.5", root / "data") as etcd:
-            with api_server(root, etcd) as ask:
+            with reserved_port() as port, api_server(root, etcd, port) as ask:
                 fill(ask)
             large = {key: value for key, value in etcd.objects().items() if key.endswith(b"/default/large")}
         whole, chance = (root / "data/member/snap/db").read_bytes(), random.Random(72)
@@ -146,7 +145,7 @@ def test_garbage_is_listed_and_the_api_server_reads_the_protected_rest(member, t
     assert (len(names), names - set(found.lost), found.stranded) == (7, set(), ("pods/default/orphan",))
     remains.write(10**9, lambda size, chunks: (tmp_path / "db").write_bytes(b"".join(chunks)))
     data = restored("3.5", tmp_path / "db", tmp_path / "data")
-    with running("3.5", data) as etcd, api_server(member.root, etcd) as ask:
+    with running("3.5", data) as etcd, reserved_port() as port, api_server(member.root, etcd, port) as ask:
         for resource in PROVIDERS:
             listed = [each["metadata"] for each in ask(f"{HERE}/{resource}")["items"]]
             assert [(each["name"], each.get("ownerReferences")) for each in listed] == [("orphan", None)], resource

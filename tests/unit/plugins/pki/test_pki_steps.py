@@ -6,7 +6,6 @@ import base64
 import os
 import shutil
 import signal
-import socket
 import subprocess
 import time
 from pathlib import Path
@@ -278,16 +277,14 @@ def test_certificates_that_nobody_takes_up_go_back(host: Host) -> None:
     host.answers()
     crt, key = host.sign("apiserver", "/CN=kube-apiserver", days="20")
     before = crt.read_text(), key.read_text()
-    with socket.socket() as free:
-        free.bind(("127.0.0.1", 0))
-        address = f"127.0.0.1:{free.getsockname()[1]}"
-    arguments = ["openssl", "s_server", "-accept", address, "-cert", str(crt), "-key", str(key)]
+    arguments = ["openssl", "s_server", "-accept", "127.0.0.1:0", "-cert", str(crt), "-key", str(key)]
     with subprocess.Popen(
         arguments, stdin=subprocess.PIPE, stdout=subprocess.PIPE, stderr=subprocess.PIPE, text=True
     ) as server:
         assert server.stdout is not None
         while "ACCEPT" not in (line := server.stdout.readline()):
             assert line, "openssl s_server ended"
+        address = line.split()[1]
         done = host.renew_working(host.row("apiserver", crt, key), shown=[f"{address}|{crt}"])
         server.kill()
     assert (
