@@ -3,10 +3,10 @@
 from __future__ import annotations
 
 import subprocess
-import time
 from pathlib import Path
 
 import pytest
+from builders.job_place import until
 from builders.marked import left, living, marked
 
 
@@ -20,8 +20,8 @@ def test_only_what_came_of_this_test_is_seen(tmp_path: Path) -> None:
     ]
     try:
         children = [each.stdout.readline().strip() for each in began if each.stdout is not None]
-        while living(mine).count("sh -c " + script) > 1:  # a child is called as its shell until it is sleep
-            time.sleep(0.05)
+        # A child has the command line of its shell at first, and none during its exec.
+        until(lambda: all("sleep 7654" in living(name) for name in (mine, others)), "the start of both children")
         assert sorted(living(mine)) == ["sh -c " + script, "sleep 7654"]
         subprocess.run(["kill", children[0]], check=True)
         began[0].wait()

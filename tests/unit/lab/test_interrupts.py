@@ -10,12 +10,13 @@ from collections.abc import Callable
 from pathlib import Path
 
 import pytest
+from builders.job_place import until
 
 from scenarios.interrupts import EndedBefore, Missed, cut_off
 
 # As ansible-playbook does it: a worker that leads a session of its own, and a child of that one.
 RUN = r"""
-import os, subprocess, sys, time
+import os, sys, time
 place = sys.argv[1]
 def note(name):
     with open(f"{place}/{name}", "w") as file:
@@ -25,7 +26,9 @@ note("run")
 if os.fork() == 0:
     os.setsid()
     note("worker")
-    subprocess.run(["sh", "-c", f"echo $$ >{place}/child; exec sleep 300"], start_new_session=True)
+    if os.fork() == 0:
+        os.setsid()
+        note("child")
 time.sleep(300)
 """
 NAMES = ("run", "worker", "child")
@@ -49,11 +52,16 @@ def at_work(place: Path) -> Callable[[], bool]:
     return lambda: len(pids(place)) == len(NAMES) and all(map(alive, pids(place)))
 
 
+def wait_for_the_end(place: Path) -> None:
+    """Fail unless all processes end. A killed one loses its environment, and so its mark, before it has ended."""
+    until(lambda: pids(place) and not any(map(alive, pids(place))), "the end of all processes", 30)
+
+
 def test_all_that_it_started_ends_with_it_and_nothing_else(tmp_path: Path) -> None:
     with subprocess.Popen(["sleep", "300"]) as bystander:
         cut_off([sys.executable, "-c", RUN, str(tmp_path)], os.environ, tmp_path / "output.txt", at_work(tmp_path))
         assert len(pids(tmp_path)) == len(NAMES)
-        assert not any(map(alive, pids(tmp_path)))
+        wait_for_the_end(tmp_path)
         assert (tmp_path / "output.txt").read_text() == "began\n"
         assert alive(bystander.pid)
         bystander.kill()
@@ -66,11 +74,11 @@ def test_a_run_that_ends_before_its_moment_is_reported(tmp_path: Path) -> None:
 
 def test_a_run_that_ends_at_its_moment_was_not_killed(tmp_path: Path) -> None:
     def late() -> bool:
-        time.sleep(1)
+        wait_for_the_end(tmp_path)
         return True
 
     with pytest.raises(EndedBefore, match="ended with rc 0 just when"):
-        cut_off(["true"], os.environ, tmp_path / "output.txt", late)
+        cut_off(["sh", "-c", f"echo $$ >{tmp_path}/run"], os.environ, tmp_path / "output.txt", late)
 
 
 @pytest.mark.parametrize("what", ["the limit", "the question"])
@@ -87,4 +95,4 @@ def test_nothing_is_left_when_it_was_never_time(tmp_path: Path, what: str) -> No
     with pytest.raises((Missed, RuntimeError), match=r"still not time to kill it|does not answer"):
         cut_off([sys.executable, "-c", RUN, str(tmp_path)], os.environ, tmp_path / "output.txt", never, limit=0)
     assert len(pids(tmp_path)) == len(NAMES)
-    assert not any(map(alive, pids(tmp_path)))
+    wait_for_the_end(tmp_path)

@@ -96,11 +96,11 @@ def test_a_sender_that_falls_silent_is_named(tmp_path, monkeypatch):
 
 def test_progress_is_heard_at_once_and_keeps_the_connection(tmp_path):
     """The script only goes on when its progress was heard, and takes longer in all than it may be silent."""
-    script = f"""for n in 1 2 3 4; do
-      printf 'half\\n@progress %s\\n' $n >&2; until [ -e {tmp_path}/$n ]; do sleep 0.05; done; sleep 0.7
+    script = f"""for n in $(seq 24); do
+      printf 'half\\n@progress %s\\n' $n >&2; until [ -e {tmp_path}/$n ]; do sleep 0.05; done; sleep 0.25
     done; echo out"""
-    answer = channel.ask(work_with(tmp_path, ["sh"]), script, 2, hear=lambda said: (tmp_path / said).touch())
-    assert answer == {"rc": 0, "stdout": "out\n", "stderr": "half" * 4}
+    answer = channel.ask(work_with(tmp_path, ["sh"]), script, 5, hear=lambda said: (tmp_path / said).touch())
+    assert answer == {"rc": 0, "stdout": "out\n", "stderr": "half" * 24}
 
 
 def test_ansible_still_tells_why_a_login_failed(tmp_path):

@@ -123,9 +123,9 @@ def test_what_another_process_has_open_is_left_alone(shell: list[str], tmp_path:
     )
     script = f"KR_KEEP= KR_OPEN=$(kr_open_files)\nif kr_take 1000 {how} {log}; then echo $KR_VERB; else echo left; fi"
     lib = sh_text("lib.sh")
-    holder = subprocess.Popen(["tail", "-f", str(seen)], stdout=subprocess.DEVNULL) if by != "nobody" else None
+    holder = subprocess.Popen(["tail", "-f", str(seen)], stdout=subprocess.PIPE) if by != "nobody" else None
     try:
-        time.sleep(0.3)
+        assert holder is None or (holder.stdout and holder.stdout.read(1)), "tail has opened the file"
         done = subprocess.run(
             [*shell, "-s"],
             input=confined("\n".join(["KR_RUN=r", "KR_STEP=s", lib, text, script]), tmp_path),
@@ -136,7 +136,7 @@ def test_what_another_process_has_open_is_left_alone(shell: list[str], tmp_path:
     finally:
         if holder is not None:
             holder.kill()
-            holder.wait()
+            holder.communicate()
     verb = {"other": "left", "logger": "emptied", "nobody": "removed" if how == "remove" else "emptied"}[by]
     assert done.stdout.strip() == verb, done
     assert (log.exists() and log.stat().st_size == 1000) is (verb == "left")
