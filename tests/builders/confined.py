@@ -12,7 +12,7 @@ from ansible_collections.kuberevive.cluster.plugins.plugin_utils._sh.step_text i
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._transport.answer import Answer
 from builders.sh_files import sh_file
 
-__all__ = ["abroad", "confined", "step"]
+__all__ = ["abroad", "confined", "step", "without_processes"]
 
 _PLACES = {"/var/lib/kuberevive": "vault", "/run/kuberevive": "run", "/dev/shm/kuberevive": "shm"}
 _ABROAD = re.compile(rf"(?<![\w.-])({'|'.join(_PLACES)})(?![\w.-])")  # behind a directory of the test they are its own
@@ -20,8 +20,17 @@ _ABROAD = re.compile(rf"(?<![\w.-])({'|'.join(_PLACES)})(?![\w.-])")  # behind a
 _READ = re.compile(rf"(<|kr_host_marks )({'|'.join(_PLACES)})(?![\w.-])")
 
 
-def confined(text: str, home: Path) -> str:
-    """The same text; backups go below home/vault, locks below home/run."""
+def without_processes(text: str) -> str:
+    """Return a script that finds no component in the real /proc, where other tests run an etcd or a kubelet."""
+    return text.replace(" /dev/null /proc/[0-9]*/comm", " /dev/null")
+
+
+def confined(text: str, home: Path, *, sees_processes: bool = False) -> str:
+    """The same text; backups go below home/vault, locks below home/run.
+
+    sees_processes: for a test that starts components, and tells them from those of other tests.
+    """
+    text = text if sees_processes else without_processes(text)
     return _ABROAD.sub(lambda found: f"{home}/{_PLACES[found[1]]}", text)
 
 

@@ -83,7 +83,7 @@ class Node:
         )
         parts = [sh_text(name, more.get("RUNTIME", "")) for name in names]
         parts[3] = text or parts[3]
-        text = confined("\n".join([*head, *parts, "echo @done"]), self.home)
+        text = confined("\n".join([*head, *parts, "echo @done"]), self.home, sees_processes=True)
         text = text.replace("/etc/systemd/system", f"{self.home}/units")
         assert "kr_own_pids kube-apiserver static" in text
         text = text.replace(

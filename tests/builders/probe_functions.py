@@ -12,7 +12,7 @@ from pathlib import Path
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._inspect import probe_script
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._inspect.records import Section, read_probe
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._sh.files import read_script, script_path
-from builders.confined import confined
+from builders.confined import confined, without_processes
 from builders.wire import EDGE
 
 __all__ = ["everything", "probe_output", "probe_section", "second_look", "tool"]
@@ -38,6 +38,7 @@ def probe_output(shell: list[str], script: str, *path: Path, root: Path | None =
             text = text.replace(place, f"{root}{place}")
         for place in _OF_BACKUPS:
             text = text.replace(f" {place}", f" {root}{place}")
+    text = without_processes(text)
     values = {**os.environ, "PATH": ":".join([*map(str, path), os.environ["PATH"]]), **env}
     done = subprocess.run(
         [*shell, "-s"], input=text, capture_output=True, text=True, env=values, timeout=60, check=False
@@ -57,7 +58,7 @@ def everything(text: str, depth: int = 1) -> str:
     found = [text]
     for word in re.findall(r"[A-Za-z0-9+/]{8,}={0,2}", text) if depth else ():
         raw = base64.b64decode(word[: len(word) // 4 * 4])
-        if raw[:2] == b"\x1f\x8b":
+        if raw[:3] == b"\x1f\x8b\x08":  # a line of a random key may begin with two of these bytes
             raw = gzip.decompress(raw)
         found.append(everything(raw.decode("utf-8", errors="replace"), depth - 1))
     return "\n".join(found)

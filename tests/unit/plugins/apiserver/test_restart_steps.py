@@ -74,6 +74,15 @@ def program(place: Path, name: str, text: str) -> None:
     script(place, name, f"#!/bin/sh\nexec {place}/programs/{name} -c '{text}'\n")
 
 
+def started(command: str, *others: str) -> str:
+    """Return sh that starts the command, and waits until kube-scheduler and the other processes are a second old.
+
+    Their successors then start at least two seconds after them, which kr_newer requires.
+    """
+    run_all = " && ".join(f"pgrep -x {name}" for name in ("kube-scheduler", *others))
+    return f"{command} >/dev/null 2>&1 & until {run_all}; do sleep 0.1; done >/dev/null; sleep 1;"
+
+
 def run(place: Path, shell: list[str], step: str, before: str = "", **values: str) -> Answer:
     """The step in a namespace of processes that holds only the stand-ins."""
     head = [f"KR_ARG_{key}='{value}'" for key, value in values.items()]
@@ -81,7 +90,7 @@ def run(place: Path, shell: list[str], step: str, before: str = "", **values: st
     texts = [
         sh_text(name, values.get("RUNTIME", "")) for name in ("lib.sh", "process.sh", "kubeconfig.sh", "api.sh", step)
     ]
-    text = confined("\n".join([*head, *texts, "echo @done"]), place)
+    text = confined("\n".join([*head, *texts, "echo @done"]), place, sees_processes=True)
     inside = f"export PATH={place}:$PATH; {before} {' '.join(shell)} -s"
     command = ["unshare", "--pid", "--fork", "--mount-proc", "--kill-child", "sh", "-c", inside]
     ran = subprocess.run(command, input=text, capture_output=True, text=True, check=False, timeout=120)
@@ -108,7 +117,7 @@ def test_a_component_is_ended_and_its_successor_waited_for(
         place,
         shell,
         "component_restart.sh",
-        "kubelet >/dev/null 2>&1 & sleep 3;",
+        started("kubelet"),
         COMPONENTS="kube-scheduler",
         STARTED="0",
         RUNTIME=runtime,
@@ -143,7 +152,7 @@ def test_both_are_ended_before_the_first_is_waited_for(place: Path) -> None:
         place,
         SHELLS["dash"],
         "component_restart.sh",
-        "kubelet >/dev/null 2>&1 & sleep 3;",
+        started("kubelet", "kube-controller"),
         COMPONENTS="kube-scheduler\nkube-controller-manager",
         STARTED="0\n0",
         UNITS="-\n-",
@@ -176,7 +185,7 @@ def test_a_unit_is_restarted_by_systemd_without_kubelet_or_a_runtime(shell: list
     script(place, "journalctl", "#!/bin/sh\necho fine\n")
     script(place, "daemon", f"#!/bin/sh\n{KUBELET}\n")
     values = {"COMPONENTS": "kube-scheduler", "STARTED": "0", "UNITS": "x", "RUNTIME": "none", "SOCKET": ""}
-    answer = run(place, shell, "component_restart.sh", "daemon >/dev/null 2>&1 & sleep 3;", **values)
+    answer = run(place, shell, "component_restart.sh", started("daemon"), **values)
     assert (answer.done, answer.changed, answer.rest, answer.failure) == (True, True, [], "")
     assert answer.lines == ["restarted kube-scheduler (unit x)", "kube-scheduler is running again"]
 
@@ -184,7 +193,7 @@ def test_a_unit_is_restarted_by_systemd_without_kubelet_or_a_runtime(shell: list
 def test_a_masked_unit_is_left_alone(place: Path) -> None:
     script(place, "systemctl", "#!/bin/sh\necho LoadState=masked\n")
     values = {"COMPONENTS": "kube-scheduler", "STARTED": "0", "UNITS": "x", "RUNTIME": "none", "SOCKET": ""}
-    answer = run(place, SHELLS["dash"], "component_restart.sh", "kube-scheduler 600 & sleep 1;", **values)
+    answer = run(place, SHELLS["dash"], "component_restart.sh", started("kube-scheduler 600"), **values)
     assert answer.refused is not None
     assert answer.refused[0] == "unit"
 
@@ -192,7 +201,7 @@ def test_a_masked_unit_is_left_alone(place: Path) -> None:
 def test_what_has_been_restarted_meanwhile_is_left_alone(place: Path) -> None:
     script(place, "docker", CLIENTS["docker"])
     values = {"COMPONENTS": "kube-scheduler", "STARTED": "1000", "RUNTIME": "docker", "SOCKET": "/run/docker.sock"}
-    answer = run(place, SHELLS["dash"], "component_restart.sh", "kubelet >/dev/null 2>&1 & sleep 1;", **values)
+    answer = run(place, SHELLS["dash"], "component_restart.sh", started("kubelet"), **values)
     assert (answer.done, answer.changed) == (True, False)
     assert answer.lines[0] == "kube-scheduler has already been restarted"
 
@@ -200,7 +209,7 @@ def test_what_has_been_restarted_meanwhile_is_left_alone(place: Path) -> None:
 def test_nothing_is_ended_where_no_kubelet_would_start_it_again(place: Path) -> None:
     script(place, "docker", CLIENTS["docker"])
     values = {"COMPONENTS": "kube-scheduler", "STARTED": "0", "RUNTIME": "docker", "SOCKET": "/run/docker.sock"}
-    answer = run(place, SHELLS["dash"], "component_restart.sh", "kube-scheduler 600 & sleep 1;", **values)
+    answer = run(place, SHELLS["dash"], "component_restart.sh", started("kube-scheduler 600"), **values)
     assert answer.refused is not None
     assert answer.refused[0] == "no_kubelet"
     assert (answer.done, answer.changed) == (False, False)
@@ -209,7 +218,7 @@ def test_nothing_is_ended_where_no_kubelet_would_start_it_again(place: Path) -> 
 def test_a_process_that_is_no_container_of_kube_system_is_not_ended(place: Path) -> None:
     script(place, "docker", "#!/bin/sh\nexit 0\n")
     values = {"COMPONENTS": "kube-scheduler", "STARTED": "0", "RUNTIME": "docker", "SOCKET": "/run/docker.sock"}
-    answer = run(place, SHELLS["dash"], "component_restart.sh", "kubelet >/dev/null 2>&1 & sleep 1;", **values)
+    answer = run(place, SHELLS["dash"], "component_restart.sh", started("kubelet"), **values)
     assert answer.refused is not None
     assert answer.refused[0] == "no_container"
     assert answer.changed is False
@@ -222,7 +231,7 @@ def test_the_backoff_is_reset_once(place: Path) -> None:
         place,
         SHELLS["dash"],
         "kubelet_backoff_reset.sh",
-        "kubelet >/dev/null 2>&1 & sleep 1;",
+        started("kubelet"),
         KUBELET_STARTED="9999999999",
         HEALTHZ="127.0.0.1:10248",
     )
@@ -231,7 +240,7 @@ def test_the_backoff_is_reset_once(place: Path) -> None:
         place,
         SHELLS["bash"],
         "kubelet_backoff_reset.sh",
-        "kubelet >/dev/null 2>&1 & sleep 1;",
+        started("kubelet"),
         KUBELET_STARTED="1000",
         HEALTHZ="127.0.0.1:10248",
     )

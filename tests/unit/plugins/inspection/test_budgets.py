@@ -30,7 +30,7 @@ def programs(built: Built, *sections: str) -> Counter[str]:
         for program in (built.folder / "bin").iterdir():
             (counted / program.name).symlink_to(wrapper)
     log.write_text("")
-    text, count = _PATH.subn(f"PATH={counted}", probe_script.assemble(sections, built.overrides))
+    text, count = _PATH.subn(f"PATH={counted}", built.script(*sections))
     assert count == 1
     done = subprocess.run(["dash", "-s"], input=text.encode(), capture_output=True, check=True, timeout=120)
     assert done.stdout.rstrip().endswith(b" end")

@@ -8,6 +8,7 @@ import time
 from pathlib import Path
 
 import pytest
+from builders.confined import without_processes
 
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._inspect import probe_script
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._inspect.records import read_probe
@@ -19,6 +20,7 @@ _HERE_DOCUMENT = "<" + "<"
 
 def run(shell: list[str], script: str, limit: float = 120) -> str:
     """As node_info sends it: the text on the shell's stdin."""
+    script = without_processes(script)
     done = subprocess.run(
         [*shell, "-s"], input=script, capture_output=True, text=True, errors="replace", timeout=limit, check=False
     )

@@ -16,6 +16,7 @@ from typing import Any
 
 import pytest
 from builders.captured import FIXTURES
+from builders.confined import without_processes
 from builders.probe_functions import tool
 from builders.wire import notation, read_probe
 from builders.without import TOOLS, altered
@@ -57,15 +58,15 @@ class Built:
 
     folder: Path
 
-    @property
-    def overrides(self) -> dict[str, str]:
-        """Where its files lie."""
+    def script(self, *sections: str) -> str:
+        """Return the probe for this master's files. None of its components has a process."""
         names = {"MANIFESTS": "manifests", "KUBELET_CONFIG": "config.yaml", "KUBELET_KUBECONFIG": "kubelet.conf"}
-        return {name: f"{self.folder}/{place}" for name, place in names.items()}
+        overrides = {name: f"{self.folder}/{place}" for name, place in names.items()}
+        return without_processes(probe_script.assemble(sections, overrides))
 
     def probe(self, tool: str = "") -> str:
         """What the probe says of it; tool: what is missing."""
-        text, count = _PATH.subn(f"PATH={self.folder}/bin", probe_script.assemble(probe_script.LIMITS, self.overrides))
+        text, count = _PATH.subn(f"PATH={self.folder}/bin", self.script(*probe_script.LIMITS))
         assert count == 1
         hidden = self.folder / "bin" / tool
         away = self.folder / "away"

@@ -10,6 +10,7 @@ from pathlib import Path
 import pytest
 import yaml
 from builders.captured import FIXTURES
+from builders.confined import without_processes
 from builders.probe_functions import everything, probe_section
 from builders.wire import read_probe
 
@@ -240,6 +241,7 @@ def test_no_secret_of_a_static_pod_or_of_the_kubelet_is_in_the_whole_answer(shel
     script = probe_script.assemble(
         probe_script.LIMITS, {"MANIFESTS": str(manifests), "KUBELET_CONFIG": str(tmp_path / "config.yaml")}
     )
+    script = without_processes(script)
     done = subprocess.run([*shell, "-s"], input=script, capture_output=True, text=True, timeout=120, check=False)
     answer = everything(done.stdout)
     assert "kube-apiserver" in answer
