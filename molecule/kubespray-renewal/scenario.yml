@@ -1,5 +1,5 @@
 says: The certificates of Kubespray's layout are renewed while a client works. Those of etcd had ten years, and get ten years.
-profile: v1.34
+profile: v1.31
 layout: kubespray
 breaks:
   - {fault: pki.certs_near_expiry}

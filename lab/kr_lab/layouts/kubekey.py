@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 from kr_lab.build import Profile
-from kr_lab.layouts import kubespray, stored
+from kr_lab.layouts import kubespray_etcd, stored
 from kr_lab.layouts.disk import Disk
 from kr_lab.layouts.layout import Layout
 from kr_lab.state import Lab
@@ -19,17 +19,17 @@ def _reshape(profile: Profile, lab: Lab) -> None:
         own = f'Environment="KUBELET_EXTRA_ARGS=--node-ip={node.ip} --hostname-override={node.name}"'
         disk.write(f"/etc/{_DROP_IN}", disk.read(f"/usr/lib/{_DROP_IN}").replace("[Service]", f"[Service]\n{own}"))
         disk.path(f"/usr/lib/{_DROP_IN}").unlink()
-    kubespray.etcd_as_units(profile, lab)
+    kubespray_etcd.etcd_as_units(profile, lab)
 
 
 def _store(lab: Lab) -> None:
-    stored.configure(lab, etcd=kubespray.etcd_setting(lab))
+    stored.configure(lab, etcd=kubespray_etcd.etcd_setting(lab))
 
 
 LAYOUT = Layout(
     _reshape,
     _store,
     {"kube_control_plane": ("master",), "etcd": ("master",), "kube_worker": ("worker",)},
-    (*Layout.authorities, kubespray.LAYOUT.authorities[-1]),
-    kubespray.LAYOUT.certificates,
+    (*Layout.authorities, kubespray_etcd.AUTHORITY),
+    (*Layout.certificates, kubespray_etcd.CERTIFICATES),
 )

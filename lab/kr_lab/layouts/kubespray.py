@@ -1,137 +1,154 @@
-"""Kubespray: kubeadm with other paths, etcd as a unit with a PKI of its own, and a load balancer on each worker."""
+"""Kubespray 2.32: kubeadm with other paths and flags, etcd as a unit, and a load balancer on each worker.
+
+The cluster's name, subnets, network plugin, kube-proxy mode, runtime and cgroup driver stay the lab's.
+"""
 
 from __future__ import annotations
 
+import json
+import secrets
 from typing import Any
 
+import yaml
+
 from kr_lab.build import Profile
-from kr_lab.layouts import stored
-from kr_lab.layouts.authority import Authority, Pair
-from kr_lab.layouts.disk import Disk, local_balancer, with_flags
+from kr_lab.cluster import init_documents, join_document, kubectl
+from kr_lab.layouts import kubespray_etcd, stored
+from kr_lab.layouts.disk import Disk, local_balancer
+from kr_lab.layouts.kubespray_node import SSL, VOLUME_PLUGINS, reshape_node
 from kr_lab.layouts.layout import Layout
 from kr_lab.state import Lab
 
-__all__ = ["LAYOUT", "etcd_as_units", "etcd_setting"]
+__all__ = ["LAYOUT"]
 
-_SSL, _ETCD = "/etc/kubernetes/ssl", "/etc/ssl/etcd/ssl"
 _MANIFESTS = "/etc/kubernetes/manifests"
-_CLIENT = (f"{_ETCD}/ca.pem", f"{_ETCD}/node-m1.pem", f"{_ETCD}/node-m1-key.pem")  # of all API servers
 _SERVER = r"server: https://\S+"
+_RECONCILE = {"addonmanager.kubernetes.io/mode": "Reconcile"}
+_SCHEDULER_CONFIG = "/etc/kubernetes/kubescheduler-config.yaml"
+_SCHEDULER_MOUNT = {"name": "kubescheduler-config", "mountPath": _SCHEDULER_CONFIG, "readOnly": True}
+# Component -> its section of the ClusterConfiguration.
+_SECTIONS = {"apiserver": "apiServer", "controller-manager": "controllerManager", "scheduler": "scheduler"}
+# A boolean that comes from an Ansible variable begins with a capital.
+_FLAGS = {
+    "apiserver": """
+        allow-privileged=true anonymous-auth=True authorization-mode=Node,RBAC default-not-ready-toleration-seconds=300
+        default-unreachable-toleration-seconds=300 enable-aggregator-routing=False endpoint-reconciler-type=lease
+        etcd-compaction-interval=5m0s event-ttl=1h0m0s
+        kubelet-preferred-address-types=InternalDNS,InternalIP,Hostname,ExternalDNS,ExternalIP
+        request-timeout=1m0s service-account-lookup=True service-node-port-range=30000-32767 storage-backend=etcd3""",
+    "controller-manager": f"""
+        allocate-node-cidrs=false configure-cloud-routes=false flex-volume-plugin-dir={VOLUME_PLUGINS}
+        leader-elect-lease-duration=15s leader-elect-renew-deadline=10s node-monitor-grace-period=40s
+        node-monitor-period=5s terminated-pod-gc-threshold=12500""",
+    "scheduler": f"config={_SCHEDULER_CONFIG}",
+}
 
 
 def _reshape(profile: Profile, lab: Lab) -> None:
     for node in lab.nodes:
         disk = Disk(lab, node)
-        _kubelet(disk)
+        reshape_node(disk)
+        _kubeadm_files(disk)
         if node.role == "master":
             _control_plane(disk)
         else:
-            local_balancer(disk, "nginx-proxy", "127.0.0.1")
-            disk.substitute("/etc/kubernetes/kubelet.conf", _SERVER, "server: https://localhost:6443")
-    etcd_as_units(profile, lab)
+            _nginx_proxy(disk)
+    kubespray_etcd.etcd_as_units(profile, lab)
 
 
-def etcd_as_units(profile: Profile, lab: Lab) -> None:
-    """Turn the masters' etcd into units with /etc/etcd.env and a separate PKI. KubeKey does the same."""
-    ca = Authority.read(Disk(lab, lab.nodes[0]), "/etc/kubernetes/pki/etcd/ca").lasting(100)
-    hosts = ["localhost", "127.0.0.1", *(word for node in lab.control_plane_nodes for word in (node.name, node.ip))]
-    names = [f"{use}-{node.name}" for use in ("member", "admin", "node") for node in lab.control_plane_nodes]
-    pairs = {"ca": ca, **{name: ca.issue(f"CN=etcd-{name}", 100, hosts) for name in names}}
-    for disk in (Disk(lab, node) for node in lab.control_plane_nodes):
-        _etcd(profile, disk, pairs)
-        _etcd_client(disk)
+def _flags(component: str) -> dict[str, str]:
+    return dict(flag.split("=", 1) for flag in ("bind-address=::", "profiling=False", *_FLAGS[component].split()))
 
 
-def etcd_setting(lab: Lab) -> dict[str, Any]:
-    """Return ClusterConfiguration.etcd for the etcd units."""
-    return stored.external_etcd(lab.control_plane_nodes, *_CLIENT)
+def _settings(lab: Lab) -> dict[str, Any]:
+    """Return the ClusterConfiguration: the lab's own with Kubespray's settings."""
+    settings = init_documents(lab, lab.nodes[0], "", "")[1]
+    for component, key in _SECTIONS.items():
+        section, flags = settings.setdefault(key, {}), _flags(component)
+        if settings["apiVersion"].endswith("v1beta4"):
+            section.setdefault("extraArgs", []).extend({"name": name, "value": value} for name, value in flags.items())
+        else:
+            section.setdefault("extraArgs", {}).update(flags)
+    settings["scheduler"]["extraVolumes"] = [{**_SCHEDULER_MOUNT, "hostPath": _SCHEDULER_CONFIG}]
+    settings.update(certificatesDir=SSL, controlPlaneEndpoint=f"{lab.nodes[0].ip}:6443")
+    settings.update(dns={"disabled": True}, etcd=kubespray_etcd.etcd_setting(lab))
+    return settings
 
 
-def _kubelet(disk: Disk) -> None:
-    """Set up the kubelet as Kubespray does. kubeadm's config.yaml and kubeadm-flags.env stay, unused."""
-    disk.sh("""
-        useradd -r -M kube
-        cd /usr/bin && mv kubeadm kubelet kubectl /usr/local/bin
-        cd /etc/kubernetes && mv pki ssl && ln -s /etc/kubernetes/ssl pki && mkdir -p manifests \
-&& chown kube . manifests
-        systemctl -q disable kubelet
-        rm -r /usr/lib/systemd/system/kubelet.service*
-    """)
-    disk.substitute("/var/lib/kubelet/config.yaml", "/etc/kubernetes/pki", _SSL)
-    config = disk.document("/var/lib/kubelet/config.yaml") | {"address": disk.node.ip}
-    config["containerRuntimeEndpoint"] = "unix:///var/run/containerd/containerd.sock"
-    disk.write("/etc/kubernetes/kubelet-config.yaml", config, 0o600)
-    files = ("bootstrap-kubeconfig=%s/bootstrap-kubelet.conf", "config=%s/kubelet-config.yaml")
-    flags = " \\\n".join(f"--{each % '/etc/kubernetes'}" for each in (*files, "kubeconfig=%s/kubelet.conf"))
-    own = f'KUBELET_ADDRESS="--node-ip={disk.node.ip}"\nKUBELET_HOSTNAME="--hostname-override={disk.node.name}"\n'
-    disk.write("/etc/kubernetes/kubelet.env", f'{own}KUBELET_ARGS="{flags}"\n', 0o600)
-    start = "ExecStart=/usr/local/bin/kubelet \\\n  $KUBELET_ADDRESS \\\n  $KUBELET_HOSTNAME \\\n  $KUBELET_ARGS"
-    disk.unit("kubelet", "EnvironmentFile=-/etc/kubernetes/kubelet.env", start)
+def _kubeadm_files(disk: Disk) -> None:
+    """Leave kubeadm's input on the node. Its token and key open nothing, as on a cluster that is a day old."""
+    lab, node = disk.lab, disk.node
+    token, key = f"{secrets.token_hex(3)}.{secrets.token_hex(8)}", secrets.token_hex(32)
+    if node.role == "master":
+        documents = init_documents(lab, node, token, key)
+        documents[1] = _settings(lab)
+        disk.write("/etc/kubernetes/kubeadm-config.yaml", yaml.safe_dump_all(documents), 0o640)
+    if node != lab.nodes[0]:
+        join = join_document(lab, node, token, f"sha256:{secrets.token_hex(32)}", key)
+        join["discovery"]["bootstrapToken"]["apiServerEndpoint"] = f"{lab.nodes[0].ip}:6443"
+        name = "controlplane.yaml" if node.role == "master" else "client.conf"  # no kubeconfig, despite its name
+        disk.write(f"/etc/kubernetes/kubeadm-{name}", join, 0o640)
 
 
-def _etcd(profile: Profile, disk: Disk, pairs: dict[str, Pair]) -> None:
-    """Set up one etcd unit. Every member gets the certificates and keys of all members, and the CA key."""
-    name, ip = disk.node.name, disk.node.ip
-    for stem, pair in pairs.items():
-        pair.write(disk, f"{_ETCD}/{stem}.pem", f"{_ETCD}/{stem}-key.pem")
-    disk.sh(f"useradd -r -M etcd; chown -R etcd:root {_ETCD}; chmod 700 {_ETCD}; chmod 640 {_ETCD}/*")
-    disk.sh(f"rm -r {_MANIFESTS}/etcd.yaml /etc/kubernetes/pki/*etcd* /var/log/pods/*_etcd-*")
-    disk.programs("/usr/local/bin", [profile.control_plane["etcd"], profile.bins["etcdctl"], profile.bins["etcdutl"]])
-    tls = {"TRUSTED_CA_FILE": "ca", "CERT_FILE": f"member-{name}", "KEY_FILE": f"member-{name}-key"}
-    client = {"CACERT": "ca", "KEY": f"admin-{name}-key", "CERT": f"admin-{name}"}
-    members = (f"etcd{node.name[1:]}=https://{node.ip}:2380" for node in disk.lab.control_plane_nodes)
-    lines = [
-        *(f"ETCD_NAME=etcd{name[1:]}", "ETCD_DATA_DIR=/var/lib/etcd", "ETCD_INITIAL_CLUSTER_STATE=existing"),
-        *("ETCD_INITIAL_CLUSTER_TOKEN=k8s_etcd", f"ETCD_INITIAL_CLUSTER={','.join(members)}"),
-        *(f"ETCD_{urls}_URLS=https://{ip}:2380" for urls in ("LISTEN_PEER", "INITIAL_ADVERTISE_PEER")),
-        f"ETCD_ADVERTISE_CLIENT_URLS=https://{ip}:2379",
-        f"ETCD_LISTEN_CLIENT_URLS=https://{ip}:2379,https://127.0.0.1:2379",
-        *("ETCD_ELECTION_TIMEOUT=5000", "ETCD_HEARTBEAT_INTERVAL=250", "ETCD_AUTO_COMPACTION_RETENTION=8"),
-        *(f"ETCD_{side}CLIENT_CERT_AUTH=true" for side in ("", "PEER_")),
-        *(f"ETCD_{side}{key}={_ETCD}/{stem}.pem" for side in ("", "PEER_") for key, stem in tls.items()),
-        *(f"ETCDCTL_{key}={_ETCD}/{stem}.pem" for key, stem in client.items()),
-    ]
-    disk.write("/etc/etcd.env", "".join(f"{line}\n" for line in lines), 0o640)
-    disk.unit("etcd", "Type=notify", "User=root", "EnvironmentFile=-/etc/etcd.env", "ExecStart=/usr/local/bin/etcd")
-    own = f"{_ETCD}/member-{name}"
-    disk.tell_tests(ETCD_CA=_CLIENT[0], ETCD_CERT=f"{own}.pem", ETCD_KEY=f"{own}-key.pem")
-
-
-def _etcd_client(disk: Disk) -> None:
-    pod = disk.document(f"{_MANIFESTS}/kube-apiserver.yaml")
-    container = pod["spec"]["containers"][0]
-    changes = dict(zip(("etcd-cafile", "etcd-certfile", "etcd-keyfile"), _CLIENT, strict=True))
-    changes["etcd-servers"] = ",".join(f"https://{node.ip}:2379" for node in disk.lab.control_plane_nodes)
-    container["command"][1:] = with_flags(container["command"][1:], changes | {"bind-address": "::"})
-    container["volumeMounts"].append({"mountPath": _ETCD, "name": "etcd-certs-0", "readOnly": True})
-    pod["spec"]["volumes"].append({"hostPath": {"path": _ETCD, "type": "DirectoryOrCreate"}, "name": "etcd-certs-0"})
-    disk.write(f"{_MANIFESTS}/kube-apiserver.yaml", pod, 0o600)
+def _nginx_proxy(disk: Disk) -> None:
+    local_balancer(disk, "nginx-proxy", "127.0.0.1")
+    pod = disk.document(f"{_MANIFESTS}/nginx-proxy.yml")
+    pod["metadata"]["labels"] = {**_RECONCILE, "k8s-app": "kube-nginx"}
+    pod["spec"].update(dnsPolicy="ClusterFirstWithHostNet", nodeSelector={"kubernetes.io/os": "linux"})
+    pod["spec"]["containers"][0]["resources"] = {"requests": {"cpu": "25m", "memory": "32M"}}
+    disk.write(f"{_MANIFESTS}/nginx-proxy.yml", pod, 0o640)
+    disk.substitute("/etc/kubernetes/kubelet.conf", _SERVER, "server: https://localhost:6443")
 
 
 def _control_plane(disk: Disk) -> None:
-    for name in ("apiserver", "controller-manager", "scheduler"):
-        disk.substitute(f"{_MANIFESTS}/kube-{name}.yaml", "/etc/kubernetes/pki", _SSL)
+    for name in _SECTIONS:
+        path = f"{_MANIFESTS}/kube-{name}.yaml"
+        disk.substitute(path, "/etc/kubernetes/pki", SSL)
+        # kubeadm gives no host to the probes of a controller that listens on all addresses.
+        disk.substitute(path, r" +host: 127\.0\.0\.1\n", "")
+        disk.set_flags(f"kube-{name}", _flags(name))
+    _scheduler_config(disk)
     for name in ("admin", "kubelet", "controller-manager", "scheduler"):
         disk.substitute(f"/etc/kubernetes/{name}.conf", _SERVER, "server: https://127.0.0.1:6443")
     disk.write("/root/.kube/config", disk.read("/etc/kubernetes/admin.conf"), 0o600)
 
 
+def _scheduler_config(disk: Disk) -> None:
+    config = {
+        "apiVersion": "kubescheduler.config.k8s.io/v1",
+        "kind": "KubeSchedulerConfiguration",
+        "clientConnection": {"kubeconfig": "/etc/kubernetes/scheduler.conf"},
+        "leaderElection": {"leaseDuration": "15s", "renewDeadline": "10s"},
+    }
+    disk.write(_SCHEDULER_CONFIG, config)
+    pod = disk.document(f"{_MANIFESTS}/kube-scheduler.yaml")
+    pod["spec"]["containers"][0]["volumeMounts"].append(_SCHEDULER_MOUNT)
+    volume = {"name": _SCHEDULER_MOUNT["name"], "hostPath": {"path": _SCHEDULER_CONFIG, "type": ""}}
+    pod["spec"]["volumes"].append(volume)
+    disk.write(f"{_MANIFESTS}/kube-scheduler.yaml", pod, 0o600)
+
+
 def _store(lab: Lab) -> None:
-    first = f"{lab.nodes[0].ip}:6443"
-    etcd = etcd_setting(lab)
-    stored.configure(lab, certificatesDir=_SSL, controlPlaneEndpoint=first, dns={"disabled": True}, etcd=etcd)
-    stored.substitute(lab, "kube-system", "kubelet-config", "/etc/kubernetes/pki", _SSL)
+    _rename_dns_service(lab)
+    stored.configure(lab, **_settings(lab))
+    stored.substitute(lab, "kube-system", "kubelet-config", "/etc/kubernetes/pki", SSL)
     stored.substitute(lab, "kube-system", "kube-proxy", _SERVER, "server: https://127.0.0.1:6443")
-    stored.substitute(lab, "kube-public", "cluster-info", _SERVER, f"server: https://{first}")
+    stored.substitute(lab, "kube-public", "cluster-info", _SERVER, f"server: https://{lab.nodes[0].ip}:6443")
+
+
+def _rename_dns_service(lab: Lab) -> None:
+    """Replace the Service kube-dns with one named coredns, at the address that the pods already use."""
+    service = json.loads(kubectl(lab, "-n", "kube-system", "get", "service", "kube-dns", "-o", "json"))
+    labels = {**_RECONCILE, "k8s-app": "kube-dns", "kubernetes.io/name": "coredns"}
+    service["metadata"] = {"name": "coredns", "labels": labels, "annotations": {"createdby": "kubespray"}}
+    kubectl(lab, "-n", "kube-system", "delete", "service", "kube-dns")
+    kubectl(lab, "-n", "kube-system", "create", "-f", "-", stdin=json.dumps(service))
 
 
 LAYOUT = Layout(
     _reshape,
     _store,
     {"kube_control_plane": ("master",), "etcd": ("master",), "kube_node": ("master", "worker")},
-    (
-        *((f"{_SSL}/{name}.crt", f"{_SSL}/{name}.key") for name in ("ca", "front-proxy-ca")),
-        (f"{_ETCD}/ca.pem", f"{_ETCD}/ca-key.pem"),
-    ),
-    (*Layout.certificates, f"{_ETCD}/*-m?.pem"),
+    (*((f"{SSL}/{name}.crt", f"{SSL}/{name}.key") for name in ("ca", "front-proxy-ca")), kubespray_etcd.AUTHORITY),
+    (*Layout.certificates, kubespray_etcd.CERTIFICATES),
 )
