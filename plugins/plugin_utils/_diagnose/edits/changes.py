@@ -246,8 +246,11 @@ def _of_archive(cluster: Cluster, node: Node, component: str, files: list[Config
 
 
 def _of_configmap(history: History, files: list[ConfigFile]) -> Iterator[Reference]:
-    """Yield the ConfigMap kubelet-config as a reference for the kubelet's configuration."""
-    file = next((each for each in files if each.form == "yaml"), None)
+    """Yield the ConfigMap kubelet-config as a reference for the config.yaml that kubeadm writes from it.
+
+    Kubespray gives the kubelet another file, with settings that the ConfigMap never had.
+    """
+    file = next((each for each in files if each.form == "yaml" and _name(each.path) == "config.yaml"), None)
     if file is None or history.stored is None or not history.stored.kubelet_config:
         return
 

@@ -131,11 +131,11 @@ kr_servers() {
   [ -z "$kr_name" ] || kr_proxy_server
   [ -z "${KR_SET_CLUSTER:-}" ] || return 0
   # If the API server goes through a tunnel or to other addresses, what this node reaches says nothing. Unless it is
-  # configured otherwise, it uses names first.
+  # configured otherwise, it uses names first. Kubespray prefers InternalDNS, which is a cloud's name for InternalIP.
   kr_pick "$APISERVER_TEXT" egress-selector-config-file
   [ -z "$KR_PICK" ] || return 0
   kr_pick "$APISERVER_TEXT" kubelet-preferred-address-types
-  case $KR_PICK in InternalIP*) ;; *) return 0 ;; esac
+  case ${KR_PICK#InternalDNS,} in InternalIP*) ;; *) return 0 ;; esac
   kr_told up
   # shellcheck disable=SC2086 # a list
   kr_kubelets $KR_TOLD

@@ -354,3 +354,15 @@ def test_the_terminal_the_page_and_report_json_have_the_diff(run, tmp_path):
     saved = json.loads(Path(report.save(tmp_path, judgement, cluster, would=0, done=(), run_id="r")).read_text())
     assert [each["host"] for each in saved["changes"]] == ["m1", "w1"]
     assert saved["changes"][0]["files"][0]["differences"][0]["old"] == "    - --authorization-mode=Node,RBAC"
+
+
+@pytest.mark.parametrize(
+    ("path", "sources"), [("/var/lib/kubelet/config.yaml", ["configmap"]), ("/etc/kubernetes/kubelet-config.yaml", [])]
+)
+def test_the_configmap_is_a_reference_only_for_the_file_that_kubeadm_writes(path, sources):
+    """Kubespray's file has settings that its ConfigMap never had. A return to the ConfigMap would remove them."""
+    kind = "kind: KubeletConfiguration\n"
+    file = ConfigFile(path, "yaml", "ok", text=f'{kind}kubeReserved:\n  cpu: "100m"\n')
+    past = history.History(files={"kubelet": (file,)}, stored=mirror_pods.Stored(kubelet_config=kind))
+    alone = replace(node("m1", "10.77.2.11"), history=past)
+    assert [each.source for each in changes_of(Cluster((alone,), NOW), alone, "kubelet").references] == sources

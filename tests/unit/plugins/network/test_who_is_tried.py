@@ -165,6 +165,8 @@ def _node(address: str, status: str = "Ready") -> str:
         ("", "--egress-selector-config-file=/e.yaml\n--kubelet-preferred-address-types=InternalIP", ""),
         ("", "--kubelet-preferred-address-types=ExternalIP,InternalIP", ""),
         ("", "--kubelet-preferred-address-types=InternalIP,ExternalIP", "10.0.0.1 10.0.0.2 fd00::3"),
+        ("", "--kubelet-preferred-address-types=InternalDNS,InternalIP,Hostname", "10.0.0.1 10.0.0.2 fd00::3"),
+        ("", "--kubelet-preferred-address-types=InternalDNS,ExternalIP,InternalIP", ""),
     ],
 )
 def test_one_control_plane_node_tries_the_kubelets(
