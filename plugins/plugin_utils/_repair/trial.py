@@ -14,6 +14,8 @@ __all__ = ["has_helped", "on_trial"]
 
 # Seconds: longer than a kubelet needs to report, and a controller to take over a lease.
 _PATIENCE = 60
+# Seconds: the longest that a kubelet waits before it tries a failed mount again.
+_MOUNT_BACKOFF = 122
 
 
 def has_helped(work: Work, suspected: Mapping[str, str]) -> bool:
@@ -52,6 +54,8 @@ def on_trial(
     if done.failed or not done.changed:
         return
 
+    if "volumes" in functions:
+        seconds += _MOUNT_BACKOFF
     try:
         problem = wait(seconds, lambda: _against(before, work.proofs_now(), functions))
     except Exception:  # a change that cannot be tested must not stay

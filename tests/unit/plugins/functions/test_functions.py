@@ -288,3 +288,12 @@ def test_a_change_stays_only_if_the_function_works_and_no_other_breaks(dns, serv
     back = Part(lines=("taken back",))
     parts = list(on_trial(work, ["dns"], lambda: [Part(changed=True)], lambda: [back], seconds=0))
     assert (back not in parts, not parts[-1].failed) == (stays, stays)
+
+
+def test_the_trial_of_a_storage_driver_waits_until_the_kubelet_mounts_again():
+    states = iter(("fails", "works"))
+    work = SimpleNamespace(
+        proofs_known=lambda: (Proof("volumes", "w1", "fails", ""),),
+        proofs_now=lambda: (Proof("volumes", "w1", next(states), ""),),
+    )
+    assert list(on_trial(work, ["volumes"], lambda: [Part(changed=True)], list, seconds=0)) == [Part(changed=True)]
