@@ -97,7 +97,7 @@ def _missing_for_work(lab: Lab, since: float) -> list[str]:
     return [
         f"DNS on {node.name}"
         for each in items
-        if (each["kind"], each["metadata"]["name"]) == ("Service", "kube-dns")
+        if each["kind"] == "Service" and each["metadata"]["name"] in ("kube-dns", "coredns")
         for node in lab.nodes
         if try_sh(lab, node, 'bash -ec "$1" bash "$2"', _RESOLVES, each["spec"]["clusterIP"]).returncode
     ]

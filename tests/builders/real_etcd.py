@@ -5,15 +5,15 @@ from __future__ import annotations
 import base64
 import json
 import random
-import socket
 import subprocess
 import time
 from collections.abc import Iterator
-from contextlib import ExitStack, contextmanager, suppress
+from contextlib import contextmanager, suppress
 from http.client import HTTPConnection
 from pathlib import Path
 
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._salvage.stream import Files, Stream
+from builders.ports import reserved_port
 from kr_lab.build import ensure_program
 
 __all__ = ["RECIPES", "Etcd", "files_of", "restored", "running"]
@@ -80,8 +80,11 @@ class Etcd:
 @contextmanager
 def running(version: str, data: Path, *flags: str) -> Iterator[Etcd]:
     """Until it is stopped in an orderly way."""
-    with ExitStack() as stack:
-        client, peer = (stack.enter_context(socket.create_server(("127.0.0.1", 0))).getsockname()[1] for _ in range(2))
+    with reserved_port() as client, reserved_port() as peer:
+        yield from _serve(version, data, client, peer, flags)
+
+
+def _serve(version: str, data: Path, client: int, peer: int, flags: tuple[str, ...]) -> Iterator[Etcd]:
     url = f"http://127.0.0.1:{client}"
     argv = [
         ensure_program(RECIPES[version], "etcd"),

@@ -4,7 +4,7 @@ release: trixie
 runtime: containerd
 layers: [containerd-1, modern]
 components:
-  - kubernetes-1.33.4
+  - kubernetes-1.31.4
   - libc-2.36
   - etcd-3.5.21
   - crictl-1.37.0

@@ -165,9 +165,9 @@ def test_no_certificate_is_near_its_end(story: Story) -> None:
 def test_no_worker_has_more_than_its_own_credential(story: Story) -> None:
     pem = "{ cat $KUBELET_LOGIN; sed -n 's/.*client-certificate-data: //p' $KUBELET_LOGIN | base64 -d; }"
     for name in _nodes(story):
-        subject = ask(story, name, f"{pem} | openssl x509 -noout -subject")
-        assert f"CN = system:node:{name}" in subject, subject
-        assert "O = system:nodes" in subject, subject
+        subject = ask(story, name, f"{pem} | openssl x509 -noout -subject -nameopt RFC2253")
+        assert f"CN=system:node:{name}" in subject, subject
+        assert "O=system:nodes" in subject, subject
 
 
 @pytest.mark.only.with_args(lambda story: "m1" in story.on)
