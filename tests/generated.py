@@ -169,7 +169,7 @@ def _module(kind: StepKind) -> str:
         version=public_names.since(f"module {kind.kind}"),
         title=_folded(title.removesuffix("."), "short_description: ", "  "),
         name=_folded(title.removesuffix("."), "- name: ", "    "),
-        description="\n".join(_item(each, "  ") for each in paragraphs or [title]),
+        description="\n".join(_item(each, "  ") for each in [*(paragraphs or [title]), generated_docs.undo_note(kind)]),
         options="\n".join(_option(kind.kind, name, option) for name, option in options.items()),
         example=_example(kind),
     )

@@ -6,6 +6,7 @@ A page marks such a part with `<!-- generated: NAME ARGUMENT … -->` and `<!-- 
 from __future__ import annotations
 
 import re
+import textwrap
 from collections.abc import Callable, Iterable
 from functools import cache
 from pathlib import Path
@@ -20,13 +21,14 @@ from ansible_collections.kuberevive.cluster.plugins.plugin_utils._repair.registr
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._repair.undo.undo import title_of
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils.model import LAYERS
 
-__all__ = ["filled", "pages", "undone_when"]
+__all__ = ["filled", "pages", "undo_note", "undone_when"]
 
 _ROOT = Path(__file__).resolve().parents[1]
 _PART = re.compile(r"(<!-- generated: ([^>]+) -->\n)(?:(?!<!-- generated).)*?(<!-- end -->)", re.DOTALL)
 _LETTERS = {"critical": "c", "warning": "w", "info": "i"}
 _UNDO = {"always": "yes", "if_named": "if named", "never": "no", "needless": "not needed"}
 _RESTORE = "etcd_quorum_restore"  # no node can undo it alone, so its kind says "never"; all of them together can
+_RESTORE_LOSES = "all changes since the restore would be lost"
 # The plan of config_revert chooses the phase of the edited component.
 _LATER_PHASES = {"config_revert": ("kubelet", "etcd", "apiserver", "controllers")}
 _ROLLBACK = "kuberevive rollback -i hosts.ini --run RUN"
@@ -56,8 +58,19 @@ def undone_when(kind: StepKind) -> str:
     return "if_named" if kind.kind == _RESTORE else kind.undo.when
 
 
+def undo_note(kind: StepKind) -> str:
+    """Return the sentence of a module's documentation that says whether its repair is undone, and why not."""
+    why = _RESTORE_LOSES if kind.kind == _RESTORE else kind.undo.why
+    return {
+        "always": "C(rollback.yml) undoes this repair.",
+        "if_named": f"C(rollback.yml) undoes this repair only if C(kuberevive_undo) names it, because {why}.",
+        "never": f"C(rollback.yml) never undoes this repair: {why}.",
+        "needless": "This repair only starts or stops something, so there is nothing to undo.",
+    }[undone_when(kind)]
+
+
 def _findings(layer: str) -> str:
-    return _table(("code", "", "what it means", "repair", "undo"), _rows_of_findings()[layer])
+    return _table(("code", "", "what it means", "repair"), _rows_of_findings()[layer])
 
 
 @cache
@@ -78,18 +91,29 @@ def _rows_of_findings() -> dict[str, list[tuple[str, ...]]]:
         means, _, repair = " ".join((doc or "").split()).partition(" Repair: ")
         prefix = code.partition(".")[0]
         rows.setdefault(prefix if prefix in LAYERS else layer, []).append(
-            (f"`{code}`", letters, means.removesuffix("."), repair.removesuffix("."), _undo_of_finding(code, repair))
+            (f"`{code}`", letters, means.removesuffix("."), _repair_cell(repair.removesuffix(".")))
         )
     return rows
 
 
-def _undo_of_finding(code: str, repair: str) -> str:
-    """Say whether the finding's repairs are undone: in one word if all agree and the row offers one, else for each."""
-    kinds = (kind for kind in registry.KINDS.values() if any(case.code == code for case in kind.cases))
-    words = {kind.kind: _UNDO[undone_when(kind)] for kind in kinds}
-    if len(set(words.values())) > 1 or (words and repair.startswith("reported")):
-        return "; ".join(f"`{name}`: {word}" for name, word in sorted(words.items()))
-    return next(iter(words.values()), "–")
+def _repair_cell(repair: str) -> str:
+    """Reduce a text that begins with a repair to links: the modules describe the repairs. Keep any other text."""
+    names = [name for name in dict.fromkeys(re.findall("`([a-z_]+)`", repair)) if name in registry.KINDS]
+    if not names or not repair.startswith("`"):
+        return _linked(repair, "..")
+    consent = "; may need consent" if "consent" in repair else ""
+    partly = "; not always possible" if "reported" in repair else ""
+    return _linked(" or ".join(f"`{name}`" for name in names), "..") + consent + partly
+
+
+def _linked(text: str, root: str) -> str:
+    """Link each repair that the text names to its module. `root` leads from the page to the collection."""
+    return re.sub(rf"`({'|'.join(registry.KINDS)})`", rf"[`\1`]({root}/plugins/modules/\1.py)", text)
+
+
+def _listed(names: Iterable[str]) -> str:
+    *others, last = (f"`{name}`" for name in names)
+    return f"{', '.join(others)} and {last}" if others else last
 
 
 def _consents() -> str:
@@ -97,37 +121,27 @@ def _consents() -> str:
 
 
 def _undo(*names: str) -> str:
-    """Render a runbook's table of how its repairs are undone, and the rollback command if that undoes any."""
-    kinds = [registry.KINDS[name] for name in names]
-    table = _table(("repair", "undone by [rollback](../undo.md)?"), [(_title(kind), _answer(kind)) for kind in kinds])
-    if not {undone_when(kind) for kind in kinds} & {"always", "if_named"}:
-        return table
-    named = [kind.kind for kind in kinds if undone_when(kind) == "if_named"]
-    option = f" -e kuberevive_undo={','.join(named)}" if named else ""
-    return f"{table}\n\n```sh\n{_ROLLBACK}{option}\n```"
-
-
-def _answer(kind: StepKind) -> str:
-    return {
-        "always": "Yes.",
-        "if_named": f"Only if you name it, because {_why(kind)}.",
-        "never": f"No: {_why(kind)}.",
-        "needless": "There is nothing to undo: it only starts or stops something.",
-    }[undone_when(kind)]
-
-
-def _why(kind: StepKind) -> str:
-    return "all changes since the restore would be lost" if kind.kind == _RESTORE else kind.undo.why
+    """Say which of a runbook's repairs are undone, and give the rollback command if that undoes any."""
+    sentences = {
+        "needless": "There is nothing to undo for {}.",
+        "never": "{} cannot be [undone](../undo.md).",
+        "always": "A [rollback](../undo.md) undoes {}.",
+        "if_named": "You can [undo](../undo.md) {}, but the fault returns.",
+    }
+    if _RESTORE in names:
+        sentences["if_named"] = f"You can [undo](../undo.md) {{}}, but {_RESTORE_LOSES}."
+    groups = {when: [name for name in names if undone_when(registry.KINDS[name]) == when] for when in sentences}
+    text = _linked("\n".join(sentences[when].format(_listed(each)) for when, each in groups.items() if each), "../..")
+    if not groups["always"] and not groups["if_named"]:
+        return text
+    option = f" -e kuberevive_undo={','.join(groups['if_named'])}" if groups["if_named"] else ""
+    return f"{text}\n\n```sh\n{_ROLLBACK}{option}\n```"
 
 
 def _repairs(when: str) -> str:
     """List the repairs for which undone_when() returns `when`."""
-    kinds = [kind for _, kind in sorted(registry.KINDS.items()) if undone_when(kind) == when]
-    count = f"{len(kinds)} of the {len(registry.KINDS)} repairs:"
-    if when in ("always", "needless"):
-        return f"{count} {', '.join(f'`{kind.kind}`' for kind in kinds)}."
-    head = ("repair", "why not" if when == "never" else "why not by default")
-    return f"{count}\n\n{_table(head, [(_title(kind), _why(kind)) for kind in kinds])}"
+    names = [name for name, kind in sorted(registry.KINDS.items()) if undone_when(kind) == when]
+    return _linked(textwrap.fill(f"{len(names)} of the {len(registry.KINDS)} repairs: {_listed(names)}."), "..")
 
 
 def _role(role: str) -> str:

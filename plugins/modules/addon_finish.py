@@ -12,6 +12,7 @@ description:
   - Puts back the objects that M(kuberevive.cluster.addon_restore) had backed up before it ran kubeadm, or replaces the
     pods of kube-proxy for M(kuberevive.cluster.proxy_server). Somebody may have edited these objects since, so they are
     backed up again, and this needs the consent C(addon.repair_unfinished). Needs C(kubectl) on the node.
+  - "C(rollback.yml) never undoes this repair: the objects that it replaced are in the run directory."
 options:
   allow:
     description:

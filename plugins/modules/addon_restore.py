@@ -15,6 +15,7 @@ description:
     unless the cluster begins anew (C(etcd.start_empty)).
   - Needs C(kubectl) and the C(kubeadm) of the cluster's minor version on the node, and the consent C(addon.missing) or
     C(etcd.start_empty).
+  - C(rollback.yml) undoes this repair only if C(kuberevive_undo) names it, because pods depend on the add-on.
 options:
   allow:
     description:

@@ -11,6 +11,7 @@ version_added: 1.1.0
 description:
   - Replaces the old one in its kubeconfigs, in C(/etc/hosts) and in C(--etcd-servers), and restarts its kubelet.
     Containers keep running. Only after M(kuberevive.cluster.address_move) has had consent.
+  - "C(rollback.yml) never undoes this repair: the control plane does not have its old address."
 options:
   allow:
     description:

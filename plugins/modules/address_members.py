@@ -13,6 +13,7 @@ description:
     no quorum, a rule of C(iptables) on each node sends these calls to the new addresses, until the list has them. No
     member is replaced, and no data is lost. Saves a verified snapshot first. At the end, all members must have the same
     data.
+  - "C(rollback.yml) never undoes this repair: the nodes do not have their old addresses."
 options:
   allow:
     description:

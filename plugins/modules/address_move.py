@@ -19,6 +19,8 @@ description:
     M(kuberevive.cluster.address_members) and M(kuberevive.cluster.addon_follow) finish the move.
   - Refused if etcd still answers at the old address, or does not run as a static pod. Load balancers and DNS are not
     changed.
+  - "C(rollback.yml) never undoes this repair: the node does not have its old address, and the etcd member list has the
+    new one."
 options:
   allow:
     description:

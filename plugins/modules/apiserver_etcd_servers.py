@@ -12,6 +12,7 @@ description:
   - Only for nodes that the consent C(host.gone=HOST) names. The kubelet restarts kube-apiserver, on one node at a time.
     If the new one is not ready within 180 seconds, the old manifest is restored, and the other nodes are not changed.
   - The same list in the C(extraArgs) of C(kubeadm-config) is changed, too, so that the next upgrade keeps the repair.
+  - "C(rollback.yml) never undoes this repair: the etcd member that it removed from the list no longer exists."
 options:
   allow:
     description:

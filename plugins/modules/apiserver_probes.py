@@ -20,6 +20,7 @@ description:
   - The manifest is written outside the directory that the kubelet watches, and then renamed. If the new kube-apiserver
     is not ready within 180 seconds, the old manifest is restored.
   - The ClusterConfiguration in C(kubeadm-config) is changed in the same way, so that the next upgrade keeps the repair.
+  - "C(rollback.yml) never undoes this repair: the kubelet would stop a healthy API server again."
 options:
   anonymous_auth:
     description:

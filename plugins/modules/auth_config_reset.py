@@ -11,6 +11,8 @@ version_added: 0.1.0
 description:
   - kube-apiserver never repairs this ConfigMap if it contains an invalid value, but recreates it after it was deleted.
   - Backs up the content on the node, deletes the ConfigMap and waits until it exists again.
+  - "C(rollback.yml) never undoes this repair: kube-apiserver maintains this ConfigMap; the invalid one is in the run
+    directory."
 options:
   allow:
     description:

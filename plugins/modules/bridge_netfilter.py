@@ -11,6 +11,8 @@ version_added: 1.0.0
 description:
   - Loads the kernel module C(br_netfilter) and sets C(net.bridge.bridge-nf-call-iptables) to 1, now and after a reboot
     (C(/etc/modules-load.d/kuberevive.conf), C(/etc/sysctl.d/zz-kuberevive.conf)).
+  - C(rollback.yml) undoes this repair only if C(kuberevive_undo) names it, because pods of this node could not connect
+    to anything.
 options:
   allow:
     description:

@@ -16,6 +16,7 @@ description:
   - Needs the consent C(pki.ca_renew_same_key). Refused for a CA that another CA has issued, or whose key is on no node.
   - Kubeconfigs outside the nodes need the new certificate, and pods that use the API must be restarted, before the old
     one expires.
+  - "C(rollback.yml) never undoes this repair: the new certificate is valid wherever the old one was."
 options:
   allow:
     description:

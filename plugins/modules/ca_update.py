@@ -13,6 +13,7 @@ description:
     although the CA was renewed. All else in a kubeconfig stays as it is. A worker is only changed if its kubelet has a
     certificate from the cluster's CA.
   - Later phases restart the components that have loaded the old certificate.
+  - "C(rollback.yml) never undoes this repair: the earlier certificate was not the current one of the cluster's CA."
 options:
   allow:
     description:

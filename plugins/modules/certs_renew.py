@@ -28,6 +28,7 @@ description:
     certificate lacks are added. Refused if the CA has expired or is missing.
   - A certificate that another CA signed is only replaced, and names are only added, if all other control plane nodes
     and kubelets trust the CA of this node.
+  - C(rollback.yml) undoes this repair.
 options:
   within:
     description:

@@ -14,6 +14,7 @@ description:
   - Waits until the new kube-apiserver is ready at its own address and its certificate is valid.
   - Refused if the unit is masked. For a static pod, refused if the kubelet is not running (it would not be started
     again) or if the node has no client of the container runtime.
+  - This repair only starts or stops something, so there is nothing to undo.
 options:
   allow:
     description:

@@ -17,6 +17,8 @@ description:
     component was running before, and the findings stay for a minute.
   - What protects the cluster or its data, such as authorization, encryption and the data directory of etcd, is only
     taken back if a configuration that is known to work says so.
+  - C(rollback.yml) undoes this repair only if C(kuberevive_undo) names it, because the component would fail again. The
+    files of etcd are only restored while the other members have a quorum.
 options:
   allow:
     description:

@@ -13,6 +13,7 @@ description:
     C(clusterDomain). Needs the consent C(config.connection), which shows the lines that change.
   - The file is backed up, and the program that reads it is restarted. Unless the connection then works within a minute,
     the file is restored.
+  - C(rollback.yml) undoes this repair only if C(kuberevive_undo) names it, because the connection would fail again.
 options:
   allow:
     description:

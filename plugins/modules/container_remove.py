@@ -12,6 +12,7 @@ description:
   - If Docker has such a container, an old kubelet exits, or does not start its pod. Only containers of Kubernetes that
     have exited are removed, as the garbage collection of the kubelet would do. Their logs are moved to the run
     directory.
+  - "C(rollback.yml) never undoes this repair: the containers had exited, and their logs are in the run directory."
 options:
   allow:
     description:

@@ -13,6 +13,7 @@ description:
     containers.
   - Only planned if the cause of the crashes of kube-controller-manager or kube-scheduler is repaired; usually, that was
     an API server that did not answer.
+  - This repair only starts or stops something, so there is nothing to undo.
 options:
   allow:
     description:

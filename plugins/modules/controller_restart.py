@@ -15,6 +15,7 @@ description:
     Units are restarted by systemd. kube-controller-manager is restarted last, and only if there is another leader or at
     least 80 % of the reachable nodes send heartbeats, because a new leader evicts the pods of the others.
   - Waits until the new ones are running and the API server accepts them.
+  - This repair only starts or stops something, so there is nothing to undo.
 options:
   allow:
     description:

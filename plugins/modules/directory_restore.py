@@ -14,6 +14,7 @@ description:
   - Nothing is stopped, and etcd keeps its data. Later phases restore what the manifests name. The keys come from
     another node, a copy or the backup, or are made anew with the consent C(pki.new_keys).
   - Needs the consent C(kubelet.manifest_generated).
+  - "C(rollback.yml) never undoes this repair: the kubelet would stop the control plane."
 options:
   allow:
     description:

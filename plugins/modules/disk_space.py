@@ -15,6 +15,7 @@ description:
   - The result lists every file with its size. Only files are removed, selected by pattern and age, never directories.
   - Never touches images, volumes, data of pods, the storage of the container runtime or etcd data. If that is not
     enough, the largest remaining files are listed.
+  - "C(rollback.yml) never undoes this repair: the files that it removed were not saved."
 options:
   allow:
     description:

@@ -12,6 +12,8 @@ description:
   - Fetches the configuration from the control plane node whose keys decrypt the records, encrypted for a temporary
     certificate. Backs up the old file, writes the new one with the same mode and owner, and restarts kube-apiserver.
   - Keys are only kept in the memory of this process, never in a result, an argument or a file on the controller.
+  - "C(rollback.yml) never undoes this repair: an API server with the earlier configuration could not decrypt all
+    records."
 options:
   allow:
     description:

@@ -15,6 +15,7 @@ description:
   - If the padding of a record is valid with another key of the same name by accident, the record is rewritten directly
     in etcd, in a transaction that only succeeds if the record is unchanged.
   - The next run continues after an interrupted one. Keys are only kept in the memory of this process.
+  - "C(rollback.yml) never undoes this repair: records in etcd were encrypted again with another key."
 options:
   allow:
     description:

@@ -14,6 +14,7 @@ description:
   - If the data of a member differs from that of a majority, or belongs to another cluster, it is stopped first, with
     the consent C(etcd.data_corrupt). Afterwards, M(kuberevive.cluster.etcd_member_replace) replaces it. Its data is
     kept.
+  - "C(rollback.yml) never undoes this repair: the alarm would stop the cluster again."
 options:
   allow:
     description:

@@ -12,6 +12,8 @@ description:
   - That is the user that the manifest (C(runAsUser)) or the systemd unit (C(User=)) names. Directories get the mode
     0700. The earlier owners and modes are written to C(etcd-owners) in the run directory. The content is not changed.
   - Restarts the kubelet, because it would wait up to five minutes before it started etcd again.
+  - "C(rollback.yml) never undoes this repair: etcd would not start; the earlier owners are in etcd-owners in the run
+    directory."
 options:
   allow:
     description:

@@ -16,6 +16,7 @@ description:
   - At the end, a value is written and deleted. If etcd still rejects writes, its current data fills the quota. With the
     consent C(etcd.quota_raise), C(--quota-backend-bytes) is doubled in the manifests, up to 8 GiB, one member at a
     time, and only while all members answer. Without it, the task fails and names the resource that takes the most.
+  - "C(rollback.yml) never undoes this repair: the history that it compacted is gone."
 options:
   allow:
     description:

@@ -15,6 +15,7 @@ description:
     start after a reboot either.
   - Otherwise, a first member without data would start as a new, empty cluster, and an API server without etcd would
     keep the kubelet from starting etcd.
+  - This repair only starts or stops something, so there is nothing to undo.
 options:
   allow:
     description:

@@ -10,6 +10,7 @@ short_description: Promote an etcd learner to a voting member
 version_added: 1.0.0
 description:
   - Waits until it is in sync with the leader. A learner does not count for the quorum.
+  - "C(rollback.yml) never undoes this repair: a voting member cannot become a learner again."
 options:
   allow:
     description:

@@ -17,6 +17,8 @@ description:
   - At the end, all members must have the same data, and a value must be written and read through the new member. Only
     then can its API server start again.
   - The next run continues after an interrupted one. Refused if the play works on several hosts at once (C(serial)).
+  - "C(rollback.yml) never undoes this repair: the cluster does not accept the replaced member any more; its data is
+    still in the run directory."
 options:
   allow:
     description:

@@ -33,6 +33,8 @@ description:
   - Changes that only the other members had stored are lost, so it needs the consent C(etcd.quorum_restore=HOST) with
     the name of the surviving member, or C(etcd.snapshot_restore=HOST:PATH) with the snapshot. One with another CA or
     other members also needs C(etcd.snapshot_foreign), and one of which a part is destroyed C(etcd.snapshot_damaged).
+  - C(rollback.yml) undoes this repair only if C(kuberevive_undo) names it, because all changes since the restore would
+    be lost.
 options:
   allow:
     description:

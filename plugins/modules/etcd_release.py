@@ -13,6 +13,7 @@ description:
     the drop-in that keeps them from starting, and starts them.
   - Only planned if the data of the member is usable after all, for example because its disk was mounted in the
     meantime.
+  - This repair only starts or stops something, so there is nothing to undo.
 options:
   allow:
     description:

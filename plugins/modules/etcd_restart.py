@@ -13,6 +13,7 @@ description:
     which linearizable reads confirm immediately before. Waits until it serves again.
   - One or two members cannot spare any, so they are only restarted with the consent C(pki.ca_renew_same_key) or
     C(pki.new_keys).
+  - This repair only starts or stops something, so there is nothing to undo.
 options:
   allow:
     description:

@@ -12,6 +12,7 @@ description:
   - "Also of a control plane node that the consent C(host.gone=HOST) names: it is unreachable, and will not come back."
   - Only if nothing answers at their URLs and the other members have a quorum without them. Saves a verified snapshot
     first.
+  - "C(rollback.yml) never undoes this repair: the entry that it removed had no host."
 options:
   allow:
     description:

@@ -13,6 +13,7 @@ description:
     volume. A later phase starts it if the data there is usable; otherwise it offers the best copy that it finds.
   - Refused if the running etcd has newer data than the volume, and is not a new, empty cluster. Needs the consent
     C(etcd.data_not_kept).
+  - "C(rollback.yml) never undoes this repair: etcd would start without its data again."
 options:
   allow:
     description:

@@ -14,6 +14,8 @@ description:
   - Refused if another node has the address, or if anything answers there, asked from this node and from the other
     control plane nodes.
   - The configuration of the network is not changed. Add the address there, or reserve it on the DHCP server.
+  - C(rollback.yml) undoes this repair only if C(kuberevive_undo) names it, because the control plane of this node would
+    stop.
 options:
   allow:
     description:

@@ -12,6 +12,8 @@ description:
   - Uses the name in the kubelet's client certificate, now and after a reboot. Refused if another host may have this
     name.
   - Stops the kubelet first, and starts it again if it was running; otherwise, use M(kuberevive.cluster.kubelet_start).
+  - C(rollback.yml) undoes this repair only if C(kuberevive_undo) names it, because the kubelet's certificate is for the
+    present name.
 options:
   allow:
     description:

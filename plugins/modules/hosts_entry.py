@@ -12,6 +12,8 @@ description:
   - Uses the address that the other nodes have there. Refused if none of them has one, or if they differ. If each
     control plane node uses its own API server by that name, as with sealos, so does this one.
   - If cloud-init writes C(/etc/hosts) again at every boot, the result says so.
+  - C(rollback.yml) undoes this repair only if C(kuberevive_undo) names it, because the kubelet would not find the API
+    server.
 options:
   allow:
     description:

@@ -20,6 +20,7 @@ description:
   - After an interrupted pull, a kubelet with C(KubeletEnsureSecretPulledImages) gives the image to no pod. Its record
     of that pull is moved to the run directory, unless it names credentials.
   - Restarts the kubelet, because it would wait up to five minutes before it tried again.
+  - "C(rollback.yml) never undoes this repair: images are left in place."
 options:
   allow:
     description:

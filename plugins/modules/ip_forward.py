@@ -11,6 +11,8 @@ version_added: 1.0.0
 description:
   - Sets C(net.ipv4.ip_forward) to 1 now, and in C(/etc/sysctl.d/zz-kuberevive.conf), which is read after all other
     files there. Files that set it to 0 are listed and not changed.
+  - C(rollback.yml) undoes this repair only if C(kuberevive_undo) names it, because pods of this node could not connect
+    to anything.
 options:
   allow:
     description:

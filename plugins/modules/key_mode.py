@@ -15,6 +15,8 @@ description:
     plane that does not run as root needs it."
   - Refused for a key that a running process could not read any more, or whose component is not running, and for the
     keys of clients and C(admin.conf), which monitoring, backups or users may have been given on purpose.
+  - C(rollback.yml) undoes this repair only if C(kuberevive_undo) names it, because every user of the node could read
+    private keys again.
 options:
   allow:
     description:

@@ -16,6 +16,7 @@ description:
     run continue it.
   - Needs the consent C(pki.new_keys). Refused with C(--limit), and if the keys of a control plane node could not be
     read. Kubeconfigs and tokens outside the nodes stop working.
+  - "C(rollback.yml) never undoes this repair: the nodes and pods have certificates and tokens from the new keys."
 options:
   allow:
     description:

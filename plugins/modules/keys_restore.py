@@ -20,6 +20,8 @@ description:
     the consent C(pki.keys_from=HOST) must name a node with the right ones. Refused during a rotation.
   - Later phases renew the certificates that a wrong CA has signed, and restart the components that have loaded a wrong
     key.
+  - "C(rollback.yml) never undoes this repair: the earlier keys were damaged or not those of the cluster; they are in
+    the run directory."
 options:
   allow:
     description:

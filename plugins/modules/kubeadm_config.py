@@ -15,6 +15,8 @@ description:
   - Only if these manifests have the same flags, mounts and images as the running ones, the configuration is saved with
     C(kubeadm init phase upload-config kubeadm). Settings that it cannot contain, such as changed probes, are listed.
   - An existing ConfigMap is not changed.
+  - C(rollback.yml) undoes this repair only if C(kuberevive_undo) names it, because no node could join, and kubeadm
+    could not upgrade the cluster.
 options:
   allow:
     description:

@@ -17,6 +17,7 @@ description:
   - A copy that another user can write is only updated with the consent C(pki.user_kubeconfig), and with the rights of
     that user.
   - Refused if admin.conf itself is not valid. The old file is backed up on the node.
+  - "C(rollback.yml) never undoes this repair: a user's own file is not written again: copy it from the run directory."
 options:
   allow:
     description:

@@ -12,6 +12,7 @@ description:
   - Moves certificates of C(system:masters) or C(kubeadm:cluster-admins) and their keys from the kubelet's certificate
     directory to the run directory on that node.
   - They are listed in the result. Treat them as leaked.
+  - "C(rollback.yml) never undoes this repair: it removed an administrator's key from the files of a kubelet."
 options:
   allow:
     description:

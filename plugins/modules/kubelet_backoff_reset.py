@@ -12,6 +12,7 @@ description:
   - The kubelet keeps the back-off delay of up to five minutes only in memory. Its restart does not affect running
     containers.
   - Only planned if the cause of the crashes is repaired.
+  - This repair only starts or stops something, so there is nothing to undo.
 options:
   allow:
     description:

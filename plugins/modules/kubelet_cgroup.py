@@ -12,6 +12,7 @@ description:
   - On a machine with cgroup v1, sets C(failCgroupV1) to C(false) in its configuration file. Needs the consent
     C(kubelet.cgroup_outdated), because a future version will not support cgroup v1 at all.
   - With Docker, sets its cgroup driver to that of Docker, if it does not start because they differ.
+  - C(rollback.yml) undoes this repair only if C(kuberevive_undo) names it, because the kubelet would not start.
 options:
   allow:
     description:

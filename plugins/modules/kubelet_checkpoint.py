@@ -12,6 +12,7 @@ description:
   - The kubelet does not start with these files, and recreates them by itself. If they may contain the devices, CPUs or
     memory of running pods, this needs the consent C(kubelet.checkpoint_broken).
   - The files are moved to the run directory on that node.
+  - "C(rollback.yml) never undoes this repair: the kubelet could not read the earlier file."
 options:
   allow:
     description:

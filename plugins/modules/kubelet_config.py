@@ -16,6 +16,7 @@ description:
     C(config.revert).
   - Stops the kubelet before the file is changed, and starts it again if it was running; otherwise, use
     M(kuberevive.cluster.kubelet_start).
+  - C(rollback.yml) undoes this repair only if C(kuberevive_undo) names it, because the kubelet would not start.
 options:
   allow:
     description:

@@ -12,6 +12,7 @@ description:
   - The node generates a key, which never leaves it, and a CSR. A control plane node with the CA key signs the CSR if it
     is only for that node. The node verifies the certificate and configures the kubelet to use it.
   - If the node has an older certificate that is still valid, that one is used.
+  - "C(rollback.yml) never undoes this repair: the cluster did not accept the earlier credentials."
 options:
   allow:
     description:

@@ -13,6 +13,7 @@ description:
     example C(--network-plugin) or C(--pod-infra-container-image), are removed from the environment files of its unit.
     Others are only reported.
   - M(kuberevive.cluster.kubelet_start) starts the kubelet afterwards.
+  - C(rollback.yml) undoes this repair only if C(kuberevive_undo) names it, because the kubelet would not start.
 options:
   allow:
     description:

@@ -14,6 +14,8 @@ description:
     than the machine, C(--hostname-override) is set to that.
   - Stops the kubelet before the file is changed, and starts it again if it was running; otherwise, use
     M(kuberevive.cluster.kubelet_start).
+  - C(rollback.yml) undoes this repair only if C(kuberevive_undo) names it, because the kubelet would start without some
+    of its flags.
 options:
   allow:
     description:

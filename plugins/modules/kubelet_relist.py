@@ -13,6 +13,7 @@ description:
   - Not needed if C(etcdutl) could raise the revision of the restored data (C(--bump-revision)).
   - Also restarts a kubelet that keeps the condition C(DiskPressure) although its disks have room, if no node takes
     pods.
+  - This repair only starts or stops something, so there is nothing to undo.
 options:
   allow:
     description:

@@ -10,6 +10,7 @@ short_description: Restart a kubelet whose CA was replaced
 version_added: 1.0.0
 description:
   - The kubelet reads the CA in its kubeconfig only at its start. Containers keep running.
+  - This repair only starts or stops something, so there is nothing to undo.
 options:
   allow:
     description:

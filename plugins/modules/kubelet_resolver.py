@@ -12,6 +12,7 @@ description:
   - Changes C(resolvConf) in the kubelet's configuration file if the file that it names does not exist, and restarts the
     kubelet.
   - If systemd-resolved is only stopped, it is started instead (M(kuberevive.cluster.service_start)).
+  - C(rollback.yml) undoes this repair only if C(kuberevive_undo) names it, because no pod would start.
 options:
   allow:
     description:

@@ -16,6 +16,7 @@ description:
     Otherwise, the old files are restored and the kubelet is restarted.
   - If the kubelet is not running, the files are only moved away; M(kuberevive.cluster.kubelet_start) starts it. Pods
     are not affected.
+  - "C(rollback.yml) never undoes this repair: the earlier certificate was not valid."
 options:
   allow:
     description:

@@ -12,6 +12,7 @@ description:
   - Approves the newest CSR of this node if all its names and addresses belong to the node, and verifies with a TLS
     handshake that the kubelet serves the new certificate.
   - If the kubelet has no pending CSR, it is restarted to create one.
+  - "C(rollback.yml) never undoes this repair: a signed certificate cannot be withdrawn."
 options:
   allow:
     description:

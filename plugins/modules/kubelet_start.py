@@ -13,6 +13,8 @@ description:
   - If etcd is down on a control plane node and kube-apiserver is still running, kube-apiserver is stopped first,
     because it would keep the kubelet from starting etcd.
   - Refused if the unit is masked, or if the kubelet would start etcd without its data as a new cluster.
+  - C(rollback.yml) undoes this repair only if C(kuberevive_undo) names it, because the kubelet would not start after
+    the next boot.
 options:
   allow:
     description:

@@ -16,6 +16,7 @@ description:
     name the same data and image.
   - "If the component runs from the copy, this needs the consent C(kubelet.manifest_shadowed): changes that were made
     long ago take effect."
+  - "C(rollback.yml) never undoes this repair: the kubelet would run the copy again; it is in the run directory."
 options:
   allow:
     description:

@@ -21,6 +21,7 @@ description:
     Refused if Secrets are encrypted and the manifest would not decrypt them."
   - A manifest that is missing may have been moved away on purpose, which is how a static pod is stopped. So this needs
     the consent C(kubelet.manifest_missing).
+  - "C(rollback.yml) never undoes this repair: the kubelet would stop a component of the control plane."
 options:
   allow:
     description:

@@ -14,6 +14,8 @@ description:
     encrypted on the way.
   - Restarts the kubelet if the component does not run, because the kubelet would wait for minutes before it tried
     again.
+  - C(rollback.yml) undoes this repair only if C(kuberevive_undo) names it, because a component of the control plane
+    would not start again.
 options:
   allow:
     description:

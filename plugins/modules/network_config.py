@@ -12,6 +12,7 @@ description:
   - "Only if it uses reference plugins of the CNI project, and the files of all other nodes differ in nothing but one
     IPv4 range. The node keeps its own range: the one with the address that host-local last gave to a pod there."
   - A file that was edited by hand is only replaced with the consent C(config.revert).
+  - C(rollback.yml) undoes this repair only if C(kuberevive_undo) names it, because new pods would get no network.
 options:
   allow:
     description:

@@ -12,6 +12,7 @@ description:
   - Only reference plugins of the CNI project, from a node with the same processor, and only if all nodes that are asked
     have the same version. What Calico, Cilium or Flannel install themselves is left to
     M(kuberevive.cluster.network_pod).
+  - C(rollback.yml) undoes this repair only if C(kuberevive_undo) names it, because new pods would get no network.
 options:
   allow:
     description:

@@ -15,6 +15,7 @@ description:
     configuration is backed up. Disruption budgets are kept. A pod with an C(emptyDir), as that of Cilium, is only
     named.
   - Needs C(kubectl) on a control plane node, and the consent C(network.delete_pod).
+  - "C(rollback.yml) never undoes this repair: a deleted pod cannot come back; its DaemonSet has replaced it."
 options:
   allow:
     description:

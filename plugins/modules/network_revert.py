@@ -13,6 +13,8 @@ description:
     this one. The file is backed up, and restored unless pods work better without it.
   - Needs the consent C(config.revert); the question shows the diff. Pods that got their network from the wrong file are
     replaced with the consent C(network.replace_pods), and otherwise named.
+  - C(rollback.yml) undoes this repair only if C(kuberevive_undo) names it, because new pods would get no working
+    network.
 options:
   allow:
     description:

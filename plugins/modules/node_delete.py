@@ -14,6 +14,8 @@ description:
     would query its etcd.
   - Needs the consents C(host.gone=HOST) and C(node.gone=HOST). Refused if the node is reachable, or if its kubelet
     renews its lease.
+  - "C(rollback.yml) never undoes this repair: the object is in the run directory; a kubelet creates its own when it
+    starts."
 options:
   allow:
     description:

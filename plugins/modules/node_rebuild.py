@@ -19,6 +19,8 @@ description:
     certificates, start the kubelet, and replace the member or restore etcd. The Node object stays, with its labels and
     taints.
   - Needs the consent C(node.rebuild=HOST), or C(backup.restore=TIME) for the machines of the control plane.
+  - "C(rollback.yml) never undoes this repair: the node is a part of the cluster again: drain and reset it to take it
+    out."
 options:
   allow:
     description:

@@ -13,6 +13,7 @@ description:
     label and taint back (without workers, the label only). Other labels, taints and annotations that were added later
     are lost.
   - Refused unless an API server says, directly before, that no Node has that name.
+  - "C(rollback.yml) never undoes this repair: without the Node object, the pods of the node would be deleted."
 options:
   allow:
     description:

@@ -13,6 +13,8 @@ description:
     their start are replaced within their disruption budget. The change is taken back unless the function of the cluster
     that failed works with it.
   - Needs the consent C(object.change=OBJECT) for each object; the question shows the diff.
+  - C(rollback.yml) undoes this repair only if C(kuberevive_undo) names it, because the cluster did not work with the
+    earlier object.
 options:
   allow:
     description:

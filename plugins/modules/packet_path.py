@@ -16,6 +16,8 @@ description:
     session is not changed. If the rules of kube-proxy or the routes of the network plugin are wrong, its pod is
     replaced.
   - Needs the consent C(network.open_path).
+  - C(rollback.yml) undoes this repair only if C(kuberevive_undo) names it, because the node would lose the cluster's
+    packets again.
 options:
   allow:
     description:

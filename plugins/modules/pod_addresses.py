@@ -12,6 +12,7 @@ description:
   - The plugin host-local keeps a file for each address that it gave to a pod. After a power loss, those of the ended
     pods stay. Files whose container is unknown to the container runtime are moved to the run directory, if they are
     older than ten minutes.
+  - "C(rollback.yml) never undoes this repair: other pods may have these addresses now."
 options:
   allow:
     description:

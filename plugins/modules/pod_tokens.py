@@ -11,6 +11,7 @@ version_added: 1.0.0
 description:
   - Restarts the kubelet, which then requests new tokens, and waits until it has written them. Containers keep running.
     Clients built on client-go read the new token within a minute; others may need a restart.
+  - This repair only starts or stops something, so there is nothing to undo.
 options:
   allow:
     description:

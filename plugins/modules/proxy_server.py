@@ -11,6 +11,8 @@ version_added: 1.0.0
 description:
   - Changes the server in the ConfigMap C(kube-proxy), which is backed up, and replaces its pods one by one. Needs
     C(kubectl) on the node, and the consent C(addon.proxy_server_unreachable).
+  - C(rollback.yml) undoes this repair only if C(kuberevive_undo) names it, because kube-proxy could not reach the
+    earlier server.
 options:
   allow:
     description:

@@ -12,6 +12,8 @@ description:
   - kube-apiserver does not change objects with the annotation C(rbac.authorization.kubernetes.io/autoupdate=false).
     Somebody set it on purpose, so this needs the consent C(rbac.autoupdate_off).
   - Sets the annotation to C(true) and restarts one kube-apiserver as M(kuberevive.cluster.rbac_bootstrap) does.
+  - C(rollback.yml) undoes this repair only if C(kuberevive_undo) names it, because a component would lack permissions
+    again.
 options:
   allow:
     description:

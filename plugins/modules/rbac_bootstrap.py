@@ -14,6 +14,7 @@ description:
   - Stops one kube-apiserver (TERM, then KILL after 30 seconds) and waits until the new one is ready, which includes
     these objects.
   - Uses a control plane node whose kube-apiserver is not ready anyway, else one without a leading controller.
+  - This repair only starts or stops something, so there is nothing to undo.
 options:
   allow:
     description:

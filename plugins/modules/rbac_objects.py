@@ -14,6 +14,8 @@ description:
     configuration. Existing objects are not changed.
   - Uses the first kubeconfig of the node with full rights, else a certificate of the group system:masters that is only
     kept in memory.
+  - C(rollback.yml) undoes this repair only if C(kuberevive_undo) names it, because nodes could not join, or kubelets
+    could not renew their certificates.
 options:
   allow:
     description:

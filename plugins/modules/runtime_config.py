@@ -17,6 +17,7 @@ description:
   - Refused if the file names a program or a file that the other node has and this node lacks.
   - The old file is backed up on the node.
   - A configuration with credentials is never copied to other nodes; the step is refused.
+  - "C(rollback.yml) never undoes this repair: the container runtime did not start with the earlier configuration."
 options:
   allow:
     description:

@@ -19,6 +19,7 @@ description:
   - Refused while containers of the node are running, because the runtime would no longer know them. If no other node of
     the same role has the images, or if there are containers that are not those of Kubernetes, this needs the consent
     C(runtime.database_corrupted).
+  - "C(rollback.yml) never undoes this repair: the containers of today are in the new databases."
 options:
   allow:
     description:

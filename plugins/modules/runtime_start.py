@@ -13,6 +13,7 @@ description:
   - Starts cri-dockerd if the kubelet uses Docker through it.
   - A running Docker is not restarted if that would stop all containers (without C(live-restore)).
   - A stale pid file of Docker is moved away first.
+  - This repair only starts or stops something, so there is nothing to undo.
 options:
   allow:
     description:

@@ -17,6 +17,8 @@ description:
   - Control plane components that are systemd units are enabled and started without waiting for them, except if etcd
     would start without its data.
   - Masked units are not changed.
+  - C(rollback.yml) undoes this repair only if C(kuberevive_undo) names it, because its services would not start after
+    the next boot.
 options:
   allow:
     description:

@@ -15,6 +15,7 @@ description:
     virtual IP, because that interrupts nothing. Any other restart needs the consent C(pki.loaded_before_renewal).
   - Refused if a mounted certificate is not valid, if the kubelet is not running, or if the pod's C(restartPolicy) is
     not C(Always).
+  - This repair only starts or stops something, so there is nothing to undo.
 options:
   allow:
     description:

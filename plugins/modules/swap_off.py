@@ -13,6 +13,7 @@ description:
     would enable them again.
   - Refused if the available memory is not enough for the swapped pages.
   - Only planned if the kubelet does not start with swap (C(failSwapOn), its default), never if it is healthy with it.
+  - C(rollback.yml) undoes this repair only if C(kuberevive_undo) names it, because the kubelet would not start again.
 options:
   allow:
     description:

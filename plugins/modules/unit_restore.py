@@ -14,6 +14,8 @@ description:
   - What no other node has comes from the backup of the run, and so do the settings of etcd, which is held until its
     data was judged. A kubelet that was started without its flags is stopped; M(kuberevive.cluster.kubelet_start) starts
     it again.
+  - C(rollback.yml) undoes this repair only if C(kuberevive_undo) names it, because the kubelet or the container runtime
+    would not start.
 options:
   allow:
     description:

@@ -14,6 +14,7 @@ description:
     C(tmp/kubeadm-backup-manifests-*) that has the version of the other components. etcd is only changed if the upgrade
     has got no further, and all other members have the old version.
   - Needs the consent C(kubelet.upgrade_undo).
+  - C(rollback.yml) undoes this repair only if C(kuberevive_undo) names it, because the component would not start.
 options:
   allow:
     description:

@@ -12,6 +12,8 @@ description:
   - Sets C(failurePolicy) to C(Ignore) for webhooks whose service has no ready pod. Nothing is deleted. The
     configuration gets an annotation with their names, by which M(kuberevive.cluster.webhook_restore) finds them again.
   - Needs the consent C(apiserver.webhook_ignore), because objects are accepted meanwhile that the webhook would reject.
+  - C(rollback.yml) undoes this repair only if C(kuberevive_undo) names it, because a webhook that does not answer would
+    reject requests again.
 options:
   allow:
     description:

@@ -10,6 +10,7 @@ short_description: Stop ignoring admission webhooks that answer again
 version_added: 1.0.0
 description:
   - Sets C(failurePolicy) to C(Fail) again for webhooks that M(kuberevive.cluster.webhook_ignore) had changed.
+  - "C(rollback.yml) never undoes this repair: to ignore a webhook needs the consent apiserver.webhook_ignore."
 options:
   allow:
     description:

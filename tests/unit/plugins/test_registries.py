@@ -37,7 +37,7 @@ engine.load()
 ENGINE = {"host.unreachable", "host.distribution"}  # said by judge() itself
 CATALOGUE = (ROOT / "docs" / "catalogue.md").read_text(encoding="utf-8")
 ROWS = dict(_ROW.findall(CATALOGUE))
-REPAIRS = dict(re.findall(r"^\| `([a-z]+\.[a-z0-9_]+)` \|.*\| ([^|]*) \|[^|]*\|$", CATALOGUE, re.MULTILINE))
+REPAIRS = dict(re.findall(r"^\| `([a-z]+\.[a-z0-9_]+)` \|.*\| ([^|]*) \|$", CATALOGUE, re.MULTILINE))
 
 
 def codes() -> set[str]:
