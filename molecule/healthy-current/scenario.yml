@@ -6,7 +6,7 @@ prove:
   - at: m1
     sh: |
       api="kubectl --kubeconfig /etc/kubernetes/admin.conf"
-      ! $api -n kube-public get rolebinding kubeadm:bootstrap-signer-clusterinfo
-      ! $api get clusterrolebinding kubeadm:node-autoapprove-bootstrap
+      ! $api -n kube-public get rolebinding kubeadm:bootstrap-signer-clusterinfo &&
+        ! $api get clusterrolebinding kubeadm:node-autoapprove-bootstrap
 logins: true
 everyday: false # only in make test-all: 1.36 has to be compiled; healthy-1-31 plays it each day

@@ -103,7 +103,7 @@ def test_the_refusal_says_why(story: Story) -> None:
 @pytest.mark.only.with_args(lambda story: story.prove)
 def test_what_the_scenario_itself_proves(story: Story) -> None:
     for name, script in story.prove:
-        ask(story, name, script)
+        ask(story, name, f"set -e\n{script}")  # otherwise only the last line could fail
 
 
 @pytest.mark.only.with_args(lambda story: story.ends == "refused" and not story.steps)
