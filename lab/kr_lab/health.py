@@ -19,11 +19,11 @@ from kr_lab.state import Lab
 __all__ = ["missing_for_health", "readyz", "stale_leases", "starting_pods", "wait_healthy", "wait_working"]
 
 _CONTROLLERS = ("kube-controller-manager", "kube-scheduler")
-# Asks the name server $1 for the Service kubernetes. dd makes one datagram of the question.
+# Asks the name server $1 for the Service kubernetes. dd makes one datagram of the question; that of uutils does not.
 _RESOLVES = r"""
 exec 3<>"/dev/udp/$1/53"
 printf 'kr\1\0\0\1\0\0\0\0\0\0\12kubernetes\7default\3svc\7cluster\5local\0\0\1\0\1' |
-  dd iflag=fullblock status=none >&3
+  busybox dd iflag=fullblock status=none >&3
 timeout 2 dd bs=4 count=1 status=none <&3 | od -An -tx1 | grep -q '6b 72 8. .0'
 """
 
