@@ -46,6 +46,9 @@ kr_etcd_bolt() {
   kr_limit 3 awk '
     function read(at, count,   from, line, part, n, i, have) {
       from = sprintf("od -An -v -tu1 -j%.0f -N%d \"$KR_DB\" 2>/dev/null", at, count)
+      # The od of uutils reads all that it skips. Far into the file, a second process costs less.
+      if (at > 1048576)
+        from = sprintf("dd if=\"$KR_DB\" bs=1 skip=%.0f count=%d 2>/dev/null | od -An -v -tu1", at, count)
       while ((from | getline line) > 0) { n = split(line, part, " "); for (i = 1; i <= n; i++) byte[have++] = part[i] }
       close(from)
       return have == count

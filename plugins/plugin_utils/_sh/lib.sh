@@ -194,6 +194,12 @@ kr_is_written() {
   return 1
 }
 
+# kr_clone FROM TO: as cp -a. A link is created anew: the cp of uutils would change the mode of its target.
+kr_clone() {
+  if [ -L "$1" ]; then ln -sfn -- "$(readlink "$1")" "$2" && chown -h "$(stat -c %u:%g "$1")" "$2"
+  else cp -a "$1" "$2"; fi
+}
+
 # kr_keep PATH: back up PATH atomically in the first location that has room, and flush the copy.
 # A file that the run has written without a backup was created by the run, so an undo removes it.
 kr_keep() {
@@ -202,7 +208,7 @@ kr_keep() {
   while kr_v=$(kr_backup_dir); do
     KR_BACKUP=$kr_v
     kr_k=$kr_v/files$1
-    if mkdir -p "${kr_k%/*}" && cp -a "$1" "$kr_k.part" && mv "$kr_k.part" "$kr_k"; then
+    if mkdir -p "${kr_k%/*}" && kr_clone "$1" "$kr_k.part" && mv "$kr_k.part" "$kr_k"; then
       [ -f "$1" ] && sha256sum "$1" >>"$kr_v/sha256" 2>/dev/null
       if kr_is_written "$1"; then kr_journal "created $1"; else kr_journal "backup $1"; fi
       if [ -L "$kr_k" ]; then :; elif [ -d "$kr_k" ]; then kr_flush_tree "$kr_k"; else kr_flush "$kr_k"; fi

@@ -219,7 +219,10 @@ kr_move_backups() {
   if [ -d "/run/kuberevive/$KR_RUN/files" ]; then # half a copy must not pass for a backup
     if ! cp -a "/run/kuberevive/$KR_RUN/files" "$kr_home/files.part"; then rm -rf "$kr_home/files.part"; return 0; fi
     if [ ! -e "$kr_home/files" ]; then mv "$kr_home/files.part" "$kr_home/files" || return 0
-    else cp -al "$kr_home/files.part/." "$kr_home/files/" || return 0; rm -rf "$kr_home/files.part"; fi
+    else # the cp of uutils applies the umask to the files that it links
+      (umask 0 && cp -al "$kr_home/files.part/." "$kr_home/files/") || return 0
+      rm -rf "$kr_home/files.part"
+    fi
   fi
   for kr_list in journal sha256 written objects; do
     [ -f "/run/kuberevive/$KR_RUN/$kr_list" ] &&

@@ -271,7 +271,7 @@ kr_restore() {
     [ ! -L "$1" ] && cmp -s "$kr_copy" "$1" && return 0
   fi
   KR_STAGED=${1%/*}/.kuberevive.$$
-  cp -a "$kr_copy" "$KR_STAGED" && kr_rename "$KR_STAGED" "$1" && return 0
+  kr_clone "$kr_copy" "$KR_STAGED" && kr_rename "$KR_STAGED" "$1" && return 0
   rm -f "$KR_STAGED"
   [ ! -L "$kr_copy" ] && [ ! -L "$1" ] && cat "$kr_copy" >"$1"
 }

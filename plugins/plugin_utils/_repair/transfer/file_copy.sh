@@ -29,9 +29,10 @@ kr_file_cipher() {
 
 kr_file_give() { { echo @data; kr_file_cipher -e; } <"$KR_ARG_PATH"; }
 
+# Without fullblock, the dd of uutils drops what follows the last newline of a block.
 kr_file_piece() {
-  kr_value piece "$(dd if="$KR_ARG_PATH" bs=1048576 skip="$KR_ARG_NUMBER" count="$KR_ARG_COUNT" 2>/dev/null |
-    kr_file_cipher -e | base64 | tr -d '\n')"
+  kr_value piece "$(dd if="$KR_ARG_PATH" bs=1048576 skip="$KR_ARG_NUMBER" count="$KR_ARG_COUNT" iflag=fullblock \
+    2>/dev/null | kr_file_cipher -e | base64 | tr -d '\n')"
 }
 
 kr_file_take() {

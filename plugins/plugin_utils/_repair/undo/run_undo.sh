@@ -80,7 +80,7 @@ kr_unready() { kr_waiting_place "$1"; rm -rf "$KR_STAGED"; }
 # kr_undo_ready PATH: stage and flush the earlier file beside PATH, with its mode, owner and time.
 kr_undo_ready() {
   kr_before "$1" || kr_fail "there is no backup of $1"
-  if mkdir -p "${1%/*}" && kr_unready "$1" && cp -a "$KR_BEFORE" "$KR_STAGED"; then
+  if mkdir -p "${1%/*}" && kr_unready "$1" && kr_clone "$KR_BEFORE" "$KR_STAGED"; then
     [ -L "$KR_STAGED" ] || kr_flush "$KR_STAGED"
     return 0
   fi

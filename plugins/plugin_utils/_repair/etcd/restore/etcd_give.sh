@@ -19,10 +19,11 @@ kr_give_list() {
   done
 }
 
+# Without fullblock, the dd of uutils drops what follows the last newline of a block.
 kr_give_give() {
   echo @data
   printf '%s\n' "$KR_ARG_FILES" | while read -r kr_blocks kr_file; do
-    [ "$kr_blocks" = 0 ] || dd if="$kr_file" bs=4096 count="$kr_blocks" conv=noerror,sync 2>/dev/null
+    [ "$kr_blocks" = 0 ] || dd if="$kr_file" bs=4096 count="$kr_blocks" iflag=fullblock conv=noerror,sync 2>/dev/null
   done
 }
 

@@ -27,7 +27,7 @@ kr_put_back() {
   for kr_f in "$KR_CRT" "$KR_KEY"; do
     kr_copy=$(kr_kept "$kr_f") && ! cmp -s "$kr_f" "$kr_copy" || continue
     [ ! -e "$kr_f" ] || kr_move_away "$kr_f"
-    [ ! -d "$kr_f" ] && cp -a "$kr_copy" "$kr_f" || kr_note "could not restore $kr_f from $kr_copy"
+    [ ! -d "$kr_f" ] && kr_clone "$kr_copy" "$kr_f" || kr_note "could not restore $kr_f from $kr_copy"
   done
   kr_start_kubelet
   kr_serving_healthy || kr_fail "$1; the old certificate and key were restored, but the kubelet is not healthy"
