@@ -1,6 +1,6 @@
 #!/usr/bin/env bash
 # Everything: lint, unit tests, lab scenarios. --all: also the scenarios that `make test` leaves out, and each case of a
-# script in all three shells instead of one of them.
+# script in all three shells instead of one of them, and with uutils (tests/setup-uutils.sh).
 # The unit tests take both cores, and the labs after them: beside each other, time limits of the
 # shells' tests would be missed. A third of their time is waiting, hence three workers.
 # Last line: N passed, N failed, over all of them; no lab is started where something before it has failed.

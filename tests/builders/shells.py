@@ -2,6 +2,8 @@
 
 from __future__ import annotations
 
-__all__ = ["SHELLS"]
+__all__ = ["SHELLS", "UUTILS"]
 
 SHELLS = {"dash": ["dash"], "bash": ["bash", "--posix"], "busybox": ["busybox", "sh"]}
+# The fixture's fourth variant is dash with these programs as coreutils. tests/setup-uutils.sh installs them.
+UUTILS = "/opt/kuberevive-uutils/programs"

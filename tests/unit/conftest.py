@@ -15,7 +15,7 @@ from zlib import crc32
 
 import pytest
 from builders.confined import abroad
-from builders.shells import SHELLS
+from builders.shells import SHELLS, UUTILS
 
 # Under nohup, or in a script's background, signals are ignored, and children inherit that. An empty handler has the
 # same effect here, but lets a shell under test start as it would on a node.
@@ -31,14 +31,24 @@ os.environ["ANSIBLE_LOCAL_TEMP"] = _ansible.name
 
 
 def pytest_collection_modifyitems(config: pytest.Config, items: list[pytest.Item]) -> None:
-    """Apply KUBEREVIVE_SHELLS to the cases of all shells. one: only dash runs them. turns: the shells take turns."""
+    """Apply KUBEREVIVE_SHELLS to the cases of all shells.
+
+    one: only dash runs them. turns: the shells take turns. Both leave out uutils. uutils: only its cases run.
+    """
     mode = os.environ.get("KUBEREVIVE_SHELLS")
+    uutils = {i for i in items if _has_uutils(i)}
     if mode == "one":
-        others = {i for i in items if hasattr(i, "callspec") and _OTHER_SHELL.search(i.callspec.id)}
+        others = uutils | {i for i in items if hasattr(i, "callspec") and _OTHER_SHELL.search(i.callspec.id)}
+    elif mode == "turns":
+        others = uutils | _out_of_turn(items)
     else:
-        others = _out_of_turn(items) if mode == "turns" else set()
+        others = set(items) - uutils if mode == "uutils" else set()
     config.hook.pytest_deselected(items=list(others))
     items[:] = [i for i in items if i not in others]
+
+
+def _has_uutils(item: pytest.Item) -> bool:
+    return hasattr(item, "callspec") and item.callspec.params.get("shell") == "uutils"
 
 
 def _out_of_turn(items: list[pytest.Item]) -> set[pytest.Item]:
@@ -54,17 +64,25 @@ def pytest_runtest_setup(item: pytest.Item) -> None:
     needed = {name for mark in item.iter_markers("needs") for name in mark.args}
     if hasattr(item, "callspec"):
         needed.update(_OTHER_SHELL.findall(item.callspec.id))
+    if _has_uutils(item):
+        needed.add(f"{UUTILS}/env")
     missing = sorted(name for name in needed if not (os.geteuid() == 0 if name == "root" else shutil.which(name)))
     if missing:
         end = pytest.fail if os.environ.get("KUBEREVIVE_PROGRAMS") == "all" else pytest.skip
         end(f"needs {' and '.join(missing)}")
 
 
-@pytest.fixture(params=list(SHELLS.values()), ids=list(SHELLS))
+@pytest.fixture(params=[*SHELLS, "uutils"])
 def shell(request: pytest.FixtureRequest) -> list[str]:
     """One shell after the other."""
-    parts: list[str] = request.param
-    return parts
+    return SHELLS["dash" if request.param == "uutils" else request.param]
+
+
+@pytest.fixture(autouse=True)
+def _coreutils(request: pytest.FixtureRequest, monkeypatch: pytest.MonkeyPatch) -> None:
+    """Put uutils into PATH for their cases. This runs before other fixtures, so their stubs come first in PATH."""
+    if _has_uutils(request.node):
+        monkeypatch.setenv("PATH", UUTILS, prepend=":")
 
 
 @pytest.fixture
