@@ -12,7 +12,7 @@ finds:
   addon.network_broken: [m1]
 evidence:
   addon.network_broken: --tunnel=vxlan
-follows: [node.daemon_pod_down, addon.not_ready, kubelet.pods_stuck]
+follows: [node.essential_pod_down, addon.not_ready, kubelet.pods_stuck]
 steps:
   object_change: [m1]
 prove:

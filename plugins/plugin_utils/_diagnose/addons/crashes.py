@@ -103,6 +103,8 @@ def _has(text: str, word: str) -> bool:
 
 def in_files(addon: Addon, crash: Crash, domain: str) -> Cause | None:
     """Return the line of a mounted ConfigMap that the error is about, or None."""
+    if _is_about_own_flag(addon, crash):
+        return None
     for file in addon.files:
         changed = changed_at(file.whole)
         is_read = not (changed and crash.at and changed > crash.at)
@@ -110,6 +112,14 @@ def in_files(addon: Addon, crash: Crash, domain: str) -> Cause | None:
             new = _as_applied(file, at, crash) or _as_usual(file, at, crash, domain, addon.facts.pod_network)
             return file.cause(addon, at + 1, f"makes it exit: {crash.said}", new)
     return None
+
+
+def _is_about_own_flag(addon: Addon, crash: Crash) -> bool:
+    """Tell whether the subject of the error is a flag on the container's command line."""
+    own = (each for each in addon.pod["containers"] if each["name"] == crash.container)
+    words = (word for each in own for key in ("command", "args") for word in each.get(key) or ())
+    flags = {word.partition("=")[0].lstrip("-") for word in words if word.startswith("-")}
+    return any(name in flags and f"-{name}" in crash.said for name in (each.lstrip("-") for each in crash.subjects[:1]))
 
 
 def _line(file: Mounted, crash: Crash) -> int | None:

@@ -306,6 +306,12 @@ def test_an_unknown_flag_is_removed_with_its_value():
     assert world.diff()[1].endswith('args: ["-quiet"]')
 
 
+def test_an_error_about_an_argument_is_not_blamed_on_the_same_word_in_a_file():
+    world = World().crashes("unknown flag: --forward")
+    world.container["args"] = ["--forward=8", "-quiet"]
+    assert world.diff()[1].endswith('args: ["-quiet"]')
+
+
 def test_an_add_on_without_pods():
     world = World()
     world.workload["spec"]["replicas"] = world.workload["status"]["readyReplicas"] = 0
