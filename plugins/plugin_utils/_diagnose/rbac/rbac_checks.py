@@ -5,6 +5,7 @@ from __future__ import annotations
 from collections.abc import Iterator
 
 from ...model import Cluster, Node
+from ..addons.faults import cause_of
 from ..engine import CouldNotTell, Found, NotApplicable, Ok, Verdict, check
 from ..pki.auth_config import lost_authorities, missing_authorities
 from ..pki.shared_keys import retired
@@ -263,6 +264,7 @@ def extension_auth_config(node: Node, cluster: Cluster) -> Verdict:
     needs=("rbac",),
     reported_by=_asked,
     layer="rbac",
+    explained_by=("node.pod_network_broken@any", "addon.network_broken@any"),
     breaks=("cleanup",),
 )
 def aggregated_api_down(node: Node, cluster: Cluster) -> Verdict:
@@ -280,6 +282,7 @@ def aggregated_api_down(node: Node, cluster: Cluster) -> Verdict:
     down = [api for api in facts.aggregated if api.available != "True"]
     if not down:
         return Ok()
+    has_orphan = any(api.is_orphan for api in down)
     return Found(
         "warning",
         f"{counted(down, 'aggregated API does', 'aggregated APIs do')} not answer: "
@@ -293,5 +296,7 @@ def aggregated_api_down(node: Node, cluster: Cluster) -> Verdict:
             ),
             f"if its server was uninstalled: kubectl delete apiservice {down[0].name}",
         ),
-        settling=not any(api.is_orphan for api in down),
+        settling=not has_orphan,
+        # No other fault deletes a Service. An add-on's Service usually has the name of its workload.
+        cause=f"apiserver.aggregated_api_down@{node.name}" if has_orphan else cause_of(cluster, down[0].service),
     )
