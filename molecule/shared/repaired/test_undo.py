@@ -25,6 +25,7 @@ _UNUSABLE = {
     *("pki.cert_unreadable", "pki.cert_untrusted", "pki.admin_conf_missing", "pki.certs_copied"),
 }
 _ADMINISTRATORS = "recreated clusterrolebindings kubeadm:cluster-admins"  # no undo locks them out again
+_UNRECORDED = "the object may hold a secret, so rollback.yml has no record of it"
 _SWAP = "host.swap_on"  # it is only back when the kubelet has been restarted: by the undo, or after its report
 _STARTS = ("kubelet_start", "service_start")  # of these, only enabling a unit lasts
 _HELD = " /etc/kubernetes/kuberevive-held/"  # a member whose unusable data is back is kept from starting
@@ -48,7 +49,7 @@ def _steps(story: Story, when: str) -> list[dict[str, Any]]:
     def fate(step: dict[str, Any]) -> str:
         if step["kind"] == CERTIFICATES and set(step["codes"]) & _UNUSABLE:
             return "never"
-        if _ADMINISTRATORS in step["lines"]:
+        if {_ADMINISTRATORS, _UNRECORDED} & set(step["lines"]):
             return "never"
         return "needless" if step["kind"] in _STARTS and "enabled" not in step["msg"] else fates[step["kind"]]
 

@@ -68,6 +68,7 @@ kr_ending_container() {
 # stays:            time="2026-12-18T09:00:00Z" level=info msg="starting cri plugin" config="{auth: hunter2}"
 # stays:            Usage:\n  kubelet [flags]\nFlags:\n      --token string (default "hunter2")
 # stays:            Usage of /hunter2/driver:\n  -endpoint string
+# stays:            Use "hunter2 [command] --help" for more information about a command.
 kr_last_words() {
   awk "$KR_RULES"'
     {
@@ -79,7 +80,8 @@ kr_last_words() {
       if (!indented) goes_on = 0
     }
     text == "" || indented && goes_on-- <= 0 { next }
-    text ~ /^(goroutine |created by |Flag --|Usage of |[A-Za-z ]*([Ff]lags|Usage|USAGE|OPTIONS|COMMANDS):$)/ { next }
+    text ~ /^(goroutine |created by |Flag --|Usage of |Use .* --help.* for more information)/ { next }
+    text ~ /^[A-Za-z ]*([Ff]lags|Usage|USAGE|OPTIONS|COMMANDS|Commands|Examples|Aliases):$/ { next }
     text ~ /^[a-z][^ ]*\(.*\)$|^(I[0-9][0-9][0-9][0-9]|[0-9-]+ [0-9:.]+ [IND] [|]) |^[{].*"v\\?":[0-9]/ { next }
     text ~ /: (Unit process|Found left-over process|This usually indicates) / { next } # of systemd, for each container
     text ~ /level=(info|debug|trace) |^[{]\\?"level\\?":\\?"(info|debug)/ { next }

@@ -30,7 +30,7 @@ case $KR_CODE in
   *) kr_fail "$kr_object could not be changed: $(kr_answered | kr_redact)" ;;
 esac
 [ "$KR_ARG_METHOD" != DELETE ] || KR_CODE=404
-[ -n "$KR_ARG_PRIVATE" ] || kr_object_wrote "$KR_ARG_PATH"
+if [ -n "$KR_ARG_PRIVATE" ]; then kr_journal "unrecorded $kr_object"; else kr_object_wrote "$KR_ARG_PATH"; fi
 case $KR_ARG_METHOD in
   PATCH) kr_did "changed $kr_object" ;;
   POST) kr_did "created $kr_object" ;;

@@ -275,6 +275,8 @@ def _obstacle(texts: Collection[str], paths: Iterable[str], files: Mapping[str, 
         )
     if name := next((text.removeprefix("unusable ") for text in texts if text.startswith("unusable ")), ""):
         return f"the earlier certificate {name} was missing, damaged or not accepted"
+    if name := next((text.removeprefix("unrecorded ") for text in texts if text.startswith("unrecorded ")), ""):
+        return f"{name} may hold a secret, so it was not recorded: the report of that run shows the change"
     for path in paths:
         file = files.get(path)
         if file is None:
