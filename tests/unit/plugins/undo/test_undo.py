@@ -165,6 +165,7 @@ def test_a_member_that_an_undo_has_held_is_not_released_by_undoing_that() -> Non
     [
         ("certs_renew: put /a", "can be undone"),
         ("certs_renew: unusable admin.conf", "cannot be undone"),
+        ("object_change: unrecorded namespaces/kube-system/daemonsets/cilium", "cannot be undone"),
         ("swap_off: swapoff /a", "can be undone on request"),
         ("etcd_quorum_restore: restored etcd at revision 7", "can be undone on request"),
         ("disk_space: removed /a", "cannot be undone"),
