@@ -18,6 +18,8 @@ evidence:
 follows: [node.storage_driver_missing, node.daemon_pod_down, addon.not_ready]
 steps:
   object_change: [m1]
+dormant:
+  addon.storage_broken: sleep 75 # the driver has to exit twice
 prove:
   - {at: m1, sh: "kubectl --kubeconfig $ADMIN -n bank rollout status deployment ledger --timeout=150s"}
   - {at: w1, sh: "grep -qx 'balance 1742' /proc/[0-9]*/root/books/accounts"}

@@ -207,7 +207,7 @@ class StepBase(ActionBase):
         """Inspect again, and ask the pods again. Where a function failed, a canary is replaced first."""
         with self.store.locked("functions"):  # steps on several nodes may be on trial at once
             known = self.cluster_known()
-            hosts = sorted(failing_hosts(known), key=lambda host: host != self.host)[:_AGAIN]
+            hosts = sorted(failing_hosts(known, findings_of(known)[0]), key=lambda host: host != self.host)[:_AGAIN]
             for host in hosts:
                 if canary := known.pod_canaries.get(host):
                     renew_canary(self, self.store, known.node(host), _CANARY, garbage=bool(canary.garbage))

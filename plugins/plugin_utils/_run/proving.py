@@ -11,7 +11,7 @@ from .._diagnose.functions.functions import broken_by, shown_by
 from .._diagnose.functions.ring import sample
 from .._diagnose.scheduling.closed_nodes import closed_hosts
 from .._repair.registry import KINDS
-from ..model import Cluster, Judgement, Step
+from ..model import Cluster, Finding, Judgement, Step
 from . import settling
 
 __all__ = ["LAST_PHASE", "canary_hosts", "failing_hosts", "late_steps", "patience"]
@@ -41,11 +41,15 @@ def canary_hosts(judgement: Judgement, cluster: Cluster, inside: Collection[str]
     return sample([host for host in hosts if host not in idle], wanted, _SAMPLE)
 
 
-def failing_hosts(cluster: Cluster) -> list[str]:
-    """Return the nodes at either end of a failed question, without logs or a running canary, or closed by a taint."""
+def failing_hosts(cluster: Cluster, findings: Collection[Finding] = ()) -> list[str]:
+    """Return the nodes at either end of a failed question, without logs or a running canary, or closed by a taint.
+
+    Add the nodes of those findings that break a function.
+    """
     hosts = [host for each in failed_questions(cluster) for host in (each.host, each.destination_host) if host]
     hosts += [host for host, each in cluster.asked.items() if each.log not in ("", "ok")]
     hosts += [host for host, each in cluster.pod_canaries.items() if each.not_started or each.garbage == "left"]
+    hosts += [each.host for each in findings if each.severity == "critical" and broken_by(each)]
     return list(dict.fromkeys((*closed_hosts(cluster), *hosts)))
 
 

@@ -297,3 +297,8 @@ def test_the_trial_of_a_storage_driver_waits_until_the_kubelet_mounts_again():
         proofs_now=lambda: (Proof("volumes", "w1", next(states), ""),),
     )
     assert list(on_trial(work, ["volumes"], lambda: [Part(changed=True)], list, seconds=0)) == [Part(changed=True)]
+
+
+def test_a_trial_inspects_the_node_on_which_only_a_finding_shows_the_failure():
+    findings = (*judged(asked(GOOD)).findings, Finding("node.storage_driver_missing", "w1", "critical", "it is so"))
+    assert (proving.failing_hosts(asked(GOOD)), proving.failing_hosts(asked(GOOD), findings)) == ([], ["w1"])
