@@ -9,7 +9,7 @@ from kr_lab import podman
 from kr_lab.host import LabError, remove_tree, run
 from kr_lab.state import Lab, all_labs
 
-__all__ = ["free_index", "make_network", "remove_network", "start_balancer"]
+__all__ = ["free_index", "isolation_rules", "make_network", "remove_network", "start_balancer"]
 
 _MOST = 10
 # Podman 4.3 with its CNI back end keeps given-out addresses here, also after a crash.
@@ -53,19 +53,34 @@ def free_index(preferred: list[int], of_any_kind: list[int]) -> int:
 
 
 def make_network(lab: Lab) -> None:
-    """Create the lab's bridge network, if missing."""
-    if podman.podman("network", "exists", lab.network, check=False).returncode == 0:
-        return
-    remove_tree(_LEASES / lab.network)
-    podman.podman(
-        *("network", "create", "--label", f"{podman.LABEL}={lab.name}", "--disable-dns"),
-        *("--subnet", f"10.77.{lab.index}.0/24", "--gateway", f"10.77.{lab.index}.1", lab.network),
-    )
+    """Create the lab's bridge network, if missing, and keep its packets on this machine."""
+    if podman.podman("network", "exists", lab.network, check=False).returncode:
+        remove_tree(_LEASES / lab.network)
+        podman.podman(
+            *("network", "create", "--label", f"{podman.LABEL}={lab.name}", "--disable-dns"),
+            *("--subnet", f"10.77.{lab.index}.0/24", "--gateway", f"10.77.{lab.index}.1", lab.network),
+        )
+    bridge = podman.podman("network", "inspect", "-f", "{{.NetworkInterface}}", lab.network).stdout.strip()
+    run(["nft", "-f", "-"], stdin=isolation_rules(lab.network, bridge))
+
+
+def isolation_rules(table: str, bridge: str) -> str:
+    """Return nftables rules that reject what the host would route from the bridge to another network.
+
+    A node sends packets for Services and pods to its gateway while it lacks their rules or routes.
+    """
+    return f"""\
+add table inet {table}
+flush table inet {table}
+add chain inet {table} forward {{ type filter hook forward priority -10; }}
+add rule inet {table} forward iifname "{bridge}" oifname != "{bridge}" reject with icmpx type no-route
+"""
 
 
 def remove_network(name: str) -> None:
-    """Remove the bridge and the addresses that were given out on it."""
+    """Remove the bridge, its rules and the addresses that were given out on it."""
     podman.podman("network", "rm", "-f", name, check=False)
+    run(["nft", "delete", "table", "inet", name], check=False)
     remove_tree(_LEASES / name)
 
 
