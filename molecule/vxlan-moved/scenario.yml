@@ -5,12 +5,15 @@ layout: vxlan
 topology: 1+1
 user: ops
 moved: [m1, w1]
+allow: [host.addresses_move, network.open_path]
 finds:
   host.address_changed: [m1, w1]
 steps:
   address_move: [m1, w1]
   address_members: [m1]
   addon_follow: [m1]
+also: [packet_path, kubelet_backoff_reset, controller_backoff_reset, controller_restart, component_restart]
+shows: [kube-flannel-ds]
 prove:
   - {at: m1, sh: 'curl -fsm 5 "http://$(kubectl --kubeconfig $ADMIN -n shop get service web -o jsonpath={.spec.clusterIP})/"'}
 everyday: false # only in make test-all: flannel, metrics-server and crictl have to be compiled

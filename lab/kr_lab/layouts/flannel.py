@@ -79,6 +79,7 @@ def _pod() -> dict[str, Any]:
         "env": [{"name": name, "valueFrom": {"fieldRef": {"fieldPath": path}}} for name, path in fields.items()],
         "volumeMounts": [
             {"name": "run", "mountPath": "/run/flannel"},
+            {"name": "cni", "mountPath": "/etc/cni/net.d"},  # as in the real pod, whose init container writes there
             {"name": "config", "mountPath": "/etc/kube-flannel"},
         ],
     }
@@ -90,6 +91,7 @@ def _pod() -> dict[str, Any]:
         "containers": [container],
         "volumes": [
             {"name": "run", "hostPath": {"path": "/run/flannel", "type": "DirectoryOrCreate"}},
+            {"name": "cni", "hostPath": {"path": "/etc/cni/net.d"}},
             {"name": "config", "configMap": {"name": "flannel"}},
         ],
     }

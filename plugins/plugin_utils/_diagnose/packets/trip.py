@@ -121,6 +121,8 @@ class Lost(Exception):
     owner: str = ""
     command: str = ""
     code: str = LOST
+    # Other nodes on which the owner has the same fault. The packets only pass once it is repaired on all of them.
+    also_on: tuple[str, ...] = ()
 
 
 @dataclass(eq=False)

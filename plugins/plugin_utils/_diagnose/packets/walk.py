@@ -263,6 +263,7 @@ def _leave(trip: Trip, host: str, packet: Packet, passage: Passage, route: Route
 def _tunnel(trip: Trip, host: str, home: str, link: Link, near: str) -> str:
     """Send the packet that wraps another, and return the interface that unwraps it."""
     kernel, end = trip.world.kernels[host], trip.world.kernels[home].own.links.get(link.name)
+    _check_ends(trip.world, link.name, (host, home))
     if link.kind == "ipip" and end:
         _wrapped(trip, host, link, near)
         return end.name
@@ -278,6 +279,16 @@ def _tunnel(trip: Trip, host: str, home: str, link: Link, near: str) -> str:
         raise Lost(host, "tunnel", says, owner=PLUGIN, command=restart(PLUGIN))
     _wrapped(trip, host, link, remote)
     return end.name
+
+
+def _check_ends(world: World, name: str, hosts: tuple[str, str]) -> None:
+    """Raise Lost if the network plugin has bound an end of its tunnel to an address that the node no longer has."""
+    spaces = {host: world.kernels[host].own for host in sorted(hosts) if name in overlays(world.kernels[host])}
+    bound = {host: word_after(space.link(name).text, "local") for host, space in spaces.items()}
+    if stale := [host for host, address in bound.items() if address and not spaces[host].holder(address)]:
+        host, *others = stale
+        says = f"the tunnel {name} of {host} sends from {bound[host]}, which is no longer an address of that node"
+        raise Lost(host, "tunnel", says, owner=PLUGIN, command=restart(PLUGIN), also_on=tuple(others))
 
 
 def _wrapped(trip: Trip, host: str, link: Link, remote: str) -> None:

@@ -57,7 +57,8 @@ def _plan(node: Node, cluster: Cluster, findings: tuple[Finding, ...]) -> Planne
     failed = [path.connection for path, __ in found]
     walked = (hop.remedy for __, hop in found if isinstance(hop.remedy, Connection))  # also those of a balancer
     mending = mend(world_of(cluster), walked, _restartable(cluster))
-    owned = list(dict.fromkeys((each.owner, each.host) for each in mending.left if each.owner in _restartable(cluster)))
+    of_pods = (each for each in mending.left if each.owner in _restartable(cluster))
+    owned = list(dict.fromkeys((each.owner, host) for each in of_pods for host in (each.host, *each.also_on)))
     if not mending.mended and not owned:
         reasons: dict[tuple[str, str], str] = {}  # one rule may stop many connections
         for lost in mending.left:

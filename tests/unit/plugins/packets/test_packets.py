@@ -229,3 +229,11 @@ def test_a_rollback_takes_the_last_change_back_first():
     journal = changes_of("t\tpacket_path@w1\tkernel 1 ip\x1fa\nt\tpacket_path@w1\tkernel 2 ip\x1fb\n")
     assert undo_of(journal, {}, ["packet_path"]).kernel == ("2 ip\x1fb", "1 ip\x1fa")
     assert undo_of(journal, {}).kernel == ()
+
+
+@pytest.mark.parametrize(("local", "is_stale"), [("10.77.2.99", True), ("10.77.2.21", False)])
+def test_a_tunnel_that_sends_from_an_earlier_address_of_its_node_is_named(local, is_stale):
+    link = f"9: flannel.1: <UP,LOWER_UP> mtu 1450 \\    vxlan id 1 local {local} dev eth0 dstport 8472\n"
+    cluster = broken(("links", "", link), ("routes", "via 10.77.2.11 dev eth0", "via 10.244.0.0 dev flannel.1 onlink"))
+    found = roots(cluster).get("network.packets_lost@w1")
+    assert (found is not None and f"sends from {local}, which is no longer" in found.summary) == is_stale
