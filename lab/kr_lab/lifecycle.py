@@ -54,6 +54,8 @@ def up(
     check_control_plane(control_plane)
     if layout_of(layout).reshape and control_plane != "pods":
         raise LabError(f"the layout {layout} says itself what runs the control plane: leave out --control-plane")
+    if (needed := layout_of(layout).profile) not in ("", profile_name):
+        raise LabError(f"the layout {layout} does not run on the nodes of {profile_name}: use --profile {needed}")
     if masters not in (1, 2, 3, 5) or not 0 <= workers <= 9:
         raise LabError(f"{masters} masters and {workers} workers: masters must be 1, 2, 3 or 5, workers 0 to 9")
     open_store()

@@ -1,4 +1,4 @@
-"""kubeadm with Cilium in place of the lab's own routes and of kube-proxy. Needs the profile modern."""
+"""kubeadm with Cilium in place of the lab's own routes and of kube-proxy."""
 
 from __future__ import annotations
 
@@ -51,4 +51,4 @@ def _store(lab: Lab) -> None:
     stored.wait_for_pods(lab)
 
 
-LAYOUT = Layout(_reshape, _store)
+LAYOUT = Layout(_reshape, _store, profile="modern")

@@ -98,4 +98,4 @@ def _pod() -> dict[str, Any]:
 
 
 HOST_GW = Layout(_reshape, _store)
-VXLAN = Layout(_reshape, _store_with_addons)  # also metrics-server and a storage driver; needs the profile modern
+VXLAN = Layout(_reshape, _store_with_addons, profile="modern")

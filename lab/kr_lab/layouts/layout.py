@@ -33,6 +33,8 @@ class Layout:
         *(f"/etc/kubernetes/{name}.conf" for name in ("*admin", "controller-manager", "scheduler")),
     )
     kubelet_credential: str = "/var/lib/kubelet/pki/kubelet-client-current.pem"
+    # The only profile whose nodes can run this layout, or "" for any.
+    profile: str = ""
 
 
 KUBEADM = Layout()
