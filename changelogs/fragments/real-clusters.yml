@@ -14,4 +14,3 @@ bugfixes:
   - host - a unit that systemd calls disabled although ``multi-user.target`` starts it, as on Flatcar, is neither reported nor enabled.
   - encryption - Kubespray's configuration file, with mode 0640 and the group ``kube-cert``, is no longer reported as exposed.
   - apiserver - an aggregated API that does not answer is a consequence of a broken pod network or add-on, not a second root cause.
-  - kubelet - a configuration file of another installer, such as Kubespray's, is no longer compared with kubeadm's ConfigMap.

@@ -11,8 +11,8 @@ finds:
 steps:
   address_move: [m1, w1]
   address_members: [m1]
-  addon_follow: [m1]
-also: [packet_path, kubelet_backoff_reset, controller_backoff_reset, controller_restart, component_restart]
+# --check cannot predict the first two while no API server runs. Without them, findings would be left.
+also: [addon_follow, packet_path, kubelet_backoff_reset, controller_backoff_reset, controller_restart, component_restart]
 shows: [kube-flannel-ds]
 prove:
   - {at: m1, sh: 'curl -fsm 5 "http://$(kubectl --kubeconfig $ADMIN -n shop get service web -o jsonpath={.spec.clusterIP})/"'}

@@ -5,7 +5,7 @@ from __future__ import annotations
 from collections.abc import Callable, Collection, Iterable, Iterator, Mapping
 
 from .._diagnose.addons.roles import CODES, OF_FILES
-from .._diagnose.functions.functions import FUNCTIONS, Proof
+from .._diagnose.functions.functions import FUNCTIONS, Proof, broken_by
 from .._transport.waiting import wait
 from .step_report import Part
 from .work import Work
@@ -14,8 +14,8 @@ __all__ = ["has_helped", "on_trial"]
 
 # Seconds: longer than a kubelet needs to report, and a controller to take over a lease.
 _PATIENCE = 60
-# Seconds: the longest that a kubelet waits before it tries a failed mount again.
-_MOUNT_BACKOFF = 122
+# Seconds: a kubelet waits up to 122 before it tries a failed mount again, and then starts the pod.
+_MOUNT_BACKOFF = 150
 
 
 def has_helped(work: Work, suspected: Mapping[str, str]) -> bool:
@@ -54,9 +54,9 @@ def on_trial(
     if done.failed or not done.changed:
         return
 
-    if "volumes" in functions:
-        seconds += _MOUNT_BACKOFF
     try:
+        if "volumes" in functions:
+            wait(_MOUNT_BACKOFF, lambda: _unmounted(work))
         problem = wait(seconds, lambda: _against(before, work.proofs_now(), functions))
     except Exception:  # a change that cannot be tested must not stay
         yield from take_back()
@@ -64,6 +64,11 @@ def on_trial(
     if problem:
         yield from take_back()
         yield Part(failed=f"the change was taken back, because the cluster could not {problem} with it")
+
+
+def _unmounted(work: Work) -> str:
+    """Inspect again, and return the id of a finding about pods that wait for a volume, or "". A warning counts, too."""
+    return next((each.id for each in work.findings_now() if "volumes" in broken_by(each)), "")
 
 
 def _against(before: Collection[Proof], now: Collection[Proof], functions: Collection[str]) -> str:

@@ -49,7 +49,7 @@ def failing_hosts(cluster: Cluster, findings: Collection[Finding] = ()) -> list[
     hosts = [host for each in failed_questions(cluster) for host in (each.host, each.destination_host) if host]
     hosts += [host for host, each in cluster.asked.items() if each.log not in ("", "ok")]
     hosts += [host for host, each in cluster.pod_canaries.items() if each.not_started or each.garbage == "left"]
-    hosts += [each.host for each in findings if each.severity == "critical" and broken_by(each)]
+    hosts += [each.host for each in findings if broken_by(each)]
     return list(dict.fromkeys((*closed_hosts(cluster), *hosts)))
 
 

@@ -291,10 +291,11 @@ def test_a_change_stays_only_if_the_function_works_and_no_other_breaks(dns, serv
 
 
 def test_the_trial_of_a_storage_driver_waits_until_the_kubelet_mounts_again():
-    states = iter(("fails", "works"))
+    looks = [judged(asked(GOOD)).findings, [Finding("node.storage_driver_missing", "w1", "warning", "a pod waits")]]
     work = SimpleNamespace(
+        findings_now=looks.pop,
         proofs_known=lambda: (Proof("volumes", "w1", "fails", ""),),
-        proofs_now=lambda: (Proof("volumes", "w1", next(states), ""),),
+        proofs_now=lambda: (Proof("volumes", "w1", "fails" if looks else "works", ""),),
     )
     assert list(on_trial(work, ["volumes"], lambda: [Part(changed=True)], list, seconds=0)) == [Part(changed=True)]
 
