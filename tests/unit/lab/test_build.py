@@ -57,7 +57,7 @@ def test_profile_is_complete(name: str) -> None:
     assert control_plane | {"etcd", "coredns", "pause", "web"} <= filled
     assert all((RECIPES.parent / "node" / layer).is_dir() for layer in plan.layers)
     assert plan.runtime in {"containerd", "docker"}
-    assert ("containerd" in plan.node) == (plan.runtime == "containerd")
+    assert ("containerd" in (*plan.node, *plan.apt)) == (plan.runtime == "containerd")
 
 
 @pytest.mark.parametrize("folder", sorted(RECIPES.glob("kubernetes-*")), ids=lambda folder: str(folder.name))
