@@ -25,7 +25,7 @@ from kuberevive.commands import UsageError, named
 
 ROOT = Path(__file__).resolve().parents[2]
 RUNBOOKS = sorted(path for path in (ROOT / "docs" / "runbooks").glob("*.md") if path.name != "index.md")
-PARTS = ["What you see", "What it is", "What to run", "What happens", "How to undo it"]
+PARTS = ["Symptom and cause", "What happens", "How to undo it"]
 _CODE = re.compile(r"`((?:host|network|runtime|pki|kubelet|etcd|apiserver|rbac|controllers|node|addon)\.[a-z0-9_]+)`")
 _GROUPS = {"masters": ["m1", "m2", "m3"], "workers": ["w1"]}
 _PLACEHOLDERS = {
@@ -62,7 +62,7 @@ def test_the_website_is_built_without_a_warning(tmp_path: Path) -> None:
 def test_a_runbook_names_what_exists(path: Path) -> None:
     text = path.read_text(encoding="utf-8")
     assert re.findall(r"^## (.*)$", text, re.MULTILINE) == PARTS
-    assert len(_commands_of(text)) > 1
+    assert _first_command(text)[1:3] == ["-i", "hosts.ini"]
     assert [name for name in re.findall(r"`([\w-]+\.yml)\b", text) if not (ROOT / "playbooks" / name).exists()] == []
     catalogue = (ROOT / "docs" / "catalogue.md").read_text(encoding="utf-8")  # generated from the checks
     assert set(_CODE.findall(text)) - set(_CODE.findall(catalogue)) - set(CONSENTS) == set()
@@ -78,12 +78,19 @@ def _commands_of(text: str) -> list[list[str]]:
 def _examples_of(text: str) -> list[list[str]]:
     """Return the arguments of each call in a code block or a sentence, with values for its placeholders.
 
-    A sentence that only names a subcommand gets an inventory.
+    A sentence that only names a subcommand gets an inventory, and one that only names consents gets `recover`.
     """
     quoted = [shlex.split(call) for call in re.findall(r"`kuberevive\s+(\w[^`]*)`", text)]
+    consents = re.findall(r"`--allow\s+(\w+\.[^`]*)`", text)
+    quoted += [["recover", "-i", "hosts.ini", "--allow", names] for names in consents]
     calls = [*_commands_of(text), *(words if words[1:] else [*words, "-i", "hosts.ini"] for words in quoted)]
     placeholder = re.compile(rf"\b(?:{'|'.join(_PLACEHOLDERS)})\b")
     return [[placeholder.sub(lambda found: _PLACEHOLDERS[found[0]], word) for word in words] for words in calls]
+
+
+def _first_command(text: str) -> list[str]:
+    """Return the arguments of the call with which a runbook begins, above its first section."""
+    return _examples_of(text.partition("\n## ")[0])[0]
 
 
 def _objections(words: list[str]) -> list[str]:
@@ -119,6 +126,7 @@ def test_the_command_accepts_every_line_of_the_manual() -> None:
     "text",
     [
         "Then run `kuberevive revive`.",
+        "Add `--allow etcd.everything`.",
         "Then run `kuberevive rollback\n-i hosts.ini`.",
         "   kuberevive recover -i hosts.ini --no-such-option",
         "kuberevive recover -i hosts.ini --allow etcd.quorum_restore",
@@ -151,7 +159,7 @@ def _phases_of(playbook: str) -> set[str]:
 @pytest.mark.parametrize("path", RUNBOOKS, ids=lambda path: path.stem)
 def test_the_playbooks_of_a_runbook_make_its_repairs(path: Path) -> None:
     text = path.read_text(encoding="utf-8")
-    phases = {phase for words in _commands_of(text) for phase in _phases_of(named(words[0]).playbook)}
+    phases = _phases_of(named(_first_command(text)[0]).playbook)
     assert [name for name in _repairs_of(text) if registry.KINDS[name].phase not in phases] == []
 
 
