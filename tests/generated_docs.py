@@ -25,6 +25,9 @@ __all__ = ["filled", "pages", "undo_note", "undone_when"]
 
 _ROOT = Path(__file__).resolve().parents[1]
 _PART = re.compile(r"(<!-- generated: ([^>]+) -->\n)(?:(?!<!-- generated).)*?(<!-- end -->)", re.DOTALL)
+# The catalogue says once that the report has evidence and advice, so its rows leave out the words that only say so.
+_EVIDENCE = re.compile(r" The (?:evidence|finding|report|summary) (?:gives|names|says|shows) (?:[^.]|\.(?=\S))*\.")
+_ADVICE = re.compile(r"(?<=^reported only), with [\w ']+(?=[.;]|$)")
 _LETTERS = {"critical": "c", "warning": "w", "info": "i"}
 _UNDO = {"always": "yes", "if_named": "if named", "never": "no", "needless": "not needed"}
 _RESTORE = "etcd_quorum_restore"  # no node can undo it alone, so its kind says "never"; all of them together can
@@ -70,7 +73,7 @@ def undo_note(kind: StepKind) -> str:
 
 
 def _findings(layer: str) -> str:
-    return _table(("code", "", "what it means", "repair"), _rows_of_findings()[layer])
+    return _table(("code", "what it means", "repair"), _rows_of_findings()[layer])
 
 
 @cache
@@ -90,8 +93,9 @@ def _rows_of_findings() -> dict[str, list[tuple[str, ...]]]:
     for layer, code, doc, letters in reported:
         means, _, repair = " ".join((doc or "").split()).partition(" Repair: ")
         prefix = code.partition(".")[0]
+        name = f"`{code}`" if letters == "c" else f"`{code}` ({letters})"
         rows.setdefault(prefix if prefix in LAYERS else layer, []).append(
-            (f"`{code}`", letters, means.removesuffix("."), _repair_cell(repair.removesuffix(".")))
+            (name, _EVIDENCE.sub("", means).removesuffix("."), _repair_cell(repair.removesuffix(".")))
         )
     return rows
 
@@ -100,8 +104,8 @@ def _repair_cell(repair: str) -> str:
     """Reduce a text that begins with a repair to links: the modules describe the repairs. Keep any other text."""
     names = [name for name in dict.fromkeys(re.findall("`([a-z_]+)`", repair)) if name in registry.KINDS]
     if not names or not repair.startswith("`"):
-        return _linked(repair, "..")
-    consent = "; may need consent" if "consent" in repair else ""
+        return _linked(_ADVICE.sub("", repair), "..")
+    consent = " (consent)" if "consent" in repair else ""
     partly = "; not always possible" if "reported" in repair else ""
     return _linked(" or ".join(f"`{name}`" for name in names), "..") + consent + partly
 
@@ -175,7 +179,7 @@ def _title(kind: StepKind) -> str:
 
 def _table(head: tuple[str, ...], rows: Iterable[tuple[str, ...]]) -> str:
     first, *others = (f"| {' | '.join(cells)} |" for cells in (head, *rows))
-    return "\n".join([first.replace("|  |", "| |"), "|---" * len(head) + "|", *others])
+    return "\n".join([first, "|---" * len(head) + "|", *others])
 
 
 _PARTS: dict[str, Callable[..., str]] = {

@@ -94,7 +94,7 @@ def _in_files(root: Path) -> Iterator[str]:
     for source in (_playbooks, _roles, _plugins, _commands, _jobs):
         yield from source(root)
     catalogue = (root / "docs" / "catalogue.md").read_text(encoding="utf-8")  # generated from the checks
-    yield from (f"finding {code}" for code in re.findall(r"^\| `([a-z]+\.[a-z0-9_]+)` \|", catalogue, re.MULTILINE))
+    yield from (f"finding {code}" for code in re.findall(r"^\| `([a-z]+\.[a-z0-9_]+)` [(|]", catalogue, re.MULTILINE))
     for path in root.glob("tests/fixtures/report/*.json"):  # generated, too
         yield from _keys("report.json", json.loads(path.read_text(encoding="utf-8")))
     for path in root.glob("extras/prometheus/**/*.rules.yml"):

@@ -29,15 +29,15 @@ from scenarios.story import all_stories
 
 ROOT = Path(__file__).resolve().parents[3]
 PLUGINS = ROOT / "plugins"
-_ROW = re.compile(r"^\| `([a-z]+\.[a-z0-9_]+)` \| ([cwi](?:/[cwi])*) \|", re.MULTILINE)
+_ROW = re.compile(r"^\| `([a-z]+\.[a-z0-9_]+)`(?: \(([cwi](?:/[cwi])*)\))? \|", re.MULTILINE)
 _LETTERS = {"critical": "c", "warning": "w", "info": "i"}
 
 registry.load()
 engine.load()
 ENGINE = {"host.unreachable", "host.distribution"}  # said by judge() itself
 CATALOGUE = (ROOT / "docs" / "catalogue.md").read_text(encoding="utf-8")
-ROWS = dict(_ROW.findall(CATALOGUE))
-REPAIRS = dict(re.findall(r"^\| `([a-z]+\.[a-z0-9_]+)` \|.*\| ([^|]*) \|$", CATALOGUE, re.MULTILINE))
+ROWS = {code: letters or "c" for code, letters in _ROW.findall(CATALOGUE)}
+REPAIRS = dict(re.findall(r"^\| `([a-z]+\.[a-z0-9_]+)` .*\| ([^|]*) \|$", CATALOGUE, re.MULTILINE))
 
 
 def codes() -> set[str]:
