@@ -21,4 +21,3 @@ steps:
   addon_finish: [m1]
 prove:
   - {at: m1, sh: "kubectl -n kube-system get configmap kube-proxy -o yaml | grep -q 'network team'"}
-everyday: false # only in make test-all: unit tests kill the step in three shells

@@ -20,4 +20,3 @@ steps:
   network_revert: [w1]
 prove:
   - {at: w1, sh: "[ ! -e /etc/cni/net.d/05-test.conflist ]"}
-everyday: false # only in make test-all: unit tests judge the same objects and files

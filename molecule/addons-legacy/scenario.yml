@@ -13,4 +13,4 @@ steps:
   addon_restore: [m1]
 prove:
   - {at: m1, sh: "kubectl -n kube-system get deployment/coredns configmap/coredns service/kube-dns daemonset/kube-proxy"}
-everyday: false # only in make test-all: the step has tests of its own in three shells
+  - {at: m1, sh: "kubectl -n kube-system get configmap kube-proxy -o yaml | grep -q 'maxPerCore: 0'"}

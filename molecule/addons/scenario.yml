@@ -22,4 +22,3 @@ steps:
 prove:
   - {at: m1, sh: "kubectl --kubeconfig /etc/kubernetes/admin.conf -n kube-system get configmap coredns -o yaml | grep -q 'cache 31'"}
   - {at: w1, sh: "grep -qF 10.244.1.0/24 /etc/cni/net.d/10-lab.conflist"}
-everyday: false # only in make test-all: the steps have tests of their own in three shells

@@ -19,4 +19,3 @@ prove:
       ip -o -4 address show dev eth0 | grep -q '\.13/32 '
       ip -o -4 address show dev eth0 | grep -q '\.113/24 '
       ip route get "$(awk '$2 == "m1" { print $1 }' /etc/hosts)" | grep -q 'src 10\.77\.[0-9]*\.13 '
-everyday: false # only in make test-all: unit tests ask and refuse in three shells

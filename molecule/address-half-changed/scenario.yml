@@ -22,4 +22,3 @@ prove:
       members=$(curl -sf --cacert $ETCD_CA --cert $ETCD_CERT --key $ETCD_KEY https://127.0.0.1:2379/v3/cluster/member/list -d '{}')
       [ "$(echo "$maps" | grep -c '[.]11:6443')" -ge 3 ]
       ! echo "$maps$members" | grep '[.]111:'
-everyday: false # only in make test-all: unit tests plan it, and move the files in three shells

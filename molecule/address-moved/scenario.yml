@@ -25,4 +25,3 @@ prove:
         [ "$(openssl x509 -noout -text -in pki/$each.crt | grep -oE '10[.]77[.][0-9]+[.]1?13' | wc -l)" = 2 ]
       done
       kubectl --kubeconfig admin.conf get node m3 -o jsonpath='{.status.addresses}' | grep -q '[.]113"'
-everyday: false # only in make test-all: unit tests move the files in three shells

@@ -15,4 +15,3 @@ steps:
 also: [kubelet_backoff_reset, controller_backoff_reset, controller_restart, component_restart]
 prove:
   - {at: m2, sh: '[ -z "$(find /var/lib/kuberevive -name member)" ] && ! iptables -t nat -S OUTPUT | grep 2380'}
-everyday: false # only in make test-all: unit tests plan it, and move the files in three shells

@@ -22,4 +22,3 @@ prove:
     sh: |
       api="kubectl --kubeconfig /etc/kubernetes/admin.conf"
       $api -n shop rollout status deployment/web --timeout=60s && [ -z "$($api get namespace old --ignore-not-found)" ]
-everyday: false # only in make test-all: unit tests judge cordons, taints and APIServices

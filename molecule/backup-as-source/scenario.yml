@@ -21,4 +21,3 @@ steps:
 also: [encryption_config_sync, kubelet_start, kubelet_backoff_reset, controller_backoff_reset, controller_restart, component_restart]
 prove:
   - {at: m1, sh: "[ $(kubectl get nodes -l example.test/rack=7 -o name | wc -l) = 2 ]"} # set after the backup
-everyday: false # only in make test-all: unit tests plan each of these sources

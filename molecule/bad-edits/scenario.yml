@@ -18,4 +18,3 @@ also: [kubelet_start, kubelet_backoff_reset, controller_backoff_reset, controlle
 prove:
   - {at: w1, sh: "[ $(grep -c config_path /etc/containerd/config.toml) = 1 ] && grep -q /etc/containerd/certs.d /etc/containerd/config.toml"}
   - {at: m1, sh: "[ $(grep -c /etc/kubernetes/tokens.csv /etc/kubernetes/manifests/kube-apiserver.yaml) = 3 ]"}
-everyday: false # only in make test-all: the repair has tests of its own

@@ -21,4 +21,3 @@ prove:
   - {at: w1, sh: "grep -q 'server: https://localhost:' /etc/kubernetes/kubelet.conf && systemctl is-active kubelet"}
   - {at: w1, sh: "grep -q 'server m0 ' /etc/nginx/nginx.conf && grep -qsx haproxy /proc/[0-9]*/comm"}
   - {at: m1, sh: "find /etc/kubernetes/super-admin.conf -maxdepth 0 -type d -empty | grep ."}
-everyday: false # only in make test-all: nothing is repaired

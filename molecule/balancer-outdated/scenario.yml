@@ -19,4 +19,3 @@ steps:
 prove:
   - {at: w1, sh: "grep -q 'server: https://localhost:' /etc/kubernetes/kubelet.conf"}
   - {at: w1, sh: "grep -q 'server m1 ' /etc/nginx/nginx.conf && ! grep 'server m0' /etc/nginx/nginx.conf"}
-everyday: false # only in make test-all: unit tests follow the same path

@@ -19,4 +19,3 @@ prove:
     sh: |
       kubectl --kubeconfig /etc/kubernetes/admin.conf get configmap -n kube-public cluster-info -o 'jsonpath={.data.kubeconfig}' |
         sed -n 's/.*authority-data: //p' | base64 -d | cmp - /etc/kubernetes/pki/ca.crt
-everyday: false # only in make test-all: unit tests plan it

@@ -14,4 +14,3 @@ steps:
   component_restart: [m1]
 served: false
 changes: ["ConfigMap/*/kube-root-ca.crt", "Secret/*/default-token-*"]
-everyday: false # only in make test-all, as ca-renewed

@@ -25,4 +25,3 @@ prove:
       $get cluster-info -o 'jsonpath={.data.kubeconfig}' | sed -n 's/.*authority-data: //p' | base64 -d | lasts &&
         for ca in ca front-proxy-ca etcd/ca; do lasts </etc/kubernetes/pki/$ca.crt || exit 1; done
   - {at: w1, sh: "sed -n 's/.*authority-data: //p' /etc/kubernetes/kubelet.conf | base64 -d | openssl x509 -noout -checkend 300000000"}
-everyday: false # only in make test-all: unit tests renew a CA and plan its way to all nodes

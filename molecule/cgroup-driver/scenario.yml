@@ -14,4 +14,3 @@ steps:
 also: [kubelet_backoff_reset, controller_backoff_reset, controller_restart, component_restart]
 prove:
   - {at: w1, sh: "grep -qx 'cgroupDriver: cgroupfs' /var/lib/kubelet/config.yaml"}
-everyday: false # only in make test-all: the step has tests of its own in three shells

@@ -17,4 +17,3 @@ steps:
   object_change: [m1]
 prove:
   - {at: m1, sh: "kubectl --kubeconfig $ADMIN -n kube-system rollout status daemonset cilium --timeout=60s"}
-everyday: false # only in make test-all: Cilium has to be compiled

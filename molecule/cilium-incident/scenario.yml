@@ -7,4 +7,3 @@ canary: repair
 prove:
   - {at: m1, sh: 'curl -fsm 5 "http://$(kubectl --kubeconfig $ADMIN -n shop get service web -o jsonpath={.spec.clusterIP})/"'}
   - {at: w1, sh: "ip link show cilium_vxlan && ! pgrep -x kube-proxy"}
-everyday: false # only in make test-all: Cilium has to be compiled

@@ -10,4 +10,3 @@ breaks:
 shows: ["restored [^ ]*kuberevive-[0-9a-f]{12}-"]
 prove:
   - {at: m1, sh: 'curl -fsm 5 "http://$(kubectl --kubeconfig $ADMIN -n shop get service web -o jsonpath={.spec.clusterIP})/"'}
-everyday: false # only in make test-all: Cilium has to be compiled

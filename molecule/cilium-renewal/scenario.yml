@@ -3,4 +3,3 @@ like: vxlan-renewal
 layout: cilium
 prove:
   - {at: m1, sh: 'curl -fsm 5 "http://$(kubectl --kubeconfig $ADMIN -n shop get service web -o jsonpath={.spec.clusterIP})/"'}
-everyday: false # only in make test-all: Cilium has to be compiled

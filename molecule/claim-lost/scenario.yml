@@ -14,4 +14,3 @@ prove:
   - {at: m1, sh: "kubectl get pv -l kuberevive-reclaim-policy=Delete | grep -q '^spare .*Retain'"}
   - {at: m1, sh: "! grep -aq /tmp/kept /var/lib/etcd/member/snap/db"}
   - {at: m1, sh: "kubectl get -A -o json $(kubectl api-resources --verbs=list -o name | paste -sd,) >/dev/null"}
-everyday: false # only in make test-all: unit tests salvage the values of each provider

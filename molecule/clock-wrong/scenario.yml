@@ -14,4 +14,3 @@ finds:
 refuses:
   pki.cert_near_expiry: clock of m2
 ends: refused
-everyday: false # only in make test-all: unit tests have the refusals

@@ -19,4 +19,3 @@ prove:
       set -eu
       [ ! -s /var/lib/kubelet/pki/kubelet-client-current.pem ]
       [ -z "$(find /var/lib/kubelet/pki -name 'kubelet-client-2*')" ]
-everyday: false # only in make test-all: unit tests judge every witness of a name, and quorum-two-empty shows a refusal

@@ -12,4 +12,3 @@ finds:
 evidence:
   kubelet.pods_stuck: install the program of the network plugin again
 ends: refused
-everyday: false # only in make test-all: unit tests judge what this worker said

@@ -12,4 +12,3 @@ evidence:
   network.plugin_removed: no DaemonSet runs flannel
 follows: [kubelet.pods_stuck, addon.not_ready, "node.*"]
 ends: refused
-everyday: false # only in make test-all: flannel has to be compiled

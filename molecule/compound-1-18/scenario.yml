@@ -1,4 +1,4 @@
 says: The power loss of compound-current on Kubernetes 1.18 with Docker and etcd 3.4.
 like: compound-legacy
 profile: v1.18
-everyday: false # only in make test-all: it needs another profile
+healthy_first: true

@@ -1,4 +1,4 @@
 says: The power loss of compound-current on Kubernetes 1.37 with containerd 2 and etcd 3.7.
 like: compound-current
 profile: v1.37
-everyday: false # only in make test-all: it needs another profile
+healthy_first: true

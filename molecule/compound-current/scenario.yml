@@ -28,4 +28,3 @@ prove:
   - {at: m2, sh: "[ $(df -P / | awk 'NR == 2 { print $5 + 0 }') -lt 90 ]"}
   - {at: m3, sh: "[ -z \"$(swapon --show)\" ] && ! grep -q '^/swap.img' /etc/fstab"}
   - {at: w1, sh: "systemctl is-enabled kubelet && systemctl is-active kubelet"}
-everyday: false # only in make test-all: 1.36 has to be compiled; compound-1-31 plays it each day

@@ -13,4 +13,3 @@ steps:
   container_remove: [w1]
 prove:
   - {at: w1, sh: "pgrep -x pause"}
-everyday: false # only in make test-all: unit tests choose the containers in three shells

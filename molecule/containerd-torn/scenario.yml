@@ -14,4 +14,3 @@ steps:
 also: [runtime_start, kubelet_backoff_reset, controller_backoff_reset, controller_restart, component_restart]
 prove:
   - {at: m2, sh: "ls -d /var/lib/containerd/kuberevive-*/io.containerd.metadata.v1.bolt/meta.db"}
-everyday: false # only in make test-all: unit tests move and copy in three shells

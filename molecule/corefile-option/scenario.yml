@@ -20,4 +20,3 @@ dormant:
     timeout 120 sh -c "until $api get pod -l k8s-app=kube-dns -o yaml | grep -q 'restartCount: [2-9]'; do sleep 2; done"
 prove:
   - {at: m1, sh: "kubectl --kubeconfig $ADMIN -n kube-system get configmap coredns -o yaml | grep -q 'cache 31'"}
-everyday: false # only in make test-all: unit tests judge the same objects and log lines

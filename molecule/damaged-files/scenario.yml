@@ -27,4 +27,3 @@ prove:
       [ -n "$began" ] && [ "$(date -d "$began" +%s)" -ge "$(stat -c %Y /etc/kubernetes/pki/etcd/ca.crt)" ]
   - {at: m2, sh: "pgrep -af bin/kubelet | grep -q -e --node-ip=$(hostname -i)"}
 traceless: true
-everyday: false # only in make test-all: unit tests judge each file, and run the scripts in three shells

@@ -15,4 +15,3 @@ steps:
   etcd_quorum_restore: [m1]
 also: [kubelet_start, kubelet_backoff_reset, controller_backoff_reset, controller_restart, component_restart, kubelet_relist]
 shows: ["[0-9]+ objects are saved"]
-everyday: false # only in make test-all: tests/inputs/test_salvage.py damages real databases

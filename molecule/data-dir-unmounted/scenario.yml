@@ -18,4 +18,3 @@ also: [kubelet_start, kubelet_backoff_reset, controller_backoff_reset, controlle
 prove:
   - {at: m1, sh: "[ -s /var/lib/etcd-restored/member/snap/db ]"}
   - {at: w1, sh: "pgrep -x web"}
-everyday: false # only in make test-all: unit tests judge such a manifest and a young CA

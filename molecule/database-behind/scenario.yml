@@ -14,4 +14,3 @@ steps:
 also: [kubelet_start, kubelet_backoff_reset, controller_backoff_reset, controller_restart, component_restart, kubelet_relist]
 prove:
   - {at: m1, sh: "kubectl -n default get configmap only-in-wal"}
-everyday: false # only in make test-all: tests/inputs/test_salvage.py replays real logs

@@ -19,4 +19,3 @@ changes: ["ConfigMap/*/kube-root-ca.crt"]
 prove:
   - {at: m1, sh: "[ $(stat -c %a /etc/kubernetes/scheduler.conf) = 600 ]"} # the kubelet has made it first, empty and open
 undo: false # new keys are never undone
-everyday: false # only in make test-all: unit tests plan it

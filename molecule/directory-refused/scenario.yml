@@ -11,4 +11,3 @@ shows: ["/etc/kubernetes is gone", "still in /var/lib/etcd", "the key of the CA 
 ends: refused
 prove:
   - {at: m1, sh: "[ $(pidof kubelet) = $(cat /run/kubelet-before) ]"}
-everyday: false # only in make test-all: nothing is repaired

@@ -20,4 +20,3 @@ fails:
 ends: refused # a node is left that only its storage can bring back
 prove:
   - {at: m2, sh: systemctl is-active kubelet}
-everyday: false # only in make test-all: the limits have tests in three shells

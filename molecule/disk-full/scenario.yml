@@ -18,4 +18,3 @@ prove:
   - {at: m2, sh: "[ $(df -P / | awk 'NR == 2 { print $5 + 0 }') -lt 90 ] && echo x >/var/tmp/one-byte-more && rm /var/tmp/one-byte-more"}
   - {at: m2, sh: "cd /var/log && sha256sum --quiet -c /root/data-below-logs && [ $(wc -l </root/data-below-logs) = 4 ]"}
   - {at: w1, sh: "[ $(df -Pi / | awk 'NR == 2 { print $5 + 0 }') -lt 90 ]"}
-everyday: false # only in make test-all: the compounds free a full disk; that of inodes is proven by the step's own tests

@@ -12,4 +12,3 @@ steps:
   image_copy: [m1]
 prove:
   - {at: m1, sh: "kubectl --kubeconfig $ADMIN -n kube-system rollout status deployment coredns --timeout=60s"}
-everyday: false # only in make test-all: a unit test plans it

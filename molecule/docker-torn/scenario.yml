@@ -15,4 +15,3 @@ also: [kubelet_backoff_reset, controller_backoff_reset, controller_restart, comp
 prove:
   - {at: m1, sh: "ls /var/lib/containerd/kuberevive-*/io.containerd.metadata.v1.bolt/meta.db /var/lib/docker/kuberevive-*/network"}
   - {at: w1, sh: "ls /var/lib/docker/kuberevive-*/network/files/local-kv.db && ! ls -d /var/lib/containerd/kuberevive-*"}
-everyday: false # only in make test-all: unit tests judge Docker's errors, and move its files in three shells

@@ -9,4 +9,3 @@ finds:
   kubelet.drop_in_missing: [w1]
 follows: [kubelet.down, kubelet.cgroup_outdated, node.not_ready]
 ends: refused
-everyday: false # only in make test-all: nothing is repaired

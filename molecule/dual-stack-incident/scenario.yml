@@ -7,4 +7,3 @@ prove:
     sh: |
       at=$(kubectl --kubeconfig $ADMIN -n shop get service web6 -o jsonpath={.spec.clusterIP})
       for i in $(seq 90); do curl -gsm 2 -o /dev/null "http://[$at]/" && exit 0; sleep 1; done; exit 1
-everyday: false # only in make test-all: compound-1-31 plays it with IPv4

@@ -11,4 +11,3 @@ follows: ["apiserver.*", "controllers.*", "node.*", "*.crash_loop_backoff"]
 steps:
   encryption_config_sync: [m1, m2, m3]
 also: [kubelet_backoff_reset, controller_backoff_reset, controller_restart, component_restart]
-everyday: false # majority proves the same ground every day; this one adds aesgcm, Docker and a key known only from a copy

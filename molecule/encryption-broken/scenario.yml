@@ -12,4 +12,3 @@ follows: ["apiserver.*", "controllers.*", "node.*", "*.crash_loop_backoff"]
 steps:
   encryption_config_sync: [m2, m3]
 also: [kubelet_backoff_reset, controller_backoff_reset, controller_restart, component_restart]
-everyday: false # only in make test-all: it needs a golden cluster of its own

@@ -13,4 +13,3 @@ follows: ["apiserver.*", "controllers.*", "node.*", "*.crash_loop_backoff"]
 steps:
   encryption_config_sync: [m1, m2]
 also: [kubelet_backoff_reset, controller_backoff_reset, controller_restart, component_restart]
-everyday: false # only in make test-all: it needs a golden cluster of its own

@@ -43,4 +43,3 @@ prove:
         done
         [ "$n" -eq 70 ]
       }
-everyday: false # only in make test-all: it takes ten minutes

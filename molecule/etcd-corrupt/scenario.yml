@@ -13,4 +13,3 @@ leaves: {etcd.data_corrupt: [m1]}
 ends: refused
 prove:
   - {at: m1, sh: "pgrep -x etcd && [ ! -e /var/lib/kuberevive ]"}
-everyday: false # only in make test-all: unit tests have the alarm, and quorum-two-empty shows a refusal

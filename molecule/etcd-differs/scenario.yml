@@ -16,4 +16,3 @@ steps:
 also: [kubelet_start, kubelet_backoff_reset, controller_backoff_reset, controller_restart, component_restart]
 prove:
   - {at: m2, sh: "find /var/lib/kuberevive -path '*/var/lib/etcd/member/snap/db' | xargs grep -q kubeadm-c0nfig"}
-everyday: false # only in make test-all: unit tests compare the members' data, and etcd-member-lost replaces a member in the same way

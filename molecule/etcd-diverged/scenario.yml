@@ -16,4 +16,3 @@ ends: refused
 prove:
   - {at: m1, sh: "kubectl -n shop get configmap order-20 2>&1 | grep NotFound"}
   - {at: m2, sh: "grep -q /registry/configmaps/shop/order-20 /var/lib/etcd/member/snap/db"}
-everyday: false # only in make test-all: unit tests compare the histories in three shells

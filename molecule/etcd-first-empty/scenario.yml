@@ -12,4 +12,3 @@ steps:
   etcd_hold: [m1]
   etcd_member_replace: [m1]
 also: [kubelet_backoff_reset, controller_backoff_reset, controller_restart, component_restart]
-everyday: false # only in make test-all: the compounds replace a lost member, quorum-two-empty shows that none starts a cluster of its own

@@ -14,4 +14,3 @@ steps:
 also: [kubelet_backoff_reset, controller_backoff_reset]
 prove:
   - {at: m1, sh: "diff -r /root/manifests /etc/kubernetes/manifests"}
-everyday: false # only in make test-all: unit tests choose among backups, and refuse another version

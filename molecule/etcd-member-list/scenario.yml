@@ -16,4 +16,3 @@ steps:
   etcd_member_replace: [m2]
 also: [kubelet_backoff_reset, controller_backoff_reset, controller_restart, component_restart]
 traceless: true
-everyday: false # only in make test-all: etcd-first-empty and the compound scenarios replace a member by the same steps

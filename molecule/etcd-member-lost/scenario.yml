@@ -17,4 +17,3 @@ steps:
 also: [kubelet_backoff_reset, controller_backoff_reset, controller_restart, component_restart]
 prove:
   - {at: m2, sh: '[ "$(readlink /var/lib/etcd)" = /data/etcd ] && [ -s /data/etcd/member/snap/db ]'}
-everyday: false # only in make test-all: its repair is also in both compound scenarios and in etcd-first-empty

@@ -9,4 +9,3 @@ follows: ["apiserver.*", "controllers.*", "node.*"]
 steps:
   etcd_defragment: [m1]
 also: [kubelet_backoff_reset, controller_backoff_reset, controller_restart, component_restart]
-everyday: false # only in make test-all: the repair has a test against an etcd that pretends

@@ -15,4 +15,3 @@ steps:
 also: [kubelet_backoff_reset, controller_backoff_reset, controller_restart, component_restart]
 prove:
   - {at: m2, sh: '[ "$(stat -c "%u %a" /var/lib/etcd)" = "1500 700" ]'}
-everyday: false # only in make test-all: unit tests have each kind of directory, and etcd-first-empty replaces a member

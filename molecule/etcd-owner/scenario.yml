@@ -14,4 +14,3 @@ also: [kubelet_backoff_reset, controller_backoff_reset, controller_restart, comp
 prove:
   - {at: m2, sh: '[ "$(stat -c "%u %a" /var/lib/etcd/member/snap/db)" = "1500 600" ]'}
 traceless: true
-everyday: false # only in make test-all: unit tests have every way to name the user, and run the repair

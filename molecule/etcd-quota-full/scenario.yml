@@ -14,4 +14,3 @@ steps:
 also: [kubelet_backoff_reset, controller_backoff_reset, controller_restart, component_restart]
 prove:
   - {at: m3, sh: "grep -q -e --quota-backend-bytes=2147483648 /etc/kubernetes/manifests/etcd.yaml"}
-everyday: false # only in make test-all: etcd-no-space plays what comes before

@@ -10,4 +10,3 @@ prove:
   - {at: m1, sh: '[ "$(pgrep -x etcd)" = "$(cat /run/etcd-before)" ]'}
   - {at: m1, sh: "[ $(stat -c %s /var/lib/etcd/member/snap/db) -lt 400000000 ]"}
 traceless: false
-everyday: false # only in make test-all: it waits for minutes

@@ -30,4 +30,3 @@ prove:
   - {at: m1, sh: &keyless '[ ! -e "${ETCD_CA%.crt}.key" ] && ! ls /var/lib/kuberevive/*/requested.*'}
   - {at: e2, sh: *keyless}
   - {at: e3, sh: *keyless}
-everyday: false # only in make test-all: kubespray-incident plays a foreign layout each day

@@ -13,4 +13,3 @@ steps:
   etcd_quorum_restore: [e1]
   etcd_member_replace: [e2, e3]
 also: [kubelet_backoff_reset, controller_backoff_reset, controller_restart, component_restart, kubelet_relist]
-everyday: false # only in make test-all: kubespray-incident plays a foreign layout each day

@@ -14,4 +14,3 @@ steps:
   controller_restart: [m1]
 prove:
   - {at: e3, sh: "openssl x509 -noout -checkend $((364 * 86400)) -in $ETCD_CERT"}
-everyday: false # only in make test-all: kubespray-incident plays a foreign layout each day

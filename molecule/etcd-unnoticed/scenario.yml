@@ -14,4 +14,3 @@ also: [kubelet_start, kubelet_backoff_reset, controller_backoff_reset, controlle
 prove:
   - {at: m2, sh: "find /var/lib/kuberevive -path '*/var/lib/etcd/member/snap/db' | xargs grep -q kubeadm-c0nfig"}
 traceless: true
-everyday: false # only in make test-all: unit tests compare the members' data, and etcd-member-lost replaces a member in the same way

@@ -13,4 +13,3 @@ also: [etcd_hold, kubelet_start, kubelet_backoff_reset, controller_backoff_reset
 prove:
   - {at: m2, sh: "find /var/lib/kuberevive -name '*.wal' | grep -q ."}
 traceless: true
-everyday: false # only in make test-all: the compounds replace a member without data, and unit tests read what etcd says of each damage

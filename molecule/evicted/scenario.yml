@@ -18,4 +18,3 @@ prove:
   - {at: w1, sh: "[ -f /var/log/fluentd.log ] && [ ! -s /var/log/fluentd.log ]"}
   - at: m1
     sh: '[ -z "$(kubectl --kubeconfig /etc/kubernetes/admin.conf get node w1 -o jsonpath={.spec.taints})" ]'
-everyday: false # only in make test-all: unit tests judge the pressure, and the compounds free a disk

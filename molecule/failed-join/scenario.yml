@@ -13,4 +13,3 @@ follows: ["etcd.*", "apiserver.*", "controllers.*", "node.*"]
 steps:
   etcd_quorum_restore: [m1]
 also: [kubelet_start, kubelet_backoff_reset, controller_backoff_reset, controller_restart, component_restart, kubelet_relist]
-everyday: false # only in make test-all: unit tests judge such a member list

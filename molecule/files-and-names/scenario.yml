@@ -25,4 +25,3 @@ prove:
   - {at: m2, sh: "openssl x509 -in /etc/kubernetes/pki/apiserver.crt -noout -text | grep -q DNS:api.lab.internal"}
   - {at: w1, sh: "grep -q ^staticPodPath: /var/lib/kubelet/config.yaml"}
 traceless: true
-everyday: false # only in make test-all: unit tests judge each of these

@@ -13,4 +13,3 @@ steps:
 prove:
   - at: w1
     sh: iptables -S OUTSIDE | grep -q REJECT && iptables -S INPUT | sed -n 2p | grep -q 'dports 10250 -j ACCEPT'
-everyday: false # only in make test-all: unit tests follow the chains of iptables and nftables

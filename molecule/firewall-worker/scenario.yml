@@ -17,4 +17,3 @@ prove:
     sh: |
       systemctl restart nftables && nft list chain inet filter input | grep -q 'policy drop' &&
         nft list chain inet filter input | grep -q 'ip saddr .*10.77.* tcp dport 10250 accept'
-everyday: false # only in make test-all: unit tests judge who cannot reach whom, and try each firewall's tool

@@ -17,4 +17,3 @@ prove:
     sh: |
       iptables -S INPUT | grep -q 'REJECT --reject-with icmp-host-prohibited'
       grep -q -- '-A INPUT -s 10.77.*/32 -p tcp -m multiport --dports .*2380.* -j ACCEPT' /etc/iptables/rules.v4
-everyday: false # only in make test-all: unit tests judge who cannot reach whom, and try each firewall's tool

@@ -18,4 +18,3 @@ steps:
 prove:
   - {at: w1, sh: '[ "$(hostname)" != w1 ] && pgrep -af bin/kubelet | grep -q -e --hostname-override=w1'}
   - {at: w1, sh: '[ "$(cat /var/lib/kuberevive/*/journal | grep -c "swapoff /swap.img")" = 2 ]'}
-everyday: false # only in make test-all: unit tests judge each way in which the flags can be damaged

@@ -16,4 +16,3 @@ finds:
 steps:
   certs_renew: [m1]
   controller_restart: [m1]
-everyday: false # only in make test-all: unit tests run the job, also for several clusters at once

@@ -12,4 +12,3 @@ steps:
   packet_path: [w1]
 prove:
   - {at: w1, sh: "iptables -S FORWARD | grep -q -- '-P FORWARD DROP'"}
-everyday: false # only in make test-all: every repair ends with canary pods

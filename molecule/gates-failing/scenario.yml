@@ -17,4 +17,3 @@ leaves:
   apiserver.admission_failing: [m1]
   apiserver.conversion_failing: [m1]
 ends: refused
-everyday: false # only in make test-all: unit tests read the events and the log

@@ -1,4 +1,3 @@
 like: manifests-generated
 says: The same with kubeadm 1.20 and Docker.
 profile: legacy
-everyday: false # only in make test-all, as manifests-generated

@@ -1,4 +1,12 @@
-says: healthy-current on Kubernetes 1.31 with containerd 1.6 and etcd 3.5.
-like: healthy-current
+says: A healthy cluster that was hardened gives no finding, and a repair leaves it as it is, closed.
 profile: v1.31
+breaks:
+  - {fault: rbac.hardened}
+prove:
+  - at: m1
+    sh: |
+      api="kubectl --kubeconfig /etc/kubernetes/admin.conf"
+      ! $api -n kube-public get rolebinding kubeadm:bootstrap-signer-clusterinfo &&
+        ! $api get clusterrolebinding kubeadm:node-autoapprove-bootstrap
+logins: true
 everyday: true

@@ -15,4 +15,3 @@ steps:
 also: [image_copy, kubelet_backoff_reset, controller_backoff_reset, controller_restart, component_restart]
 prove:
   - {at: m2, sh: '[ -z "$(docker ps -aq -f label=kuberevive.held)$(docker ps -aq -f name=kuberevive)" ]'}
-everyday: false # only in make test-all: unit tests find and replace such images in three shells

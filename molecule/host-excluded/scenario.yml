@@ -17,4 +17,3 @@ also: [kubelet_backoff_reset, controller_backoff_reset, controller_restart, comp
 refuses:
   etcd.member_data_lost: is not mounted
 ends: refused
-everyday: false # only in make test-all: quorum-two-empty shows a refusal, and the refusals of a host have tests of their own

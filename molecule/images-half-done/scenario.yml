@@ -19,4 +19,3 @@ steps:
 prove:
   - {at: w1, sh: "ctr -n k8s.io images ls -q | grep -q /kube-proxy:"}
   - {at: m1, sh: "kubectl -n kube-system rollout status daemonset kube-proxy --timeout=90s"}
-everyday: false # only in make test-all: unit tests judge and finish the copy

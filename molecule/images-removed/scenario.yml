@@ -17,4 +17,3 @@ steps:
 also: [kubelet_start, kubelet_backoff_reset, controller_backoff_reset, controller_restart, component_restart]
 prove:
   - {at: m2, sh: "ls /var/lib/containerd/kuberevive-*/snapshots-*/*/fs/x"}
-everyday: false # only in make test-all: unit tests copy files piece by piece in three shells

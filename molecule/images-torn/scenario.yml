@@ -14,4 +14,3 @@ steps:
 also: [kubelet_backoff_reset, controller_backoff_reset, controller_restart]
 prove:
   - {at: w1, sh: "pgrep -x pause"}
-everyday: false # only in make test-all: unit tests replace images in three shells

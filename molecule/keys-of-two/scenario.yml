@@ -29,4 +29,3 @@ prove:
         curl -sf --cacert /etc/kubernetes/pki/ca.crt -H "Authorization: Bearer $token" "https://$name:6443/api" || exit 1
       done
 traceless: true
-everyday: false # only in make test-all: unit tests weigh the evidence

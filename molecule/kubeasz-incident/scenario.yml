@@ -26,4 +26,3 @@ prove:
   - {at: m2, sh: "openssl x509 -noout -checkend $((9 * 365 * 86400)) -in $API_CERT && [ ! -e /etc/kubernetes/admin.conf ]"}
   - at: w1
     sh: sed -n 's/.*client-certificate-data. //p' $KUBELET_LOGIN | base64 -d | openssl x509 -noout -checkend $((9 * 365 * 86400))
-everyday: false # only in make test-all: kubespray-incident plays a foreign layout each day

@@ -17,4 +17,3 @@ steps:
 also: [controller_restart, component_restart]
 prove:
   - {at: w1, sh: "pgrep -x kube-proxy && systemctl is-active kube-lb"}
-everyday: false # only in make test-all: kubespray-incident plays a foreign layout each day

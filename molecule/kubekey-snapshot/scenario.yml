@@ -17,4 +17,3 @@ steps:
 also: [kubelet_start, service_start, kubelet_backoff_reset, controller_backoff_reset, controller_restart, component_restart, kubelet_relist]
 prove:
   - {at: m2, sh: "grep -q -e \"--node-ip=$(hostname -i) --hostname-override=m2\" /etc/systemd/system/kubelet.service.d/10-kubeadm.conf"}
-everyday: false # only in make test-all: kubespray-incident has the same etcd

@@ -1,21 +1,27 @@
 says: >-
   One kubelet's own serving certificate ends in twenty days; two others ask the cluster for theirs since serverTLSBootstrap is on, and
   nobody approves it. Among the requests is a forged one of each node, for the API server's own name: it stays as it is.
+  The fourth kubelet does not rotate its client certificate, which expires in twenty days.
 profile: current
 breaks:
+  - {fault: kubelet.client_cert_near_expiry, at: [m1]}
   - {fault: kubelet.serving_near_expiry, at: [m2]}
   - {fault: kubelet.serving_requests_pending, at: [m3, w1]}
 playbook: renew-certificates
 finds:
+  kubelet.client_cert_near_expiry: [m1]
   kubelet.serving_cert_near_expiry: [m2]
   kubelet.serving_csr_pending: [m3, w1]
   kubelet.serving_csr_unexpected: [m3, w1]
 steps:
+  kubelet_credential: [m1]
+  kubelet_start: [m1]
   kubelet_serving: [m2]
   kubelet_serving_approve: [m3, w1]
 leaves:
   kubelet.serving_csr_unexpected: [m3, w1]
 prove:
+  - {at: m1, sh: openssl x509 -in /var/lib/kubelet/pki/kubelet-client-current.pem -noout -checkend 31000000}
   - at: m1
     sh: |
       set -eu
@@ -45,4 +51,3 @@ prove:
       shown=$(echo | openssl s_client -connect 127.0.0.1:10250 2>/dev/null | openssl x509)
       [ "$shown" = "$(openssl x509 -in $crt)" ]
       [ "$(ls /var/lib/kuberevive/*/files/var/lib/kubelet/pki | sort | tr '\n' ' ')" = "kubelet.crt kubelet.key " ]
-everyday: false # only in make test-all: unit tests judge every kind of request

@@ -10,4 +10,3 @@ finds:
 evidence:
   node.not_ready: "x509: certificate signed by unknown authority"
 ends: refused
-everyday: false # only in make test-all: nothing is repaired

@@ -23,4 +23,3 @@ steps:
   kubelet_start: [m1, m2, m3]
 also: [kubelet_backoff_reset, controller_backoff_reset, controller_restart, component_restart]
 traceless: true
-everyday: false # only in make test-all: the compound scenarios repair kubelets by the same steps

@@ -11,4 +11,3 @@ follows: ["apiserver.*", "controllers.*", "node.*"]
 steps:
   encryption_config_sync: [m3]
 also: [controller_restart, component_restart]
-everyday: false # only in make test-all: kubespray-incident plays a foreign layout each day

@@ -1,8 +1,10 @@
-says: On the layout of Kubespray, all masters are lost, and so are the units that it had written. They come back from a backup.
+says: >-
+  On the layout of Kubespray, all masters are lost with their units, and come back from a backup. The second etcd, which
+  holds the events, starts empty, so the API servers start too.
 profile: v1.31
 layout: kubespray
 playbook: restore-cluster
-backup: []
+backup: [etcd.events_apart]
 breaks:
   - {fault: host.reinstalled}
 allow: ["backup.restore={backup}"]
@@ -13,4 +15,7 @@ steps:
   node_rebuild: [m1, m2, m3]
 also: [kubelet_start, service_start, etcd_hold, etcd_member_replace, etcd_quorum_restore, kubelet_backoff_reset, controller_backoff_reset,
        controller_restart, component_restart, kubelet_relist]
-everyday: false # only in make test-all: lost-only-master takes the same way
+prove:
+  - {at: m1, sh: "grep -q overrides /etc/kubernetes/manifests/kube-apiserver.yaml"}
+  - {at: m2, sh: "kubectl --kubeconfig /etc/kubernetes/admin.conf get events -A -o name | grep -q event"}
+  - {at: m3, sh: "systemctl is-active etcd-events && systemctl is-enabled etcd-events"}

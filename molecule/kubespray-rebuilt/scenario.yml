@@ -14,4 +14,3 @@ also: [kubelet_start, service_start, etcd_hold, etcd_member_replace, etcd_quorum
        controller_restart, component_restart, kubelet_relist]
 prove:
   - {at: m3, sh: "grep -qx ETCD_NAME=etcd3 /etc/etcd.env && grep -q member-m3.pem /etc/etcd.env"}
-everyday: false # only in make test-all: unit tests adapt the files of a peer

@@ -14,4 +14,3 @@ steps:
 also: [component_restart]
 prove:
   - {at: m3, sh: "openssl x509 -noout -checkend $((3648 * 86400)) -in $ETCD_CERT"}
-everyday: false # only in make test-all: kubespray-incident plays a foreign layout each day

@@ -11,4 +11,3 @@ follows: ["host.service_disabled", "etcd.*", "apiserver.*", "controllers.*"]
 steps:
   unit_restore: [m2]
 also: [etcd_release, service_start, kubelet_backoff_reset, controller_backoff_reset, controller_restart, component_restart]
-everyday: false # only in make test-all: unit tests plan it

@@ -14,4 +14,3 @@ steps:
   controller_restart: [m1, m2, m3]
 shows: ['etcd snapshot: [\d.]+ .iB of 2\.\d GiB \(\d+ %\), about \d+ (s|min) left']
 traceless: true
-everyday: false # only in make test-all: filling etcd takes minutes

@@ -13,4 +13,3 @@ steps:
 also: [kubelet_backoff_reset, controller_backoff_reset, controller_restart, component_restart]
 shows: ['etcd snapshot: [\d.]+ .iB of 2\.\d GiB \(\d+ %\), about \d+ (s|min) left']
 traceless: true
-everyday: false # only in make test-all: filling etcd takes minutes

@@ -6,4 +6,3 @@ database: 2048
 shows:
   - 'etcd snapshot: [\d.]+ .iB of 2\.\d GiB \(\d+ %\), about \d+ (s|min) left'
   - 'etcd receives the database: [\d.]+ .iB of 2\.\d GiB \(\d+ %\), about \d+ (s|min) left'
-everyday: false # only in make test-all: filling etcd takes minutes

@@ -17,4 +17,3 @@ steps:
 also: [kubelet_start]
 prove:
   - {at: w1, sh: "pgrep -x kube-proxy && pgrep -x web && ! ls /var/lib/kuberevive/*/image-*.tar"}
-everyday: false # only in make test-all: unit tests judge what this worker said, and move and copy in three shells

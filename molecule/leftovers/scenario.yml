@@ -27,4 +27,3 @@ prove:
   - {at: w1, sh: "! grep -E 'client-(key|certificate)-data' /etc/kubernetes/kubelet.conf"}
   - {at: w1, sh: "for f in /var/lib/kubelet/pki/*.pem; do openssl x509 -noout -subject -in $f | grep kubernetes-admin && exit 1; done; exit 0"}
   - {at: w1, sh: "grep -qx 1 /proc/sys/net/ipv4/ip_forward && grep -q 'ip_forward = 1' /etc/sysctl.d/zz-kuberevive.conf"}
-everyday: false # only in make test-all: four faults of which unit tests know every step

@@ -17,4 +17,3 @@ steps:
 also: [kubelet_backoff_reset, controller_backoff_reset, controller_restart, component_restart, kubelet_start, service_start,
        etcd_hold, etcd_quorum_restore, kubelet_relist, address_move, address_members, addon_follow]
 shows: ["restored [^ ]*kuberevive-[0-9a-f]{12}-"]
-everyday: false # only in make test-all: lost-only-master runs every day

@@ -17,3 +17,4 @@ steps:
 also: [kubelet_start, service_start, etcd_hold, etcd_member_replace, etcd_quorum_restore, kubelet_backoff_reset, controller_backoff_reset,
        controller_restart, component_restart, kubelet_relist, certs_renew, kubeconfig_refresh, kubelet_credential]
 shows: ["apiserver: valid until", "copied [^ ]*etcd:[^ ]* from the backup", "restored [^ ]*kuberevive-[0-9a-f]{12}-"]
+everyday: true

@@ -17,4 +17,3 @@ steps:
   node_rebuild: [m1, m2, m3]
 also: [kubelet_start, service_start, etcd_hold, etcd_member_replace, etcd_quorum_restore, kubelet_backoff_reset,
        controller_backoff_reset, controller_restart, component_restart, kubelet_relist]
-everyday: false # only in make test-all: lost-only-master takes the same way

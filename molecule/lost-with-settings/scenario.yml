@@ -15,4 +15,3 @@ prove:
   - {at: m1, sh: "ip -o addr | grep -q '[.]100/'"}
   - {at: m1, sh: "kubectl --kubeconfig /etc/kubernetes/admin.conf -s https://127.0.0.1:8443 --tls-server-name kubernetes get --raw /readyz"}
   - {at: m1, sh: "grep -q ' /var/lib/etcd .*noexec' /proc/mounts && ! ls -a /run /usr/local/lib /opt | grep kuberevive-bin"}
-everyday: false # only in make test-all: lost-only-master runs every day

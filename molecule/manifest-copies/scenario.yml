@@ -17,4 +17,3 @@ also: [kubelet_backoff_reset, controller_backoff_reset]
 prove:
   - {at: m2, sh: "pgrep -ax etcd | grep -q heartbeat-interval=150 && pgrep -ax kube-scheduler | grep -q profiling=false"}
   - {at: m3, sh: "cd /etc/kubernetes && cmp manifests/kube-apiserver.yaml tmp/kubeadm-backup-manifests-*/kube-apiserver.yaml"}
-everyday: false # only in make test-all: unit tests plan both, and run the scripts in three shells

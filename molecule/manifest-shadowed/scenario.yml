@@ -12,4 +12,3 @@ also: [kubelet_backoff_reset, controller_backoff_reset]
 prove:
   - {at: m1, sh: "grep -q priviliged /var/lib/kuberevive/*/files/etc/kubernetes/manifests/kube-apiserver.yaml.bak"}
 traceless: true
-everyday: false # only in make test-all: unit tests find the copy, and move it in three shells

@@ -20,4 +20,3 @@ prove:
       cd /etc/kubernetes/manifests
       [ "$(ls | wc -l)" = 4 ] && grep -q -- "--name=m2" etcd.yaml && ! grep -v initial-cluster= etcd.yaml | grep -q "$(getent hosts m1 | cut -d' ' -f1)"
 traceless: true
-everyday: false # only in make test-all: unit tests recreate each of them

@@ -15,4 +15,3 @@ steps:
 also: [kubelet_backoff_reset, controller_backoff_reset]
 prove:
   - {at: m1, sh: "diff -r /root/manifests /etc/kubernetes/manifests"}
-everyday: false # only in make test-all: unit tests read the configuration from a record of etcd

@@ -25,4 +25,3 @@ prove:
       status=$(kubectl -n kube-system get configmap kubeadm-config -o jsonpath={.data.ClusterStatus})
       echo "$status" | grep m2: && ! echo "$status" | grep m3:
 ends: partly
-everyday: false # only in make test-all: unit tests plan each of its steps

@@ -18,4 +18,3 @@ ends: refused
 prove:
   - {at: m2, sh: "[ ! -e /etc/kubernetes/kubelet.conf ] && [ ! -e /var/lib/kubelet/config.yaml ] && [ ! -e /var/lib/kuberevive ]"}
   - {at: w1, sh: "[ -z \"$(find /var/lib/kubelet -name '*.pem')\" ] && [ ! -e /var/lib/kubelet/config.yaml ] && [ ! -e /var/lib/kuberevive ]"}
-everyday: false # only in make test-all: quorum-two-empty shows a refusal, and unit tests judge what is missing after a reset

@@ -16,4 +16,3 @@ steps:
   kubelet_start: [w1]
 also: [kubelet_start, kubelet_backoff_reset, controller_backoff_reset, controller_restart, component_restart, node_delete, kubelet_relist]
 ends: partly
-everyday: false # only in make test-all: quorum-restored continues with a survivor in the same way

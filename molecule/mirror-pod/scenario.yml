@@ -10,4 +10,3 @@ leaves:
   node.mirror_pod_outdated: [m1]
 prove:
   - {at: m1, sh: "kubectl -n kube-system get pod kube-scheduler-m1 -o yaml | grep -q example.com/keep"}
-everyday: false # only in make test-all: it waits for five minutes, and nothing is repaired

@@ -3,3 +3,4 @@ profile: v1.31
 topology: 1+0
 must_fail: true
 finds: {host.disk_full: [m1]}
+everyday: true

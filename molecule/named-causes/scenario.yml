@@ -23,4 +23,3 @@ refuses:
 prove:
   - {at: m1, sh: "! openssl verify -CAfile /etc/kubernetes/pki/ca.crt /home/colleague/.kube/config && [ ! -e /var/lib/kuberevive ]"}
   - {at: m2, sh: "[ ! -s /var/lib/kubelet/dra_manager_state ] || ! tr -d '\\0' </var/lib/kubelet/dra_manager_state | head -c 1 | wc -c | grep -qx 0"}
-everyday: false # only in make test-all: quorum-two-empty shows a refusal, and unit tests judge each of these

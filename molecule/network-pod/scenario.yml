@@ -15,4 +15,3 @@ steps:
 prove:
   - {at: w1, sh: "cmp /usr/lib/lab.conflist /etc/cni/net.d/10-kindnet.conflist"}
   - {at: m1, sh: "[ $(kubectl -n network get events --field-selector reason=SuccessfulCreate -o name | wc -l) = 3 ]"}
-everyday: false # only in make test-all: the step has tests of its own in three shells

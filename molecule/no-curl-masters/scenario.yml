@@ -15,4 +15,3 @@ prove:
   - {at: m2, sh: '[ "$(pgrep -x kube-apiserver)" = "$(cat /root/apiserver.pid)" ] && systemctl is-enabled kubelet'}
   - {at: m3, sh: '[ "$(pgrep -x kube-apiserver)" = "$(cat /root/apiserver.pid)" ] && systemctl is-enabled kubelet'}
 ends: partly
-everyday: false # unit tests have every fact that nobody could ask for; compound-1-31 starts kubelets each day

@@ -18,4 +18,3 @@ prove:
   - {at: m1, sh: "[ $(kubectl get nodes -l example.test/rack=7 -o yaml | grep -c 'key: example.test/slow') = 4 ]"}
   - {at: m1, sh: "openssl x509 -noout -text -in $ETCD_CERT | grep -F -e 'DNS:m1' | grep -vq 'm[23]'"}
   - {at: w1, sh: "! grep -rq -e 'PRIVATE KEY' -e client-key-data /etc/kubernetes"}
-everyday: false # only in make test-all: lost-only-master rebuilds a node, and unit tests adapt the files of a peer

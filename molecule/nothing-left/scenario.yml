@@ -28,4 +28,3 @@ steps:
 also: [kubelet_start, kubelet_backoff_reset, controller_backoff_reset, controller_restart]
 prove:
   - {at: m1, sh: "kubectl -n kube-system get configmap/kubeadm-config daemonset/kube-proxy deployment/coredns"}
-everyday: false # only in make test-all: unit tests plan the same

@@ -13,4 +13,3 @@ steps:
   service_start: [m1]
   etcd_quorum_restore: [m1]
 also: [etcd_hold, kubelet_start, kubelet_backoff_reset, controller_backoff_reset, controller_restart, component_restart, kubelet_relist]
-everyday: false # only in make test-all: unit tests restore a database

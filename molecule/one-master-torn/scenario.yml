@@ -17,4 +17,3 @@ follows: ["apiserver.*", "controllers.*", "node.*", etcd.quorum_lost, etcd.start
 steps:
   etcd_quorum_restore: [m1]
 also: [etcd_hold, kubelet_start, kubelet_backoff_reset, controller_backoff_reset, controller_restart, component_restart, kubelet_relist]
-everyday: false # only in make test-all: unit tests rank the sources

@@ -14,4 +14,3 @@ steps:
 also: [etcd_hold, kubelet_start, kubelet_backoff_reset, controller_backoff_reset, controller_restart, component_restart, kubelet_relist]
 prove:
   - {at: m1, sh: "find /var/lib/kuberevive -name '*.wal' | grep -q ."}
-everyday: false # only in make test-all

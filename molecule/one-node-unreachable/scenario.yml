@@ -24,4 +24,3 @@ steps:
   kubelet_start: [m1, m2, w1]
 also: [kubelet_backoff_reset, controller_backoff_reset, controller_restart, component_restart]
 ends: partly
-everyday: false # only in make test-all: unit tests have what is done without a node

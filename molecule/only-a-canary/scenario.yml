@@ -15,4 +15,3 @@ also: [connection_setting] # a preview starts no canary
 shows: ['No problems found.*Repairs in this run']
 prove:
   - {at: w1, sh: "grep -qF 10.96.0.10 /var/lib/kubelet/config.yaml"}
-everyday: false # only in make test-all: unit tests choose the repairs that follow the canaries

@@ -28,4 +28,3 @@ prove:
   - {at: m3, sh: "cd /etc/kubernetes/pki && ! cmp -s ca.key /var/lib/kuberevive/*/files$PWD/ca.key && stat -c %a ca.key | grep -qx 600"}
   - at: m3 # etcd has started after its CA was restored
     sh: '[ "$(date -d "$(ps -o lstart= -C etcd)" +%s)" -ge "$(stat -c %Z /etc/kubernetes/pki/etcd/ca.crt)" ]'
-everyday: false # only in make test-all: unit tests judge and plan each key, and run the scripts in three shells

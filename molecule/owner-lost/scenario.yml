@@ -16,4 +16,3 @@ shows: ["Deployment default/doomed", "policy Retain"]
 prove:
   - {at: m1, sh: "! kubectl -n default get deployment doomed && kubectl -n default get pods -l app=doomed | grep -q Running"}
   - {at: m1, sh: "kubectl get pv kept | grep -q Retain"}
-everyday: false # only in make test-all: unit tests change such objects

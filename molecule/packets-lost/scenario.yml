@@ -21,4 +21,3 @@ prove:
     sh: |
       ip route | grep -q '^10.244.0.0/24 via' && iptables -w 10 -C FORWARD -j REJECT &&
         iptables -w 10 -t nat -S KUBE-SERVICES | grep -q 10.96.0.1/32
-everyday: false # only in make test-all: test_packet_walk.py breaks and repairs real kernels

@@ -20,4 +20,3 @@ ends: refused
 prove:
   - {at: m1, sh: '! ls /var/lib/kuberevive/*/etcd-snapshot.db* 2>/dev/null'}
   - {at: m3, sh: '! ls /var/lib/kuberevive/*/etcd-snapshot.db* 2>/dev/null'}
-everyday: false # only in make test-all: the rule has unit tests in three shells

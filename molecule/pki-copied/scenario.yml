@@ -13,4 +13,3 @@ steps:
 also: [etcd_restart, kubelet_backoff_reset, controller_backoff_reset, controller_restart, component_restart]
 prove:
   - {at: m2, sh: "openssl x509 -in /etc/kubernetes/pki/etcd/peer.crt -noout -checkip $(hostname -i) | grep -q 'does match'"}
-everyday: false # only in make test-all: unit tests judge such certificates

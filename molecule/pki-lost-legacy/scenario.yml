@@ -19,4 +19,3 @@ prove:
     sh: |
       cd "$(dirname "$(ls -t /var/lib/kubelet/pods/*/volumes/*secret/*-token-*/token | head -n 1)")"
       curl -sf --cacert ca.crt -H "Authorization: Bearer $(cat token)" https://m1:6443/api
-everyday: false # only in make test-all, as pki-moved-to-new

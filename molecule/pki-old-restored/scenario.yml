@@ -21,4 +21,3 @@ prove:
     sh: |
       cd "$(dirname "$(ls -t /var/lib/kubelet/pods/*/volumes/*projected/*/token | head -n 1)")"
       curl -sf --cacert ca.crt -H "Authorization: Bearer $(cat token)" https://m1:6443/api
-everyday: false # only in make test-all: unit tests plan it

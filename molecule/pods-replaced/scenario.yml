@@ -26,4 +26,3 @@ prove:
       kubectl -n clients get events --sort-by .metadata.resourceVersion -o custom-columns=:reason,:involvedObject.name |
         grep -E '^(Killing|Started) +db-' | xargs | grep 'Killing db-0 Started db-0 Killing db-1 Started db-1$'
 undo: false # pki-moved-to-new tries that
-everyday: false # only in make test-all: unit tests replace the pods of a simulated cluster

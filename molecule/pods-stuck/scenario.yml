@@ -21,4 +21,3 @@ also: [kubelet_start, kubelet_backoff_reset, controller_backoff_reset, controlle
 prove:
   - {at: m2, sh: "grep -q 'kind: Policy' /etc/kubernetes/audit/policy.yaml && grep -q audit-policy-file /etc/kubernetes/manifests/kube-apiserver.yaml"}
   - {at: w1, sh: "[ -x /opt/cni/bin/bridge ] && grep -qx 'resolvConf: /etc/resolv.conf' /var/lib/kubelet/config.yaml"}
-everyday: false # only in make test-all: every step has tests of its own in three shells

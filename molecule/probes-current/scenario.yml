@@ -27,4 +27,3 @@ prove:
       grep -q -e '--authentication-config=/etc/kubernetes/authentication-config.yaml' /root/generated
       grep -q 'mountPath: /etc/kubernetes/authentication-config.yaml' /root/generated
       ! grep -q anonymous-auth /root/generated
-everyday: false # only in make test-all: unit tests judge every probe and edit every kind of manifest

@@ -26,4 +26,3 @@ prove:
       mv /root/kept.yaml /etc/kubernetes/kept.yaml && mv /etc/kubernetes/kept.yaml $manifest
       [ "$(grep -c tcpSocket /root/generated.yaml)" = "$(grep -c 'Probe:' /root/generated.yaml)" ]
       grep -q -e --anonymous-auth=false /root/generated.yaml
-everyday: false # only in make test-all: probes-current repairs the same by the way of today

@@ -21,4 +21,3 @@ prove:
     sh: |
       tr '\0' '\n' </proc/$(systemctl show -p MainPID --value kubelet)/environ | sort | xargs |
         grep 'HTTPS_PROXY=http://puller:hunter2@.* NO_PROXY=localhost,127.0.0.1,.'
-everyday: false # only in make test-all: unit tests follow the same path

@@ -13,4 +13,3 @@ steps:
 prove:
   - {at: m1, sh: "kubectl --kubeconfig $ADMIN -n kube-system rollout status deployment coredns --timeout=60s"}
   - {at: m1, sh: "grep -q ImagePulledRecord /var/lib/kuberevive/*/files/var/lib/kubelet/image_manager/pulled/*"}
-everyday: false # only in make test-all: unit tests move such records in three shells

@@ -16,4 +16,3 @@ steps:
 also: [kubelet_start, kubelet_backoff_reset, controller_backoff_reset, controller_restart, component_restart, kubelet_relist]
 prove:
   - {at: m2, sh: "find /var/lib/kuberevive -path '*/var/lib/etcd/member/snap/db' | grep -q ."}
-everyday: false # only in make test-all: unit tests compare the sources, and quorum-restored restores from a member

@@ -13,4 +13,3 @@ steps:
   etcd_member_replace: [m1, m3]
 also: [kubelet_backoff_reset, controller_backoff_reset, controller_restart, component_restart, kubelet_relist]
 known_to: m2
-everyday: false # only in make test-all

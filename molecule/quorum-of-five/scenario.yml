@@ -13,4 +13,3 @@ steps:
   etcd_member_replace: [m1, m3, m4, m5]
 also: [kubelet_relist, kubelet_backoff_reset, controller_backoff_reset, controller_restart, component_restart]
 known_to: m2
-everyday: false # only in make test-all: quorum-restored plays the same with three

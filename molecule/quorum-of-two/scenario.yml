@@ -21,4 +21,3 @@ prove:
   - {at: m1, sh: "cd /var/lib/kuberevive/*/etcd-copy/m2-* && sha256sum -c SHA256SUMS && grep 'commit index [0-9]' README"}
   - {at: m1, sh: "cd /var/lib/kuberevive/*/etcd-copy/m1-* && sha256sum -c SHA256SUMS && grep 'revision [0-9]' README"}
   - {at: m1, sh: "grep 'restored etcd at revision 1000[0-9]\\{6\\}' /var/lib/kuberevive/*/journal"}
-everyday: false # only in make test-all: quorum-restored plays the same with three

@@ -21,4 +21,3 @@ prove:
   # What was there before is kept.
   - {at: m1, sh: "find /var/lib/kuberevive -path '*/var/lib/etcd/member/snap/db' | grep -q ."}
   - {at: m1, sh: "[ ! -e /var/lib/etcd/kuberevive-restore ] && [ ! -e /etc/kubernetes/kuberevive-held ]"}
-everyday: false # only in make test-all: unit tests know every step, and quorum-two-empty plays what comes before the consent

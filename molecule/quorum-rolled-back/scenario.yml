@@ -18,4 +18,3 @@ steps:
 also: [etcd_hold, etcd_release, kubelet_start, kubelet_backoff_reset, controller_backoff_reset, controller_restart, component_restart, kubelet_relist]
 prove:
   - {at: m1, sh: "kubectl -n shop get configmap order-1 order-20"}
-everyday: false # only in make test-all: unit tests rank the sources

@@ -48,4 +48,3 @@ prove:
       kubeadm join "$server" --token cafe00.0123456789abcdef --discovery-token-ca-cert-hash "sha256:${digest%% *}" \
         --node-name w1 --skip-phases=preflight >/root/join.log 2>&1 || { cat /root/join.log >&2; exit 1; }
       openssl x509 -noout -subject -in /var/lib/kubelet/pki/kubelet-client-current.pem | grep -q system:node:w1
-everyday: false # only in make test-all: eighteen minutes on a slow machine; unit tests compare roles of every version

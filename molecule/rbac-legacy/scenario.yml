@@ -17,5 +17,4 @@ steps:
   rbac_bootstrap: [one]
   kubeadm_config: [m1]
 also: [controller_backoff_reset]
-everyday: false # rbac-deleted and units-rbac cover its ground
 # Not traceless: the ClusterStatus that kubeadm creates again has only m1.

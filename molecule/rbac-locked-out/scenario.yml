@@ -13,4 +13,3 @@ steps:
 playbook: recreate-rbac
 prove:
   - {at: m1, sh: "! find /tmp/*kuberevive* /run/*.key /run/kuberevive* /dev/shm/kuberevive* -type f ! -name run_lock.lock 2>/dev/null | grep ."}
-everyday: false # only in make test-all: rbac-deleted repairs with the administrator's own rights

@@ -29,4 +29,3 @@ prove:
   - {at: w1, sh: "grep -qF 10.244.1.0/24 /etc/cni/net.d/10-lab.conflist"}
   - {at: w1, sh: '[ "$(hostname)" = w1 ] && grep -qx w1 /etc/hostname && grep -qx 1 /proc/sys/net/bridge/bridge-nf-call-iptables'}
   - {at: m1, sh: "grep -q -- --node-ip= /var/lib/kubelet/kubeadm-flags.env && ! grep -E 'network-plugin|pod-infra' /var/lib/kubelet/kubeadm-flags.env"}
-everyday: false # only in make test-all: every step has tests of its own in three shells

@@ -5,5 +5,4 @@ profile: current
 playbook: renew-certificates
 kills: 6
 also: [certs_renew, kubeconfig_refresh, component_restart, controller_restart, kubelet_credential, kubelet_start]
-everyday: false # only in make test-all: it takes a quarter of an hour
 traceless: true

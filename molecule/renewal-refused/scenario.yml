@@ -15,4 +15,3 @@ steps:
 also: [controller_restart] # where the certificates are new
 fails:
   certs_renew: [m2]
-everyday: false # only in make test-all: unit tests put certificates back in three shells

@@ -17,4 +17,3 @@ prove:
       export KUBECONFIG=/etc/kubernetes/admin.conf
       [ "$(kubectl get csr --no-headers | grep -c 'kubelet-serving.*Approved')" = 1 ]
       kubectl get --raw /api/v1/nodes/w1/proxy/healthz | grep -qx ok
-everyday: false # only in make test-all: unit tests page, throttle and cut the lists

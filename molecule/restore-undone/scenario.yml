@@ -14,4 +14,3 @@ steps:
   etcd_quorum_restore: [m1]
   etcd_member_replace: [m2]
 also: [etcd_hold, kubelet_relist, kubelet_backoff_reset, controller_backoff_reset, controller_restart, component_restart]
-everyday: false # only in make test-all: the way back has tests of its own in three shells

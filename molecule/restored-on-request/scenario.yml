@@ -15,4 +15,3 @@ also: [etcd_member_replace, kubelet_start, kubelet_backoff_reset, controller_bac
 prove:
   # The kubelet has noticed that the API no longer knows the later pod.
   - {at: w1, sh: "for _ in $(seq 90); do ls -d /var/lib/kubelet/pods/*/containers/phantom || exit 0; sleep 1; done; exit 1"}
-everyday: false # only in make test-all: unit tests let a snapshot fail, and the steps are those of a lost quorum

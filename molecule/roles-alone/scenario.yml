@@ -15,3 +15,4 @@ roles:
   - {role: controllers, fault: addon.proxy_deleted, at: m1, works: "kubectl -n kube-system get daemonset kube-proxy"}
   - {role: apiserver, fault: apiserver.manifest_shadowed, at: m1, works: "kubectl --request-timeout=5s get --raw /readyz"}
 also: [kubelet_backoff_reset, controller_backoff_reset]
+everyday: true

@@ -11,4 +11,3 @@ evidence:
   kubelet.pods_stuck: from the package runc or containerd.io
 follows: [etcd.member_unreachable, "apiserver.*", "controllers.*"]
 ends: refused
-everyday: false # only in make test-all: unit tests judge the kubelet's error

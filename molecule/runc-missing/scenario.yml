@@ -10,4 +10,3 @@ evidence:
   kubelet.pods_stuck: install that program on this node
 follows: ["addon.*"]
 ends: refused
-everyday: false # only in make test-all: unit tests judge what this worker said

@@ -12,4 +12,3 @@ steps:
   service_start: [w1]
 also: [kubelet_start, kubelet_backoff_reset, controller_backoff_reset, controller_restart, component_restart]
 traceless: true
-everyday: false # only in make test-all: compound-legacy starts Docker again; the configuration's repair has tests of its own

@@ -13,4 +13,3 @@ steps:
   kubelet_start: [w1]
 prove:
   - {at: w1, sh: "ls /var/lib/kuberevive/*/files/var/lib/docker/containers/*/*-json.log"}
-everyday: false # only in make test-all: unit tests choose the containers in three shells

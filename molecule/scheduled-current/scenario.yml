@@ -16,4 +16,3 @@ finds:
 steps:
   certs_renew: [m1, m2, m3]
   controller_restart: [m1, m2, m3]
-everyday: false # only in make test-all: it takes a quarter of an hour; unit tests run the job and its installation

@@ -16,4 +16,3 @@ also: [kubelet_start, kubelet_backoff_reset, controller_backoff_reset, controlle
 prove:
   - {at: m2, sh: "[ \"$(getent hosts api.lab.internal | cut -d' ' -f1)\" = $(hostname -i) ]"}
   - {at: w1, sh: systemctl is-active image-cri-shim}
-everyday: false # only in make test-all: unit tests plan both repairs

@@ -44,4 +44,3 @@ leaves:
 prove:
   - {at: w1, sh: 'grep -q ^/swap.img /etc/fstab && grep -q ^/swap.img /proc/swaps'}
   - {at: m1, sh: 'grep -q ^/old.img /etc/fstab && grep -q ^/spare.img /etc/fstab'}
-everyday: false # only in make test-all: tests/inputs plays a site's checks through whole playbooks

@@ -14,4 +14,3 @@ follows: ["controllers.*", "node.*"]
 steps:
   etcd_quorum_restore: [m1]
 also: [etcd_hold, kubelet_start, kubelet_backoff_reset, controller_backoff_reset, controller_restart, component_restart, kubelet_relist]
-everyday: false # only in make test-all: one-master restores a database in the same way

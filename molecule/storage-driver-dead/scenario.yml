@@ -23,4 +23,3 @@ dormant:
 prove:
   - {at: m1, sh: "kubectl --kubeconfig $ADMIN -n bank rollout status deployment ledger --timeout=150s"}
   - {at: w1, sh: "grep -qx 'balance 1742' /proc/[0-9]*/root/books/accounts"}
-everyday: false # only in make test-all: the driver, metrics-server and flannel have to be compiled

@@ -12,4 +12,3 @@ follows: ["apiserver.*", "controllers.*", "node.*", etcd.member_unreachable]
 steps:
   certs_renew: [m1]
 also: [kubelet_backoff_reset, controller_backoff_reset, controller_restart, component_restart]
-everyday: false # only in make test-all: the compounds renew the same certificates, and logins have unit tests

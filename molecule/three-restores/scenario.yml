@@ -15,4 +15,3 @@ steps:
 also: [kubelet_start, kubelet_backoff_reset, controller_backoff_reset, controller_restart, component_restart, kubelet_relist, etcd_hold]
 prove:
   - {at: m1, sh: "[ \"$(kubectl -n default get configmaps -o name | grep only-on)\" = configmap/only-on-m2 ]"}
-everyday: false # only in make test-all: unit tests judge three such members

@@ -16,4 +16,3 @@ steps:
 prove:
   - {at: m1, sh: 'curl -fsm 5 "http://$(kubectl --kubeconfig $ADMIN -n shop get service web -o jsonpath={.spec.clusterIP})/"'}
   - {at: w1, sh: "iptables -w 10 -C INPUT -p udp --dport 8472 -j DROP"}
-everyday: false # only in make test-all: flannel, metrics-server and crictl have to be compiled

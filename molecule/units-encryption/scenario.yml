@@ -13,4 +13,3 @@ follows: ["apiserver.*", "controllers.*", "node.*"]
 steps:
   encryption_config_sync: [m3]
 also: [controller_restart, component_restart]
-everyday: false # only in make test-all: it needs a golden cluster of its own

@@ -15,4 +15,5 @@ steps:
 also: [controller_restart, component_restart]
 prove:
   - {at: m2, sh: "find /var/lib/kuberevive -name '*.wal' | grep -q ."}
-everyday: false # only in make test-all: unit tests read the end of a long journal
+  - {at: m2, sh: "! ls /etc/systemd/system/*.d/90-kuberevive-hold.conf"}
+  - {at: m2, sh: "grep -q -- --initial-cluster-state=existing /etc/systemd/system/etcd.service"}

@@ -15,4 +15,3 @@ follows: ["apiserver.*", "controllers.*", "node.*", kubelet.down]
 steps:
   rbac_bootstrap: [one]
 also: [controller_restart, component_restart]
-everyday: false # only in make test-all: rbac-deleted and units-certs-expired cover its ground

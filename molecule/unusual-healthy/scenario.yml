@@ -4,4 +4,3 @@ breaks:
   - {fault: incident.unusual_and_healthy}
 unknown:
   apiserver.canary_failed: [m1] # the policy rejects the test Deployment, and the report must say so
-everyday: false # healthy-1-31 plays each day; each way is also a unit test with a captured or built node

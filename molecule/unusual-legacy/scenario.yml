@@ -7,4 +7,3 @@ breaks:
 prove:
   - {at: w1, sh: "tr '\\0' ' ' </proc/$(pgrep -x kubelet)/cmdline | grep -q cri-dockerd"}
   - {at: m1, sh: "[ -s /etc/kubernetes/pki/apiserver-kubelet-client.crt ] && [ ! -e /var/lib/kuberevive ]"}
-everyday: false # healthy-1-31 plays each day; each way is also a unit test with a captured or built node

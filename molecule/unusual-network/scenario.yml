@@ -12,4 +12,3 @@ breaks:
 settle: 65 # then its lease is old
 settings: {kuberevive_expected_down: [w1]}
 canary: diagnosis
-everyday: false # healthy-1-31 plays each day

@@ -24,4 +24,3 @@ also: [kubelet_start, kubelet_backoff_reset, controller_backoff_reset, controlle
 prove:
   - {at: m1, sh: "grep -qx 'failCgroupV1: false' /var/lib/kubelet/config.yaml"}
   - {at: w1, sh: "[ $(ls /var/lib/cni/networks/lab | wc -l) -lt 50 ] && [ $(find /var/lib/kuberevive -path '*/cni/networks/*' | wc -l) -gt 200 ]"}
-everyday: false # only in make test-all: every step has tests of its own in three shells

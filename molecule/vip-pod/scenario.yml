@@ -20,4 +20,3 @@ also: [kubelet_backoff_reset, controller_backoff_reset, controller_restart, comp
 prove:
   - {at: m1, sh: "ip -o address show dev eth0 | grep -F .100/32"}
   - {at: w1, sh: "ss -Htnp state established | grep -F .100:6443 | grep kubelet"}
-everyday: false # only in make test-all: unit tests judge it and restart the pod

@@ -11,4 +11,3 @@ evidence:
 follows: [kubelet.endpoint_unreachable, "node.*", "addon.*"]
 steps:
   service_start: [m1, m2]
-everyday: false # only in make test-all: unit tests judge it, and compound-1-31 starts a service

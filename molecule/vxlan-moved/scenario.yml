@@ -16,4 +16,3 @@ also: [addon_follow, packet_path, kubelet_backoff_reset, controller_backoff_rese
 shows: [kube-flannel-ds]
 prove:
   - {at: m1, sh: 'curl -fsm 5 "http://$(kubectl --kubeconfig $ADMIN -n shop get service web -o jsonpath={.spec.clusterIP})/"'}
-everyday: false # only in make test-all: flannel, metrics-server and crictl have to be compiled

@@ -5,4 +5,3 @@ layout: vxlan
 user: ops
 prove:
   - {at: m1, sh: 'timeout 120 sh -c "until kubectl --kubeconfig $ADMIN top node w1; do sleep 2; done"'}
-everyday: false # only in make test-all: flannel, metrics-server and crictl have to be compiled

@@ -22,4 +22,3 @@ prove:
       policy="kubectl --kubeconfig /etc/kubernetes/admin.conf get validatingwebhookconfiguration -o jsonpath={.webhooks[0].failurePolicy}"
       [ "$($policy engine)" = Ignore ] && [ "$($policy living)" = Fail ]
   - {at: m1, sh: "kubectl --kubeconfig /etc/kubernetes/admin.conf run try --image=x --dry-run=server"}
-everyday: false # only in make test-all: unit tests judge the policies, and change them in three shells

@@ -10,4 +10,3 @@ finds:
   node.pods_terminating: [m1]
 follows: [node.not_ready]
 ends: refused
-everyday: false # only in make test-all: unit tests read and judge such pods

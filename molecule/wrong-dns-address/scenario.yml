@@ -22,4 +22,3 @@ prove:
     sh: |
       address=$(hostname -i)
       ! grep -s "${address%.*}\.53$" /var/lib/kubelet/config.yaml /proc/[0-9]*/root/etc/resolv.conf | grep .
-everyday: false # only in make test-all: unit tests follow the same path

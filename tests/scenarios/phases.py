@@ -51,7 +51,7 @@ def create(story: Story) -> None:
     if story.canary == "repair":
         ask(story, "m1", _NO_CANARIES)
     (story.out / "data.json").write_text(lab("snapshot-data", "--name", story.lab), encoding="utf-8")
-    if story.layout != "kubeadm":
+    if story.healthy_first or story.layout != "kubeadm":
         _is_left_alone(story)
     if story.backup is not None:
         _back_up(story)
@@ -68,7 +68,7 @@ def _back_up(story: Story) -> None:
 
 
 def _is_left_alone(story: Story) -> None:
-    """Before it is broken, the cluster of another installer has no finding and no unknown result."""
+    """End the phase unless a repair of the unbroken cluster has no change, no finding and no unknown result."""
     run = play(story, "recover-power-loss", "healthy")
     if run.rc or run.changed or run.findings or run.report["could_not_tell"]:
         raise SystemExit(f"scenario {story.name}: the healthy cluster was not called so:\n{_tail(run)}")

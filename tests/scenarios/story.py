@@ -45,6 +45,7 @@ class Story:
     database: int = 0  # MiB that etcd is filled to
     user: str = "root"  # whom the operator logs in as: root, ops or opspw
     backup: tuple[str, ...] | None = None  # faults after which backup.yml runs, before it breaks; all runs get the key
+    healthy_first: bool = False  # a repair must leave the unbroken cluster alone; always so on another layout
     breaks: tuple[dict[str, Any], ...] = ()
     off: tuple[str, ...] = ()  # nodes that lose their power at the end and stay off
     # nodes that a fault gave another address: the operator has written it into the inventory
@@ -96,7 +97,7 @@ class Story:
     traceless: bool = (
         False  # nothing of its faults outlasts the repair: its lab serves the next scenario of the same kind
     )
-    everyday: bool = True  # false: only in make test-all
+    everyday: bool = False  # make test plays it too; `like` does not pass this on
 
     @property
     def nodes(self) -> tuple[str, ...]:
@@ -179,6 +180,7 @@ class Story:
 def read_story(path: Path) -> Story:
     """Parse a scenario file, and reject unknown keys. `like: NAME` takes the defaults from that scenario."""
     raw: dict[str, Any] = yaml.safe_load(path.read_text(encoding="utf-8"))
+    raw.setdefault("everyday", False)
     while like := raw.pop("like", ""):
         raw = {**yaml.safe_load((path.parents[1] / like / path.name).read_text(encoding="utf-8")), **raw}
     known = set(Story.__dataclass_fields__) - {"name"}

@@ -34,6 +34,11 @@ def test_make_test_compiles_no_kubernetes() -> None:
     assert {story.profile for story in STORIES if story.everyday} == {"v1.31", "legacy"}
 
 
+def test_make_test_does_not_play_a_scenario_because_it_is_like_one_of_its_own() -> None:
+    everyday = {story.name for story in STORIES if story.everyday}
+    assert everyday & {"compound-legacy", "compound-1-18"} == {"compound-legacy"}
+
+
 def test_a_story_says_where_and_when_it_is_interrupted(tmp_path: Path) -> None:
     path = tmp_path / "scenario.yml"
     path.write_text("says: x\nprofile: current\ninterrupt: [{at: m2, when: test -e /there}]\n")
