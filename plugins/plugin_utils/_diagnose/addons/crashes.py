@@ -114,10 +114,16 @@ def in_files(addon: Addon, crash: Crash, domain: str) -> Cause | None:
     return None
 
 
+def _command_line(addon: Addon, crash: Crash) -> Iterator[tuple[str, list[str]]]:
+    """Yield the JSON pointer and the words of the crashed container's command, then those of its arguments."""
+    for number, container in enumerate(addon.pod["containers"]):
+        for key in ("command", "args") if container["name"] == crash.container else ():
+            yield f"/spec/template/spec/containers/{number}/{key}", container.get(key) or []
+
+
 def _is_about_own_flag(addon: Addon, crash: Crash) -> bool:
     """Tell whether the subject of the error is a flag on the container's command line."""
-    own = (each for each in addon.pod["containers"] if each["name"] == crash.container)
-    words = (word for each in own for key in ("command", "args") for word in each.get(key) or ())
+    words = (word for __, own in _command_line(addon, crash) for word in own)
     flags = {word.partition("=")[0].lstrip("-") for word in words if word.startswith("-")}
     return any(name in flags and f"-{name}" in crash.said for name in (each.lstrip("-") for each in crash.subjects[:1]))
 
@@ -193,14 +199,12 @@ def _usual_corefile(text: str, at: int, crash: Crash, usual: str) -> str:
 
 def in_arguments(addon: Addon, crash: Crash) -> Cause | None:
     """Return the argument that the error names, or None. Only a flag that the program does not know is removed."""
-    for number, container in enumerate(addon.pod["containers"]):
-        for key in ("command", "args") if container["name"] == crash.container else ():
-            words = container.get(key) or []
-            for at in (at for at, word in enumerate(words) if any(_has(word, each) for each in crash.subjects[:1])):
-                has_value = "=" not in words[at] and not "".join(words[at + 1 : at + 2] or "-").startswith("-")
-                rest = [*words[:at], *words[at + 1 + has_value :]]
-                field = Field(f"/spec/template/spec/containers/{number}/{key}", words, rest or None)
-                is_unknown = words[at].startswith("-") and search(crash.said, "flag_unknown")
-                text = f"the argument {words[at]} of {addon.title} makes it exit: {crash.said}"
-                return addon.cause(text, *([field] if is_unknown else []))
+    for pointer, words in _command_line(addon, crash):
+        for at in (at for at, word in enumerate(words) if any(_has(word, each) for each in crash.subjects[:1])):
+            has_value = "=" not in words[at] and not "".join(words[at + 1 : at + 2] or "-").startswith("-")
+            rest = [*words[:at], *words[at + 1 + has_value :]]
+            field = Field(pointer, words, rest or None)
+            is_unknown = words[at].startswith("-") and search(crash.said, "flag_unknown")
+            text = f"the argument {words[at]} of {addon.title} makes it exit: {crash.said}"
+            return addon.cause(text, *([field] if is_unknown else []))
     return None
