@@ -27,4 +27,4 @@ steps:
       sync
   - sh: 'sed -i "s|server: .*|server: https://${2%.*}.111:6443|" /etc/kubernetes/kubelet.conf && sync'
     nodes: [w1]
-  - {power: reboot, nodes: [m1, w1]}
+  - power: reboot

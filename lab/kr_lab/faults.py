@@ -85,7 +85,7 @@ def inject(lab: Lab, fault: Fault, names: Sequence[str] | None = None) -> None:
     nodes = lab.pick(tuple(names) if names else _present(lab, fault.on))
     say(f"{fault.name} on {' '.join(node.name for node in nodes)}")
     # A node that is off at the beginning stays off: the fault is on its disk and shows when it is switched on.
-    live = [node for node in nodes if is_on(lab, node)]
+    live = [node for node in lab.nodes if is_on(lab, node)]
     for step in fault.steps:
         there = lab.pick(_present(lab, step.on)) if step.on else nodes
         _apply_step(lab, step, there, [node for node in there if node in live])

@@ -99,3 +99,13 @@ def test_a_smaller_lab_gets_the_fault_on_what_it_has(taken: list[tuple[str, ...]
     with pytest.raises(LabError, match="has none of w1"):
         faults.inject(lab(masters=1, workers=0), faults.find("host.service_disabled"))
     assert taken == []
+
+
+def test_a_power_step_switches_its_own_nodes(taken: list[tuple[str, ...]]) -> None:
+    faults.inject(lab(), faults.Fault("host.x", "", ("m1",), (faults.Step("power", "cut", "nodes", ("m2", "m3")),)))
+    assert taken == [("cut", "m2")]
+
+
+def test_a_half_changed_address_reboots_only_the_master(taken: list[tuple[str, ...]]) -> None:
+    faults.inject(lab(), faults.find("host.address_half_changed"))
+    assert taken[2:] == [("halt", "m1"), ("start", "m1")]
