@@ -165,7 +165,9 @@ KR_ROWS='
   kind == "pod" && cells() > 2 { print cell[1], cell[3] }
   kind == "bound" && cells() { bound() }
   kind == "volume" && cells() { print "volume", cell[4], cell[3] }
-  kind == "proxy" && match($0, /server: https:\/\/[A-Za-z0-9.:-]+/) { server = substr($0, RSTART + 16, RLENGTH - 16) }
+  kind == "proxy" && match($0, /server: https:\/\/(\[[0-9A-Fa-f.:]+\](:[0-9]+)?|[A-Za-z0-9.:-]+)/) {
+    server = substr($0, RSTART + 16, RLENGTH - 16)
+  }
   END {
     while (list <= lists) { print "@why=the list has no end"; tell("@code=000"); begin() }
     if (!marked) exit

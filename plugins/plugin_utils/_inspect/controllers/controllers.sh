@@ -144,10 +144,13 @@ kr_servers() {
 # kr_proxy_server: report kube-proxy's API server (kr_name), and try to connect. Its kubeconfig is in a ConfigMap, which
 # renewals and address changes miss.
 kr_proxy_server() {
-  case $kr_name in *:*) kr_port=${kr_name##*:} ;; *) kr_port=443 ;; esac
-  kr_name=${kr_name%:*}
+  case ${kr_name##*\]} in *:*) kr_port=${kr_name##*:} kr_name=${kr_name%:*} ;; *) kr_port=443 ;; esac
   kr_val proxy_server "$kr_name:$kr_port"
-  case $kr_name in *[!0-9.]*) kr_resolved ;; *) kr_at=$kr_name ;; esac
+  case $kr_name in
+    \[*) kr_at=${kr_name#?}; kr_at=${kr_at%?} ;;
+    *[!0-9.]*) kr_resolved ;;
+    *) kr_at=$kr_name ;;
+  esac
   # A name of DNS may have several addresses, of which kube-proxy takes the one that answers.
   case $kr_at in '' | dns*) ;; *) kr_unreached "${kr_at##* }" "$kr_port" ;; esac
 }

@@ -228,3 +228,19 @@ def test_the_kubelet_is_not_started_for_a_version_that_its_node_object_has(
             assert ("out version" in probe_output(shell, script, bin_dir)) is is_started
         finally:
             kubelet.kill()
+
+
+@pytest.mark.parametrize(
+    ("server", "reported", "tried"),
+    [
+        ("[fd00::1]:6443", "[fd00::1]:6443", "fd00::1 6443"),
+        ("[fd00::1]", "[fd00::1]:443", "fd00::1 443"),
+        ("192.0.2.1:6443", "192.0.2.1:6443", "192.0.2.1 6443"),
+        ("192.0.2.1", "192.0.2.1:443", "192.0.2.1 443"),
+    ],
+)
+def test_the_server_of_kube_proxy_in_each_family(shell: list[str], server: str, reported: str, tried: str) -> None:
+    script = rf"""kr_unreached() {{ echo "$*"; }}; kr_resolved() {{ kr_at=; }}; KR_SET_CLUSTER=m2
+    KR_SAID=$(printf '%s\n' 'server: https://{server}\n  name: a' @code=200 | kr_rows proxy:proxy 2>&1 >/dev/null)
+    kr_servers"""
+    assert probe_output(shell, script).splitlines() == [f"val\tproxy_server\t{reported}", tried]
