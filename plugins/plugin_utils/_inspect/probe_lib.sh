@@ -199,3 +199,11 @@ kr_log_tail() {
     [ ! -e "$KR_LOG" ] || break
   done
 }
+
+# kr_sort [-rn]: as sort, for a short list that may hold any bytes. The sort of uutils rejects all but UTF-8.
+kr_sort() {
+  awk -v down="${1:-}" '
+    { for (i = NR; i > 1 && (down ? line[i - 1] + 0 < $1 + 0 : line[i - 1] > ($0 "")); i--) line[i] = line[i - 1]
+      line[i] = $0 }
+    END { for (i = 1; i <= NR; i++) print line[i] }'
+}

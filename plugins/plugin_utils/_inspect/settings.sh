@@ -8,7 +8,7 @@ kr_settings() {
   [ ! -e "$KUBELET_CONFIG" ] || kr_fs=$KUBELET_CONFIG # awk would end at a file that is not there
   kr_pick "$KUBELET_TEXT" config-dir
   [ -z "$KR_PICK" ] ||
-    kr_fs=$kr_fs$NL$(kr_limit 3 find "$KR_PICK" \( -type f -o -type l \) -name '*.conf' 2>/dev/null | sort)
+    kr_fs=$kr_fs$NL$(kr_limit 3 find "$KR_PICK" \( -type f -o -type l \) -name '*.conf' 2>/dev/null | kr_sort)
   # shellcheck disable=SC2086 # a list of paths
   KUBELET_SETTINGS=$NL$(IFS=$NL; set -f; [ -z "$kr_fs" ] || awk "$KR_YAML" $kr_fs 2>/dev/null)$NL
 }

@@ -195,9 +195,16 @@ kr_is_written() {
 }
 
 # kr_clone FROM TO: as cp -a. A link is created anew: the cp of uutils would change the mode of its target.
+# That cp also gives the links in a directory to root.
 kr_clone() {
   if [ -L "$1" ]; then ln -sfn -- "$(readlink "$1")" "$2" && chown -h "$(stat -c %u:%g "$1")" "$2"
-  else cp -a "$1" "$2"; fi
+  else cp -a "$1" "$2" && { [ ! -d "$1" ] || kr_link_owners "$1" "$2"; }; fi
+}
+
+# kr_link_owners FROM TO: give each link below TO the owner that it has below FROM.
+kr_link_owners() {
+  find "$1" -type l ! \( -user 0 -group 0 \) -exec sh -c \
+    'chown -h "$(stat -c %u:%g "$3")" "$2/${3#"$1"}"' sh "$1" "$2" {} \;
 }
 
 # kr_keep PATH: back up PATH atomically in the first location that has room, and flush the copy.
@@ -313,7 +320,8 @@ kr_carry() {
   [ -n "$kr_size" ] ||
     kr_refuse no_room "the size of $1 could not be determined, so it is not moved to another file system"
   [ "$kr_size" -le 10240 ] || kr_room "${2%/*}" "$kr_size" "" "moving $1 to another file system"
-  kr_bulk "copy of $1" $((kr_size * 1024)) cp -a "$1" "$2.part" && mv "$2.part" "$2" || { rm -rf "$2.part"; return 1; }
+  kr_bulk "copy of $1" $((kr_size * 1024)) kr_clone "$1" "$2.part" && mv "$2.part" "$2" ||
+    { rm -rf "$2.part"; return 1; }
   kr_flush_tree "$2"
   rm -rf "$1"
 }

@@ -196,7 +196,7 @@ kr_host_inodes() {
     END {
       for (place in count) if (count[place] > 1000) { name = place; gsub(/\t/, " ", name); print count[place], name }
     }' |
-    sort -rn | head -n 5 | sed 's/^/val\tcrowd\t/'
+    kr_sort -rn | head -n 5 | sed 's/^/val\tcrowd\t/'
 }
 
 # kr_host_low DF-OUTPUT: print the mounts with less than 10 % left, once each.

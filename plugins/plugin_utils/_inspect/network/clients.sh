@@ -122,7 +122,7 @@ kr_trials() {
   kr_url=https://$(kr_host "$3"):$4/healthz kr_ca=$KR_PICK
   kr_trial "direct.$1" "$kr_ca" "$kr_url" &
   kr_of=$(kr_own_process "$2") || return 0
-  kr_proxy=$(tr '\000' '\n' <"/proc/$kr_of/environ" | grep -E '^(HTTPS_PROXY|https_proxy)=.' | sort | head -n 1)
+  kr_proxy=$(tr '\000' '\n' <"/proc/$kr_of/environ" | grep -E '^(HTTPS_PROXY|https_proxy)=.' | kr_sort | head -n 1)
   [ -z "$kr_proxy" ] || kr_trial "proxied.$1" "$kr_ca" "$kr_url" "${kr_proxy#*=}" &
 }
 

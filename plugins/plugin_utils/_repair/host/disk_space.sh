@@ -217,10 +217,11 @@ kr_move_backups() {
   kr_home=/var/lib/kuberevive/$KR_RUN
   mkdir -p "$kr_home" && chmod 700 /var/lib/kuberevive "$kr_home" && kr_stamp "$kr_home" || return 0
   if [ -d "/run/kuberevive/$KR_RUN/files" ]; then # half a copy must not pass for a backup
-    if ! cp -a "/run/kuberevive/$KR_RUN/files" "$kr_home/files.part"; then rm -rf "$kr_home/files.part"; return 0; fi
+    kr_clone "/run/kuberevive/$KR_RUN/files" "$kr_home/files.part" || { rm -rf "$kr_home/files.part"; return 0; }
     if [ ! -e "$kr_home/files" ]; then mv "$kr_home/files.part" "$kr_home/files" || return 0
     else # the cp of uutils applies the umask to the files that it links
       (umask 0 && cp -al "$kr_home/files.part/." "$kr_home/files/") || return 0
+      kr_link_owners "$kr_home/files.part" "$kr_home/files"
       rm -rf "$kr_home/files.part"
     fi
   fi

@@ -47,3 +47,32 @@ def test_the_end_of_a_large_database_is_read_in_time(shell: list[str], tmp_path:
     said = probe_output(shell, f"kr_etcd_bolt {tmp_path}/db 'BEGIN {{ if (read(2^36, 2)) print number(0, 2) }}'")
     (tmp_path / "db").unlink()
     assert said == "266\n"
+
+
+@pytest.mark.needs("root")
+@pytest.mark.parametrize("call", ["kr_clone @", "kr_carry @", "kr_move_backups", "mkdir -p @; kr_move_backups"])
+def test_a_link_in_a_copied_directory_keeps_its_owner(shell: list[str], tmp_path: Path, call: str) -> None:
+    memory, disk = tmp_path / "run/run1/files", tmp_path / "vault/run1/files"
+    for folder in (memory / "a b", disk.parent):
+        folder.mkdir(parents=True)
+    (memory / "a b/link").symlink_to("elsewhere")
+    os.lchown(memory / "a b/link", 12, 34)
+    places = {"kr_disk_space </dev/null": Path(call.replace("@", f"{memory} {disk}"))}
+    Machine(tmp_path, shell, places=places).run("disk_space.sh")
+    copy = (disk / "a b/link").lstat()
+    assert (copy.st_uid, copy.st_gid) == (12, 34)
+
+
+def test_a_name_in_latin_1_hides_no_crowded_directory(shell: list[str]) -> None:
+    script = r"""kr_ladder_mail() { :; }
+    kr_limit() { awk 'BEGIN { for (i = 0; i < 12000; i++) print (i < 2000 ? "/\351/f" : "/a/f") }'; }
+    kr_host_inodes /none | tr '\351' e"""
+    assert probe_output(shell, script) == "val\tcrowd\t10000 /a\nval\tcrowd\t2000 /e\n"
+
+
+def test_a_name_in_latin_1_hides_no_setting_of_the_kubelet(shell: list[str], tmp_path: Path) -> None:
+    for name, pods in ((b"10.conf", 1), (b"9-\xe9.conf", 3), (b"20.conf", 2)):
+        (tmp_path / os.fsdecode(name)).write_text(f"maxPods: {pods}\n")
+    script = f"""KUBELET_CONFIG= KUBELET_SETTINGS= KUBELET_TEXT="$NL--config-dir={tmp_path}$NL"
+    kr_setting maxPods; echo $KR_PICK"""
+    assert probe_output(shell, script) == "3\n"
