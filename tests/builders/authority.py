@@ -36,6 +36,7 @@ class Signer:
     names: Mapping[str, Mapping[str, str]] = field(
         default_factory=dict
     )  # host -> name in another's certificates -> its own
+    later: timedelta = timedelta()  # moves the validity of all certificates, also of those that kubelets have signed
     _keys: dict[str, ec.EllipticCurvePrivateKey] = field(default_factory=dict)
     _made: dict[tuple[str, bytes], x509.Certificate] = field(default_factory=dict)
     _halves: dict[str, str] = field(default_factory=dict)  # sha256 of an old public half -> of the new one
@@ -80,7 +81,7 @@ class Signer:
 
     def _chain(self, old: x509.Certificate, now: datetime) -> list[x509.Certificate]:
         """What lies in its place: of an authority below a company's root that root as well."""
-        if common_name(old.issuer) not in _OF_CLUSTER:
+        if common_name(old.issuer) not in _OF_CLUSTER and not self.later:
             return [old]
         made = self._remade(old, now)
         return [made, self._root(self.root, now)] if self.root and old.issuer == old.subject else [made]
@@ -95,7 +96,7 @@ class Signer:
                 else old.not_valid_after_utc
             )
             begins = min(old.not_valid_before_utc, ends - timedelta(days=365))
-            self._made[mark] = self._made_of(old, begins, ends, now)
+            self._made[mark] = self._made_of(old, begins + self.later, ends + self.later, now)
         self._halves[_sha(_public(old))] = _sha(_public(self._made[mark]))
         return self._made[mark]
 

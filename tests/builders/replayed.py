@@ -5,12 +5,16 @@ from __future__ import annotations
 import json
 import re
 from collections.abc import Sequence
+from datetime import datetime, timezone
+from functools import cache
 from pathlib import Path
 
-from builders.captured import FIXTURES
+from builders.authority import Signer
+from builders.captured import FIXTURES, answers
+from builders.records import Answer, Answers
 from builders.wire import sent
 
-__all__ = ["ADDRESSES", "replayed"]
+__all__ = ["ADDRESSES", "of_today", "replayed"]
 
 ADDRESSES = {"m1": "10.77.1.11", "m2": "10.77.1.12", "m3": "10.77.1.13", "w1": "10.77.1.21"}
 
@@ -27,6 +31,16 @@ esac
 """
 
 
+@cache
+def of_today(situation: str) -> Answers:
+    """The captured files, with certificates that have as much time left today as they had then."""
+    given = tuple(
+        Answer(name, groups, at, (FIXTURES / "current" / situation / f"{name}.txt").read_text(encoding="utf-8"))
+        for name, groups, at, __ in answers("current", situation)
+    )
+    return Signer(later=datetime.now(timezone.utc) - given[-1].at).signed(given)
+
+
 def replayed(folder: Path, repair: str, situation: str = "power-loss", workers: Sequence[str] = ("w1",)) -> Path:
     """The inventory of the cluster in that situation. repair: sh that answers a step; its text is in $sent.
 
@@ -35,10 +49,10 @@ def replayed(folder: Path, repair: str, situation: str = "power-loss", workers: 
     (folder / "ssh").write_text(_SSH.replace("REPAIR", repair), encoding="utf-8")
     (folder / "ssh").chmod(0o755)
     (folder / "nodes").mkdir(exist_ok=True)
-    for path in (FIXTURES / "current" / situation).glob("*.txt"):
-        text = sent(path.read_text(encoding="utf-8"))
-        for name in workers if path.stem == "w1" else (path.stem,):
-            own = text if name == path.stem else re.sub(r"\bw1\b", name, text)
+    for answer in of_today(situation):
+        text = sent(answer.text)
+        for name in workers if answer.name == "w1" else (answer.name,):
+            own = text if name == answer.name else re.sub(r"\bw1\b", name, text)
             (folder / "nodes" / f"{name}.txt").write_text(own, encoding="utf-8")
     for name, address in ADDRESSES.items():
         (folder / "nodes" / f"{address}.txt").symlink_to(f"{name}.txt")

@@ -15,9 +15,9 @@ from botocore.config import Config
 from botocore.exceptions import BotoCoreError, ClientError
 from builders.ansible_playbook import ansible_playbook
 from builders.backups import CONTENTS, DATA, INDEX, Key, stored
-from builders.captured import captured
 from builders.ports import reserved_port
-from builders.replayed import replayed
+from builders.records import cluster_of
+from builders.replayed import of_today, replayed
 
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._backup import store
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._backup.directory import Directory
@@ -25,7 +25,7 @@ from ansible_collections.kuberevive.cluster.plugins.plugin_utils._backup.errors 
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._diagnose.nodes.backups import authorities
 from kr_lab.build import ensure_program
 
-OURS = replace(INDEX, cluster=authorities(captured("current", "healthy")).pop())
+OURS = replace(INDEX, cluster=authorities(cluster_of(of_today("healthy"))).pop())
 
 
 def play(tmp_path, playbook, situation="healthy", **values):
@@ -58,7 +58,7 @@ def test_a_destination_that_cannot_be_written_is_named_before_any_node_is_asked(
 @pytest.mark.parametrize("fault", ["cut", "another cluster", "no key"])
 def test_a_bad_backup_stops_a_repair_before_any_change(tmp_path, fault):
     key = Key(tmp_path / "key")
-    ours = replace(INDEX, cluster=authorities(captured("current", "power-loss")).pop())
+    ours = replace(INDEX, cluster=authorities(cluster_of(of_today("power-loss"))).pop())
     path = tmp_path / "backups" / stored(Directory(str(tmp_path / "backups")), key, ours if fault == "cut" else INDEX)
     path.write_bytes(path.read_bytes()[: -1 if fault == "cut" else None])
     code, text = play(

@@ -12,7 +12,7 @@ from typing import Any
 import pytest
 import yaml
 from builders.ansible_playbook import ansible_playbook
-from builders.captured import FIXTURES
+from builders.replayed import of_today
 from builders.wire import sent
 
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._run.preflight import problems, strategy_problems
@@ -225,8 +225,7 @@ def calendar_of(
 
 def answers(situation: str) -> dict[str, str | None]:
     """What the four nodes of a real cluster said."""
-    folder = FIXTURES / "current" / situation
-    return {host: (folder / f"{host}.txt").read_text(encoding="utf-8") for host in ("m1", "m2", "m3", "w1")}
+    return {each.name: each.text for each in of_today(situation)}
 
 
 @pytest.mark.parametrize("check", [(), ("--check",)], ids=["", "check"])
