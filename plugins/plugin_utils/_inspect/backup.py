@@ -110,6 +110,11 @@ class Machine:
             path = posixpath.normpath(target + path.removeprefix(link.path))
         return path
 
+    def has_kubelet(self, version: str) -> bool:
+        """Return whether the saved kubelet has this version, such as v1.31.4 or v1.31.4+build."""
+        number = version.removeprefix("v").partition("-")[0].partition("+")[0]
+        return any(was and was == number for path, was in self.programs.items() if path.endswith("/kubelet"))
+
     def file(self, path: str) -> Entry | None:
         """Return the saved regular file at this path, following links, or None."""
         real = self.resolved(path)

@@ -7,7 +7,7 @@ from typing import TypedDict
 
 from ..._diagnose.controllers.leases import kubelet_version
 from ..._diagnose.edits.mirror_manifest import manifest_of
-from ..._diagnose.nodes.backups import backup_hint, describe_backup, saved
+from ..._diagnose.nodes.backups import backup_hint, describe_backup, saved, saved_file
 from ..._diagnose.nodes.lost_directory import ca_key_holders, has_lost_directory
 from ..._diagnose.nodes.node_names import owns_address
 from ..._diagnose.pki.lost_keys import TO_NEW
@@ -57,13 +57,15 @@ def _plan(node: Node, cluster: Cluster, findings: tuple[Finding, ...]) -> Planne
 
 def _archived(node: Node, cluster: Cluster) -> list[str]:
     """Return the paths of the manifests in the backup, unless the node has moved or was upgraded since."""
-    machine, version = saved(node, cluster), kubelet_version(node, cluster).removeprefix("v")
+    machine = saved(node, cluster)
     if machine is None or not owns_address(node, *(each[1] for each in machine.addresses)):
         return []
-    if not any(was and version.startswith(was) for path, was in machine.programs.items() if path.endswith("/kubelet")):
+    if not machine.has_kubelet(kubelet_version(node, cluster)):
         return []
-    files = (each.path for each in machine.entries if each.kind == "file")
-    return [path for path in files if posixpath.dirname(path) == machine.manifests_dir]
+    real, entries = machine.resolved(machine.manifests_dir), (posixpath.split(each.path) for each in machine.entries)
+    # The kubelet follows links, and ignores names that begin with a dot.
+    paths = (f"{machine.manifests_dir}/{name}" for at, name in entries if at == real and not name.startswith("."))
+    return [path for path in paths if saved_file(node, cluster, path)]
 
 
 def _mirrored(node: Node, cluster: Cluster) -> dict[str, str]:

@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import re
 from collections.abc import Iterator
 from contextlib import contextmanager, suppress
 
@@ -13,7 +14,7 @@ from ..._backup.store import located, opened
 from ..._inspect.backup import Blob, Entry
 from ..work import StepRefused, Work
 
-__all__ = ["WORK", "archived", "archived_entry", "stage", "unpacked", "workplace"]
+__all__ = ["WORK", "archived", "archived_entry", "archived_manifest", "stage", "unpacked", "workplace"]
 
 WORK = "etcd_tools.sh backup_work.sh"
 
@@ -48,6 +49,14 @@ def archived(work: Work, host: str, path: str) -> bytes:
         raise StepRefused("no_source", f"the backup has no {path} of {host}")
     with unpacked(work) as unpacker:
         return b"".join(unpacker.member(blob_of(host, entry)))
+
+
+def archived_manifest(work: Work, path: str) -> bytes:
+    """Return a manifest of the step's host from the run's backup. Refuse one with which etcd would drop its peers."""
+    content = archived(work, work.host, path)
+    if re.search(rb"(?m)^[^#\n]*--force-new-cluster(?!=false)", content):
+        raise StepRefused("no_source", f"{path} in the backup has --force-new-cluster: restore the manifest manually")
+    return content
 
 
 @contextmanager

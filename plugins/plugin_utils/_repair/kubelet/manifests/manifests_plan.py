@@ -131,10 +131,8 @@ def _saved(
         return None
     has_peer = [any(m is not node and _file(m, component) for m in cluster.masters) for component in lost]
     texts = "\n".join(each.text for each in machine.entries if each.form == "manifest")
-    version = kubelet_version(node, cluster).removeprefix("v")
-    is_same = all(pod.image in texts for pod in own_manifests(node).values()) and any(
-        known and version.startswith(known) for path, known in machine.programs.items() if path.endswith("/kubelet")
-    )
+    version = kubelet_version(node, cluster)
+    is_same = machine.has_kubelet(version) and all(pod.image in texts for pod in own_manifests(node).values())
     if all(has_peer) or not is_same or not all(saved_file(node, cluster, path) for path, __ in lost.values()):
         return None
     names = briefly([path.rpartition("/")[2] for path, __ in lost.values()])
