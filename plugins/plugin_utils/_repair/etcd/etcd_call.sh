@@ -1,7 +1,8 @@
 # shellcheck shell=sh
 # Asks the JSON gateway of each client URL the same question; answers travel raw, to be read on the controller.
 # The body goes through a pipe: it may be too long, or too private, for a command line.
-# Optional: body limit path urls
+# With KR_ARG_CERT, the answer of a single URL is sealed (seal.sh).
+# Optional: body cert limit path urls
 kr_have curl || kr_refuse no_curl "there is no curl on this node to query etcd with: install it"
 set -- -X POST
 case $KR_ARG_PATH in /members/*) # of a peer URL, where HTTP/2 does not work
@@ -15,7 +16,10 @@ kr_call() {
 kr_n=0
 for kr_u in $KR_ARG_URLS; do
   # Members read all their data for a hash, so they do it at the same time. Only such short lines cannot get mixed.
-  case $KR_ARG_PATH in */hash | */hashkv) kr_call "$@" & ;; *) kr_call "$@" ;; esac
+  case $KR_ARG_PATH in
+    */hash | */hashkv) kr_call "$@" & ;;
+    *) if [ -n "${KR_ARG_CERT:-}" ]; then kr_seal_text "$(kr_call "$@")"; else kr_call "$@"; fi ;;
+  esac
   kr_n=$((kr_n + 1))
 done
 wait

@@ -18,6 +18,7 @@ from ..._inspect.etcd.etcd_gateway import Member, Reply
 from ..._transport.answer import Answer
 from ..._transport.waiting import for_size, scaled, wait
 from ..step_report import Part
+from ..transfer.keyring import KeyringError, unsealed
 from ..work import StepRefused, Work
 from .etcd_args import PeerArgs
 from .etcd_progress import EtcdProgress
@@ -51,8 +52,19 @@ class EtcdClient:
         answer = self.work.pipe("etcd_call.sh", values, 60 + limit * len(urls), at=self.peer)
         if answer.refused:
             raise StepRefused(*answer.refused)
-        raw = [answer.values.get(f"reply_{i}", "") for i in range(len(urls))]
-        return [gateway.reply(base64.b64decode(text).decode("utf-8", errors="replace")) for text in raw]
+        return [_reply(answer, number) for number in range(len(urls))]
+
+    def read_sealed(self, key: str) -> Reply:
+        """Read a key whose value may hold secrets from the peer's own member. Raises StepRefused."""
+        values = {**connection(self.args), "urls": [self.args["peer_endpoint"]], "path": "/v3/kv/range", "limit": "6"}
+        values["body"] = json.dumps({"key": gateway.coded(key)})
+        try:
+            answer = unsealed(
+                lambda cert: self.work.pipe("seal.sh etcd_call.sh", {**values, "cert": cert}, 90, at=self.peer)
+            )
+        except KeyringError as error:
+            raise StepRefused("no_etcd", f"etcd could not be read: {error}") from None
+        return _reply(answer, 0)
 
     def ask_peer(self, path: str, body: str = "{}", limit: int = 6) -> Reply:
         """Send one request to the peer's own member."""
@@ -175,6 +187,10 @@ class EtcdClient:
         """Release the lock by revoking its lease."""
         with suppress(AnsibleError, StepRefused):  # the lease expires anyway
             self.ask_peer("/v3/lease/revoke", json.dumps({"ID": held[0]}))
+
+
+def _reply(answer: Answer, number: int) -> Reply:
+    return gateway.reply(base64.b64decode(answer.values.get(f"reply_{number}", "")).decode("utf-8", errors="replace"))
 
 
 def _holder(answer: Reply) -> str:

@@ -7,10 +7,9 @@ from collections.abc import Iterator, Mapping
 from typing import Any
 
 from ..._inspect.etcd.etcd_gateway import coded
-from ..._transport.answer import Answer
 from ...model import Step
 from ..step_report import Part
-from ..transfer.keyring import Keyring, KeyringError
+from ..transfer.keyring import KeyringError, unsealed
 from ..work import StepRefused, Work
 from .kubeadm_config import COMPONENTS, KubeadmConfigError, MasterSettings, compare, describe, text_of
 from .rbac_plan import KubeadmArgs
@@ -64,17 +63,8 @@ def _proven(work: Work, seen: MasterSettings, args: KubeadmArgs) -> tuple[dict[s
 
 def _fetch(work: Work, script: str, args: Mapping[str, object]) -> dict[str, str]:
     """Run a script that seals its manifests, and return all its values. Raise StepRefused if it sends none."""
-
-    def send(cert: str) -> Answer:
-        answer = work.pipe(_SCRIPTS[script], {**args, "cert": cert})
-        if answer.refused:
-            raise StepRefused(*answer.refused)
-        return answer
-
-    keyring = Keyring()
     try:
-        answer = keyring.fetch(work.host, send)
-        return answer.values | Answer(0, keyring.content(work.host, "/dev/fd/4").decode(), "").values
+        return unsealed(lambda cert: work.pipe(_SCRIPTS[script], {**args, "cert": cert})).values
     except KeyringError as error:
         raise StepRefused("not_reconstructed", str(error)) from None
 

@@ -1,8 +1,8 @@
 # shellcheck shell=sh
 # Reports the manifests that kubeadm generates from KR_ARG_CONFIG (base64); etcd's too if KR_ARG_ETCD is yes. An old
 # kubeadm can only write into the manifests directory, so an empty one is mounted there in a private namespace.
-# With KR_ARG_CERT, the manifests are sealed (seal.sh).
-# Optional: cert config etcd
+# Needs seal.sh: flags and variables in a manifest may be secret.
+# Optional: config etcd
 kr_have unshare ||
   kr_refuse no_unshare "there is no unshare on this node, so the kubelet would see the manifests that kubeadm generates"
 
@@ -23,7 +23,7 @@ kr_generate='
   done'
 kr_said=$(printf %s "$KR_ARG_CONFIG" | base64 -d | kr_limit 120 unshare -m sh -c "$kr_generate" sh "$KR_ARG_ETCD")
 case $? in
-  0) if [ -n "${KR_ARG_CERT:-}" ]; then kr_seal_text "$kr_said"; else printf '%s\n' "$kr_said"; fi ;;
+  0) kr_seal_text "$kr_said" ;;
   3) kr_refuse not_generated "kubeadm cannot generate manifests from the configuration: $kr_said" ;;
   *) kr_refuse no_place "no private directory could be created for the manifests that kubeadm generates" ;;
 esac

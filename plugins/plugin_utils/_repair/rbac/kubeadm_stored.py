@@ -7,7 +7,8 @@ import json
 from collections.abc import Callable, Mapping
 
 from ..step_report import Part
-from ..work import Work
+from ..transfer.keyring import KeyringError, unsealed
+from ..work import StepRefused, Work
 
 __all__ = ["edit_stored"]
 
@@ -20,7 +21,16 @@ def edit_stored(
     `edit` maps the old text to the new one, or to "" for no change. `args` are those of admin_args, plus "why" (see
     kubeadm_config_put.sh).
     """
-    answer = work.pipe("api.sh x509.sh admin.sh kubeadm_config_get.sh", args, at=at)
+    scripts = "api.sh x509.sh admin.sh seal.sh kubeadm_config_get.sh"
+    try:
+        answer = unsealed(lambda cert: work.pipe(scripts, {**args, "recipient": cert}, at=at))
+    except KeyringError as error:
+        return Part(failed=f"{title}: {error}")
+    except StepRefused as refusal:
+        if refusal.code != "no_openssl":
+            raise
+        # The step has already changed the cluster, and must go on.
+        return Part(lines=(f"check the {key} in kubeadm-config manually: it cannot be transferred without openssl",))
     text = answer.values.pop("config", "")
     if not text:
         return work.outcome(answer, title)

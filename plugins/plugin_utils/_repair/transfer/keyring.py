@@ -19,6 +19,7 @@ from typing import Any
 from ..._diagnose.encryption.encryption_merge import MARK
 from ..._inspect.encryption.encryption import Candidate, ConfigRefused, Rule, read_document, rules_of
 from ..._transport.answer import Answer
+from ..work import StepRefused
 from .envelope import open_envelope
 
 with suppress(ImportError):  # ansible-core depends on it; only ansible-test imports this file without
@@ -26,7 +27,7 @@ with suppress(ImportError):  # ansible-core depends on it; only ansible-test imp
     from cryptography.hazmat.primitives import hashes, serialization
     from cryptography.hazmat.primitives.asymmetric import rsa
 
-__all__ = ["Keyring", "KeyringError", "fingerprinted_rules"]
+__all__ = ["Keyring", "KeyringError", "fingerprinted_rules", "unsealed"]
 
 
 class KeyringError(Exception):
@@ -70,7 +71,7 @@ class Keyring:
             answer = send(self.certificate())
             try:
                 if "sealed" not in answer.values:
-                    raise KeyringError(answer.why)
+                    raise KeyringError(answer.late or answer.why)
                 self.add(host, current, answer.values["sealed"])
                 break
             except KeyringError:
@@ -140,6 +141,24 @@ class Keyring:
     def document(self, host: str, path: str) -> Any:
         """Return a parsed configuration, including its keys. Raise KeyringError or ConfigRefused on failure."""
         return _document(self.content(host, path))
+
+
+def unsealed(send: Callable[[str], Answer]) -> Answer:
+    """Return a script's answer, with the values that it gave to kr_seal_text. Raises StepRefused or KeyringError.
+
+    send runs the script for a given certificate.
+    """
+
+    def accepted(cert: str) -> Answer:
+        answer = send(cert)
+        if answer.refused:
+            raise StepRefused(*answer.refused)
+        return answer
+
+    keyring = Keyring()
+    answer = keyring.fetch("", accepted)
+    answer.values |= Answer(0, keyring.content("", "/dev/fd/4").decode(), "").values
+    return answer
 
 
 def _document(content: bytes) -> Any:

@@ -10,11 +10,12 @@ kr_seal_pack() {
   done
 }
 
-# kr_seal FILES: encrypt and print at most 40 files, named one in a line. OAEP is the only padding that FIPS allows.
+# kr_seal FILES [PEM]: encrypt and print at most 40 files, named one in a line. OAEP is the only padding that FIPS
+# allows. A script with api.sh passes the certificate as PEM, because its KR_ARG_CERT is a client certificate.
 kr_seal() {
   kr_have openssl ||
     kr_refuse no_openssl "there is no openssl on this node to encrypt its secrets for the transfer: install it"
-  kr_sealed=$(printf '%s\n' "$KR_ARG_CERT" | {
+  kr_sealed=$(printf '%s\n' "${2:-$KR_ARG_CERT}" | {
     exec 3<&0
     kr_seal_pack "$1" | kr_limit 30 openssl cms -encrypt -binary -aes256 -outform DER -recip /dev/fd/3 \
       -keyopt rsa_padding_mode:oaep -keyopt rsa_oaep_md:sha256 | base64 | tr -d '\n'
@@ -23,5 +24,5 @@ kr_seal() {
   kr_value sealed "$kr_sealed"
 }
 
-# kr_seal_text TEXT: encrypt and print a text, as the file /dev/fd/4.
-kr_seal_text() { printf '%s\n' "$1" | { exec 4<&0; kr_seal /dev/fd/4; } || exit; }
+# kr_seal_text TEXT [PEM]: encrypt and print a text, as the file /dev/fd/4.
+kr_seal_text() { printf '%s\n' "$1" | { exec 4<&0; kr_seal /dev/fd/4 "${2:-}"; } || exit; }

@@ -16,6 +16,7 @@ from builders.captured import captured, changed
 from builders.judged import judge
 from builders.parsed import parsed_etcd
 from builders.probe_functions import probe_section
+from builders.sealed import sealed_answer
 from builders.small_steps import AT_ONCE, Machine
 from builders.work import Work
 
@@ -301,11 +302,11 @@ def test_kubeadm_gets_the_stored_configuration_and_must_keep_encryption(
     def node(script: str, args: dict[str, Any], host: str) -> str:
         if script == "kubeadm_config_try":
             given.extend(yaml.safe_load_all(base64.b64decode(args["config"])))
-            return f"@value kube-apiserver {coded(f'pod {flags}')}\n@done\n"
+            return sealed_answer(f"@value kube-apiserver {coded(f'pod {flags}')}", args["cert"])
         if script == "encryption_scan":
             return f"r {coded('a')} {coded(secret + bytes(60))} -\n@value revision 1\n@value next \n@done\n"
         response = json.dumps({"header": {}, "kvs": [{"value": coded(record)}]}) + "\n@http=200"
-        return f"@value reply_0 {coded(response)}\n@done\n"
+        return sealed_answer(f"@value reply_0 {coded(response)}", args["cert"]) if script == "etcd_call" else ""
 
     etcd = dict.fromkeys(("peer", "peer_endpoint", "peer_ca", "peer_cert", "peer_key"), "m1")
     of = {"component": "kube-apiserver", "address": "10.0.0.1", "port": 6443, "name": "m1", "etcd": etcd}
@@ -344,7 +345,12 @@ def test_the_only_etcd_gets_a_backup_of_its_version_and_address(backup: str, ima
         "file_copy": f"@value piece {coded(backup)}",
         "image": f"@value images r/etcd:3.5 {images}",
     }
-    work = Work(lambda script, args, host: f"{answers[script]}\n@done\n")
+
+    def node(script: str, args: dict[str, Any], host: str) -> str:
+        said = answers[script]
+        return sealed_answer(said, args["cert"]) if script == "kubeadm_config_try" else f"{said}\n@done\n"
+
+    work = Work(node)
     of = {
         "component": "etcd",
         "address": "10.0.0.1",

@@ -13,6 +13,7 @@ from builders.captured import captured
 from builders.controller_nodes import API, BOTH, NOW, cluster, controllers, leases
 from builders.judged import judge
 from builders.parsed import parsed_pki
+from builders.sealed import sealed_answer
 
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._actions.step_base import StepBase
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._inspect.controllers.controllers import NodeObject
@@ -111,7 +112,9 @@ def test_kubeadm_forgets_it_after_its_node_object_was_deleted(known: bool) -> No
             self.done.append((scripts.rsplit(maxsplit=1)[-1], args))
             data = {"ClusterStatus": "apiEndpoints: {m1: {bindPort: 1}, m3: {bindPort: 1}}"} if known else {}
             stored = base64.b64encode(json.dumps({"metadata": {"resourceVersion": "7"}, "data": data}).encode())
-            return Answer(0, f"@value config {stored.decode()}\n@done", "")
+            if not scripts.endswith("kubeadm_config_get.sh"):
+                return Answer(0, "@done", "")
+            return Answer(0, sealed_answer(f"@value config {stored.decode()}", args["recipient"]), "")
 
     _, (step,), _ = decided(HOST, OBJECT)
     work: Any = Work()

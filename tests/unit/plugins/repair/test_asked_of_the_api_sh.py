@@ -9,6 +9,9 @@ from pathlib import Path
 import pytest
 import yaml
 from builders.small_steps import AT_ONCE, Machine
+from builders.work import Work
+
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._repair.rbac.kubeadm_stored import edit_stored
 
 ADMIN = "api.sh x509.sh admin.sh object_lib.sh"
 MAPS = "/api/v1/namespaces/kube-system/configmaps"
@@ -57,15 +60,34 @@ def test_that_nobody_makes_the_authentication_map_again_is_a_failure(machine: Ma
     assert (answer.changed, answer.done) == (True, False)
 
 
+def edited(machine: Machine, before: str = ""):
+    """Return the result of an edit of kubeadm-config that changes nothing, and the texts that it was given."""
+
+    def pipe(scripts, args, at):
+        answer = machine.run(scripts, before, **args)
+        assert (set(answer.values) - {"sealed"}, answer.rest) == (set(), [])
+        return answer
+
+    work, seen = Work(lambda *__: ""), []
+    work.pipe = pipe
+    return edit_stored(work, {"cert": "/client.crt"}, "edit", "ClusterConfiguration", seen.append), seen
+
+
+def test_without_openssl_what_kubeadm_keeps_stays_on_the_node_and_the_step_goes_on(machine: Machine) -> None:
+    machine.answers({f"GET {KUBEADM}": [(200, "{}")]})
+    part, seen = edited(machine, 'kr_have() { [ "$1" != openssl ]; }')
+    assert (part.failed, seen) == ("", [])
+    assert "without openssl" in part.lines[0]
+
+
 @pytest.mark.parametrize(("code", "reported"), [(200, True), (404, False), (403, False)])
 def test_what_kubeadm_keeps_is_read_whole_or_its_absence_said(machine: Machine, code: int, reported: bool) -> None:
     body = '{"data":{"ClusterConfiguration":"kind: ClusterConfiguration\\n"}}'
     machine.answers({f"GET {KUBEADM}": [(code, body)]})
-    answer = machine.run(f"{ADMIN} kubeadm_config_get.sh")
-    assert ("config" in answer.values) is reported
-    assert answer.done is (code != 403)  # a configuration that may not be read is not one that is not there
-    if reported:
-        assert json.loads(base64.b64decode(answer.values["config"])) == json.loads(body)
+    part, seen = edited(machine)
+    assert seen == ["kind: ClusterConfiguration\n"] * reported
+    assert bool(part.failed) is (code == 403)  # a configuration that may not be read is not one that is not there
+    assert ("this cluster has no kubeadm-config" in part.lines) is (code == 404)
 
 
 @pytest.mark.parametrize(("room", "code"), [(True, 200), (True, 409), (False, 200)])

@@ -9,6 +9,7 @@ from types import SimpleNamespace
 import pytest
 from builders.small_steps import AT_ONCE, Machine
 
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._repair.etcd.etcd_client import EtcdClient
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._repair.rbac import kubeadm_config_apply
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._repair.work import StepRefused
 
@@ -112,6 +113,18 @@ def test_a_record_is_in_no_command_line(machine: Machine) -> None:
     assert "hunter2" not in (machine.root / "bin" / "curl.words").read_text()
 
 
+def test_a_value_of_etcd_that_may_be_secret_is_sealed(machine: Machine) -> None:
+    machine.program("curl", """cat >/dev/null; echo '{"header":{},"kvs":[{"value":"hunter2"}]}'; printf @http=200""")
+
+    def pipe(scripts, args, limit, at):
+        answer = machine.run(scripts, **{**args, "urls": args["urls"][0]})
+        assert (list(answer.values), answer.rest) == (["sealed"], [])
+        return answer
+
+    peer = dict.fromkeys(("peer", "peer_endpoint", "peer_ca", "peer_cert", "peer_key"), "m1")
+    assert EtcdClient(SimpleNamespace(pipe=pipe), peer).read_sealed("/a").data["kvs"] == [{"value": "hunter2"}]
+
+
 def unsealed(machine, part, scripts, args):
     """Return the values that the repair reads from scripts that show no manifest in their answer."""
 
@@ -155,8 +168,10 @@ def try_kubeadm(machine: Machine) -> tuple[Path, dict[str, str], tuple[str, str]
     machine.program("kubeadm", KUBEADM)
     machine.places["/etc/kubernetes/manifests"] = live.parent
     config = base64.b64encode(b"kind: ClusterConfiguration\n").decode()
-    answer = machine.run("kubeadm_config_try.sh", config=config, etcd="")
-    return live, answer.values, answer.refused
+    try:
+        return live, unsealed(machine, "try", "seal.sh kubeadm_config_try.sh", {"config": config, "etcd": ""}), None
+    except StepRefused as refusal:
+        return live, {}, (refusal.code, str(refusal))
 
 
 @pytest.mark.needs("root")
@@ -166,7 +181,6 @@ def test_kubeadm_generates_where_kubelet_does_not_see_it(machine: Machine) -> No
     assert (live.read_text(), [path.name for path in live.parent.iterdir()]) == ("live", [live.name])
     assert (machine.root / "bin" / "kubeadm.saw").read_text() == "kubeadm\n"
     assert (machine.root / "bin" / "kubeadm.config").read_text() == "kind: ClusterConfiguration\n"
-    assert unsealed(machine, "try", "seal.sh kubeadm_config_try.sh", {"config": "", "etcd": ""}) == values
 
 
 @pytest.mark.parametrize("mount", ["exit 1", ":"])

@@ -3,7 +3,6 @@
 from __future__ import annotations
 
 import base64
-import json
 import re
 from contextlib import suppress
 from typing import Any
@@ -16,7 +15,8 @@ from ...encryption.encryption_client import EncryptionClient, NotRead
 from ...etcd.etcd_args import PeerArgs
 from ...etcd.etcd_client import EtcdClient
 from ...rbac.kubeadm_config import kubeadm_input
-from ...transfer.archived import archived
+from ...transfer.archived import archived_manifest
+from ...transfer.keyring import KeyringError, unsealed
 from ...transfer.node_files import read
 from ...work import StepRefused, Work
 from .manifests_plan import LostManifest
@@ -31,7 +31,7 @@ _ENTRY = re.compile(rb"\x0a\x14ClusterConfiguration\x12([\x80-\xff]*[\x00-\x7f])
 def recovered(work: Work, of: LostManifest) -> tuple[str, str]:
     """Return the text of the recovered manifest and its source. Raises StepRefused."""
     if of.get("archived"):
-        text, source = archived(work, work.host, of["path"]).decode(), BACKUP
+        text, source = archived_manifest(work, of["path"]).decode(), BACKUP
     elif of["component"] == "etcd":
         return _recover_etcd(work, of)
     else:
@@ -97,22 +97,25 @@ def _backup(work: Work, of: LostManifest, tag: str) -> tuple[str, str] | None:
 
 def _stored_configuration(work: Work, of: LostManifest) -> dict[str, Any]:
     """Read kubeadm's ClusterConfiguration directly from etcd."""
-    return _configuration(_values(EtcdClient(work, of["etcd"]), {"key": coded(_CONFIG)}))
+    return _configuration(_values(EtcdClient(work, of["etcd"]), _CONFIG))
 
 
 def _generated(work: Work, of: LostManifest, config: dict[str, Any]) -> str:
     """Return the manifest that the node's kubeadm generates from the ClusterConfiguration."""
     text = kubeadm_input(config, of["name"], of["address"], of["port"])
     args = {"config": coded(text), "etcd": "yes" if of["component"] == "etcd" else ""}
-    answer = work.pipe("kubeadm_config_try.sh", args)
+    try:
+        answer = unsealed(lambda cert: work.pipe("seal.sh kubeadm_config_try.sh", {**args, "cert": cert}))
+    except KeyringError as error:
+        raise StepRefused("not_generated", str(error)) from None
     if of["component"] not in answer.values:
         raise StepRefused("not_generated", answer.why)
     return base64.b64decode(answer.values[of["component"]]).decode()
 
 
-def _values(etcd: EtcdClient, request: dict[str, Any]) -> list[bytes]:
-    """Return the decoded values that etcd has for a range request. Raises StepRefused."""
-    reply = etcd.ask_peer("/v3/kv/range", json.dumps(request))
+def _values(etcd: EtcdClient, key: str) -> list[bytes]:
+    """Return the decoded values that etcd has for a key. Raises StepRefused."""
+    reply = etcd.read_sealed(key)
     if not reply.ok:
         raise StepRefused("no_etcd", f"etcd could not be read: {reply.why}")
     return [base64.b64decode(each.get("value") or "") for each in reply.data.get("kvs") or ()]
