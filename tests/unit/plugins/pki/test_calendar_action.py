@@ -9,7 +9,7 @@ from typing import Any
 
 import pytest
 from ansible.playbook.task import Task
-from builders.captured import captured
+from builders.replayed import of_today
 
 from ansible_collections.kuberevive.cluster.plugins.action.expiry_calendar import ActionModule
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._report.calendar.calendar import calendar
@@ -24,8 +24,8 @@ NAMES = ("m1", "m2", "m3", "w1")
 def store(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> RunStore:
     """What --check has recorded on a cluster whose certificates are over."""
     made = RunStore(tmp_path / "spool")
-    for node in captured("current", "power-loss").nodes:
-        made.put_node(node)
+    for answer in of_today("power-loss"):
+        made.put_node(answer.node())
     judgement, _ = judge_and_plan(made, GROUPS, {}, check_mode=True)
     for step in judgement.steps:
         made.add_effect(step)
