@@ -31,25 +31,32 @@ esac
 """
 
 
-@cache
-def of_today(situation: str) -> Answers:
-    """The captured files, with certificates that have as much time left today as they had then."""
-    given = tuple(
+def _files(situation: str) -> Answers:
+    return tuple(
         Answer(name, groups, at, (FIXTURES / "current" / situation / f"{name}.txt").read_text(encoding="utf-8"))
         for name, groups, at, __ in answers("current", situation)
     )
+
+
+@cache
+def of_today(situation: str) -> Answers:
+    """The captured files, with certificates that have as much time left today as they had then."""
+    given = _files(situation)
     return Signer(later=datetime.now(timezone.utc) - given[-1].at).signed(given)
 
 
-def replayed(folder: Path, repair: str, situation: str = "power-loss", workers: Sequence[str] = ("w1",)) -> Path:
+def replayed(
+    folder: Path, repair: str, situation: str = "power-loss", workers: Sequence[str] = ("w1",), *, today: bool = True
+) -> Path:
     """The inventory of the cluster in that situation. repair: sh that answers a step; its text is in $sent.
 
     workers: names of any number that answer as the captured one does.
+    today: False keeps the captured certificates, for a test that sets the clock back.
     """
     (folder / "ssh").write_text(_SSH.replace("REPAIR", repair), encoding="utf-8")
     (folder / "ssh").chmod(0o755)
     (folder / "nodes").mkdir(exist_ok=True)
-    for answer in of_today(situation):
+    for answer in of_today(situation) if today else _files(situation):
         text = sent(answer.text)
         for name in workers if answer.name == "w1" else (answer.name,):
             own = text if name == answer.name else re.sub(r"\bw1\b", name, text)

@@ -38,7 +38,7 @@ def check(name, command, **more):
 
 @pytest.fixture
 def play(tmp_path):
-    inventory = replayed(tmp_path, "echo @done", "healthy")
+    inventory = replayed(tmp_path, "echo @done", "healthy", today=False)
     ssh = tmp_path / "ssh"
     captured = re.search(r"node_time\t(.*)", (tmp_path / "nodes/m1.txt").read_text())[1]
     ssh.write_text(ssh.read_text().replace("case $sent in\n", SSH).replace("$(date +%s.%N)", captured))
