@@ -16,7 +16,7 @@
   hosts: "{{ query('kuberevive.cluster.hosts') }}"
   gather_facts: false
   tasks:
-    - name: Read the journals and backups of the run
+    - name: Read the journals and saved files of the run
       ansible.builtin.import_role:
         name: kuberevive.cluster.survey
         tasks_from: undo_plan

@@ -47,10 +47,10 @@ class ActionModule(StepBase):
         """Remove the saved files of old and named runs. Return the messages, and whether a named run was removed."""
         if not boolean(self._task.args.get("healthy", True)):
             return [
-                f"the backups of run {run} are not removed while the cluster is not healthy" for run in named
+                f"the saved files of run {run} are not removed while the cluster is not healthy" for run in named
             ], False
         if self._task.check_mode:
-            return [f"would remove the backups of run {run}, if it has any here" for run in named], False
+            return [f"would remove the saved files of run {run}, if it has any here" for run in named], False
         keep = int(self._task.args.get("keep", 10)) if self._may_have_backups() else 0
         if not keep and not named:
             return [], False

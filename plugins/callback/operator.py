@@ -114,7 +114,7 @@ class CallbackModule(AnsiblesOwn):  # type: ignore[misc]  # Ansible has no type 
         self._handle_warnings(data)
         done = data.get("kuberevive") or {}
         if done:
-            backup = f"; backup: {done['backup']}" if done.get("backup") else ""
+            backup = f"; saved files: {done['backup']}" if done.get("backup") else ""
             text = f"{done['state']}: {done['msg']}{backup}"
             self._say(layer_of(done["kind"]), host, text, seconds, "critical")
         elif str(task.action) != "ansible.builtin.fail":  # `fail` only sets the exit code after the report

@@ -19,7 +19,7 @@ description:
     them.
 options:
   keep:
-    description: Maximum number of runs whose backups are kept; V(0) keeps all.
+    description: Maximum number of runs whose saved files are kept; V(0) keeps all.
     type: int
     default: 10
   healthy:
@@ -43,14 +43,14 @@ EXAMPLES = r"""
     keep: 10
   register: ended
 
-- name: Show which backups were removed or kept
+- name: Show which saved files were removed or kept
   ansible.builtin.debug:
     msg: "{{ ended.lines }}"
 """
 
 RETURN = r"""
 lines:
-  description: The backups that were removed, one sentence each.
+  description: The saved files that were removed, one sentence each.
   returned: success
   type: list
   elements: str

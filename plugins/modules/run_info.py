@@ -9,7 +9,7 @@ module: run_info
 short_description: List the runs that changed a node
 version_added: 1.0.0
 description:
-  - Reads the journals and the size of the backups that earlier runs left on the node.
+  - Reads the journals and the size of the saved files that earlier runs left on the node.
 options:
   show:
     description:
@@ -43,7 +43,7 @@ EXAMPLES = r"""
 
 RETURN = r"""
 runs:
-  description: The runs, by the time of their start. For each, C(run) is its id, C(kib) the size of its backups,
+  description: The runs, by the time of their start. For each, C(run) is its id, C(kib) the size of its saved files,
     C(repairs) is a list of what it did, and C(undo) says of each of these whether it can be undone.
   returned: unless O(show=all)
   type: list

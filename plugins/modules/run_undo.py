@@ -9,7 +9,7 @@ module: run_undo
 short_description: Undo on a node what an earlier run changed there
 version_added: 1.0.0
 description:
-  - Restores the files that the run overwrote, from its backups, with owner, mode and time; removes files that it
+  - Restores the files that the run overwrote, from its saved files, with owner, mode and time; removes files that it
     created; disables services that it enabled. The kubelet is restarted if it reads any of these files only at startup.
   - A repair is undone completely or not at all. It is not undone if one of its files was changed since, or if the node
     would lack something that it needs. Repairs that changed data in etcd are not undone.
@@ -21,7 +21,7 @@ description:
   - The certificates of a control plane node are restored the way new ones are installed by
     M(kuberevive.cluster.certs_renew). Before that, all components must be healthy; if a certificate is not valid for
     another day, or not served afterwards, nothing is changed.
-  - What is replaced is backed up before, so that the undo can be undone. If it fails on one node, the other nodes are
+  - What is replaced is saved before, so that the undo can be undone. If it fails on one node, the other nodes are
     not changed.
 options:
   run:

@@ -46,7 +46,7 @@ lines:
   elements: str
   sample: ["disabled swap: /swapfile"]
 backup:
-  description: The directory on the node with the backups of overwritten files.
+  description: The directory on the node with the saved copies of overwritten files.
   returned: when something was overwritten
   type: str
   sample: /var/lib/kuberevive/20261120T233000Z-1f2e3d4c

@@ -97,7 +97,7 @@ def _allowed(result: Result) -> list[str]:
 def _changes(preview: Result) -> list[str]:
     steps = [f"{each['host']}: {each['title']}" for each in preview.report["done"] if each["state"] == "would"]
     undone = [f"{host}: {each['msg']}" for host, each in preview.actions.get("run_undo", {}).items() if each.get("due")]
-    removed = [f"delete the backups of run {each}" for each in removals(_allowed(preview))]
+    removed = [f"delete the saved files of run {each}" for each in removals(_allowed(preview))]
     return list(dict.fromkeys([*steps, *undone, *removed]))
 
 

@@ -181,6 +181,6 @@ def test_the_runs_of_all_nodes_are_one_table_that_knows_of_expired_backups(tmp_p
       *KR_ARG_DO=tell*) echo "@value journal {journal}"; echo "@value files {files}" ;;
     esac; echo @done"""
     rc, lines = play(tmp_path, "runs", repair=repair)
-    assert (rc, lines[1]) == (0, "Run 20261220T031500Z-0a1b2c3d: started 2026-12-20 03:15 UTC, 1 MiB of backups")
+    assert (rc, lines[1]) == (0, "Run 20261220T031500Z-0a1b2c3d: started 2026-12-20 03:15 UTC, saved files 1 MiB")
     assert lines[3].startswith("  m1, m2, m3, w1  cannot be undone  renew ")
     assert sum("Run " in line for line in lines) == 1

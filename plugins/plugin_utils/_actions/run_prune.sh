@@ -43,8 +43,8 @@ kr_is_used() {
 # kr_remove_run RUN: also what it has moved to other file systems, where the name of the run is in the path.
 kr_remove_run() {
   [ -n "$(kr_places "$1")" ] || return 0
-  ! kr_why=$(kr_too_new "$1") || { kr_note "the backups of run $1 are not removed: $kr_why"; return; }
-  ! kr_is_used "$1" || { kr_note "the backups of run $1 are not removed, because a process uses them"; return; }
+  ! kr_why=$(kr_too_new "$1") || { kr_note "the saved files of run $1 are not removed: $kr_why"; return; }
+  ! kr_is_used "$1" || { kr_note "the saved files of run $1 are not removed, because a process uses them"; return; }
   # The undo of a restore must know that this data is gone, or it would take other data for it.
   for kr_place in $(kr_places "$1"); do
     kr_moves=$(grep -sE '	(aside .*/member /|returned )' "$kr_place/journal") || continue
@@ -58,7 +58,7 @@ kr_remove_run() {
     done || exit $?
   kr_size=$(kr_kib_of "$1")
   kr_drop_run "$1"
-  kr_did "removed the backups of run $1 ($(kr_mib "$kr_size"))"
+  kr_did "removed the saved files of run $1 ($(kr_mib "$kr_size"))"
 }
 
 # kr_newest_first: the name of a run begins with its time.
@@ -101,7 +101,7 @@ kr_prune() {
     [ $((kr_number * kr_counts)) -gt "$KR_ARG_KEEP" ] || [ "$kr_all" -gt "$kr_most" ] || continue
     kr_drop_run "$kr_earlier"
     kr_all=$((kr_all - kr_size))
-    kr_note "removed the backups of run $kr_earlier ($(kr_mib "$kr_size"))"
+    kr_note "removed the saved files of run $kr_earlier ($(kr_mib "$kr_size"))"
   done
   [ -z "$kr_needed" ] || kr_value needed "${kr_needed#, }"
 }

@@ -49,11 +49,11 @@ CONSENTS: dict[str, str] = {
     ),
     "config.connection": (
         "change the shown lines, at which a connection fails, and restart the program that reads them. The file is "
-        "backed up, and restored if the connection still fails"
+        "saved on the node, and restored if the connection still fails"
     ),
     "config.revert": (
         "change or replace a manifest, a unit or a configuration file that was edited by hand, and restart its "
-        "component. What the edit was meant to do may be lost; the file is backed up"
+        "component. What the edit was meant to do may be lost; the file is saved on the node"
     ),
     "etcd.data_corrupt": (
         "replace an etcd member whose data differs from that of a majority of the members, which all have the same data"
@@ -158,8 +158,8 @@ CONSENTS: dict[str, str] = {
         "drop-in in /etc, from other nodes of the same role"
     ),
     "kubelet.manifest_generated": (
-        "restore a lost manifest from a backup or from its mirror pod, or let kubeadm generate it. What was changed "
-        "since the backup, or by hand, may not be in it"
+        "restore a lost manifest from a backup, a saved copy or its mirror pod, or let kubeadm generate it. What was "
+        "changed since the backup or the copy, or by hand, may not be in it"
     ),
     "kubelet.manifest_shadowed": (
         "restart a component that runs from a backup of its manifest with the manifest itself, whose changes take "
@@ -203,7 +203,7 @@ CONSENTS: dict[str, str] = {
     "pki.old_keys": (
         "put back the CA and the service account key from before they were replaced, restart the control plane, and "
         "replace the pods of kube-proxy and CoreDNS; a second question lists the others. What the newer keys have "
-        "signed is rejected afterwards; they are backed up"
+        "signed is rejected afterwards; they are saved on the node"
     ),
     "pki.user_kubeconfig": (
         "write the new administrator credentials to old copies of admin.conf that belong to users other than root: "

@@ -33,7 +33,7 @@ def runs_table(by_host: Mapping[str, Sequence[Mapping[str, Any]]], columns: int)
         size = human(1024 * sum(run["kib"] for run in runs[name].values()))
         at = _STARTED.match(name)
         started = "started {}-{}-{} {}:{} UTC, ".format(*at.groups()) if at else ""
-        lines += [Line(""), *map(Line, filled(f"Run {name}: {started}{size} of backups", columns))]
+        lines += [Line(""), *map(Line, filled(f"Run {name}: {started}saved files {size}", columns))]
         lines += [line for row in (_HEADS, *rows) for line in _lines(row, widths, columns)]
     return lines
 

@@ -225,7 +225,7 @@ kr_keep() {
     rm -rf "$kr_k.part"
     KR_FULL="$KR_FULL $kr_v " KR_BACKUP=
   done
-  kr_refuse no_room "no space for a backup of $1 on this node: free some space first"
+  kr_refuse no_room "no space for a saved copy of $1 on this node: free some space first"
 }
 
 # kr_append NAME TEXT: append a line to the run's file NAME, in the first location that has room.
@@ -263,14 +263,15 @@ kr_as_seen() {
 
 # kr_need_backups: set KR_BACKUP to the run directory, or refuse.
 kr_need_backups() {
-  KR_BACKUP=$(kr_backup_dir) || kr_refuse no_room "there is no place on this node for a backup: free some space first"
+  KR_BACKUP=$(kr_backup_dir) ||
+    kr_refuse no_room "there is no place on this node for saved files: free some space first"
 }
 
 # kr_backup_text NAME TEXT: back up a text as the run's file NAME, or refuse.
 kr_backup_text() {
   kr_need_backups
   printf %s "$2" >"$KR_BACKUP/$1" ||
-    kr_refuse no_room "there is no space on this node for the backup $1: free some space first"
+    kr_refuse no_room "there is no space on this node to save $1: free some space first"
   kr_flush "$KR_BACKUP/$1"
   printf '@backup %s\n' "$KR_BACKUP"
 }
@@ -328,7 +329,8 @@ kr_carry() {
 
 # kr_move_away PATH: move a file or directory into the run directory; set KR_MOVED_TO to the new path.
 kr_move_away() {
-  kr_v=$(kr_backup_dir) || kr_refuse no_room "there is no place on this node to move $1 to: free some space first"
+  kr_v=$(kr_backup_dir) ||
+    kr_refuse no_room "there is no place on this node to move $1 to: free some space first"
   KR_MOVED_TO=$kr_v/files$1
   [ -e "$KR_MOVED_TO" ] && KR_MOVED_TO=$kr_v/files$1.$(date +%s)
   mkdir -p "${KR_MOVED_TO%/*}" || kr_fail "could not create ${KR_MOVED_TO%/*}"

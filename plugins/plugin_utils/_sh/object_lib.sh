@@ -20,7 +20,7 @@ kr_object_keep() {
   kr_with 8 GET "$1"
   case $KR_CODE in 200 | 404) ;; *) kr_fail "${1##*/v1/} could not be read: $(kr_answered)" ;; esac
   kr_object_record before "$1" ||
-    kr_refuse no_room "there is no space on this node to back up ${1##*/v1/}: free some space first"
+    kr_refuse no_room "there is no space on this node to save ${1##*/v1/}: free some space first"
   kr_flush "$KR_BACKUP/objects"
   printf '@backup %s\n' "$KR_BACKUP"
 }

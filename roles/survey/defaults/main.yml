@@ -20,7 +20,7 @@ kuberevive_etcd_compare: false # noqa: var-naming[no-role-prefix]
 kuberevive_expected_down: [] # noqa: var-naming[no-role-prefix]
 # With rollback.yml: repairs that are undone although the node would lack something afterwards.
 kuberevive_undo: [] # noqa: var-naming[no-role-prefix]
-# For how many runs a node keeps the backups.
+# For how many runs a node keeps the saved files.
 kuberevive_keep_runs: 10 # noqa: var-naming[no-role-prefix]
 # Directory of the controller, or s3://BUCKET/PREFIX, with the backups; to read one, also a single archive.
 kuberevive_backup: "~/kuberevive-backups" # noqa: var-naming[no-role-prefix]

@@ -87,7 +87,7 @@ argument_specs:
         type: int
         default: 4
       kuberevive_keep_runs:
-        description: Number of runs whose backups a node keeps. They take at most 2 GiB and a tenth of the disk.
+        description: Number of runs whose saved files a node keeps. They take at most 2 GiB and a tenth of the disk.
         type: int
         default: 10
       kuberevive_break_lock:

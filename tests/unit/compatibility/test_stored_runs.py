@@ -168,5 +168,5 @@ def test_a_newer_format_is_neither_undone_nor_removed(shell: list[str], tmp_path
     later = "20280101T000000Z-0a1b2c3d"
     (tmp_path / "vault" / later).mkdir()
     pruned = step(shell, tmp_path, "run_prune.sh", run=later, keep="1", mib="1", remove=node.run)
-    assert pruned.lines == [f"the backups of run {node.run} are not removed: {why}"]
+    assert pruned.lines == [f"the saved files of run {node.run} are not removed: {why}"]
     assert (node.directory / "journal").exists()

@@ -40,8 +40,8 @@ def _was_kubeadms(node: Node) -> bool:
 def manifest_broken(node: Node, cluster: Cluster) -> Verdict:
     """The static pod manifest of etcd is missing, empty or not a Pod.
 
-    Repair: `manifest_restore`: recreates it from another control plane node, from a backup or with kubeadm; never
-    without the data of the member.
+    Repair: `manifest_restore`: recreates it from another control plane node, from a backup, from a saved copy or with
+    kubeadm; never without the data of the member.
     """
     facts = facts_of(node, EtcdFacts)
     if facts.unit:
@@ -77,7 +77,8 @@ def manifest_broken(node: Node, cluster: Cluster) -> Verdict:
 def _unit_damaged(node: Node, cluster: Cluster) -> Verdict:
     """The file with the settings of an etcd that runs as a unit is empty, such as `/etc/etcd.env`.
 
-    Repair: `unit_restore`, if the run has a backup. The files of other members have their own names and certificates.
+    Repair: `unit_restore`, if the run has the cluster's backup. The files of other members have their own names and
+    certificates.
     """
     facts = facts_of(node, EtcdFacts)
     if not facts.unit:

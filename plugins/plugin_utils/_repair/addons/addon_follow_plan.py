@@ -104,9 +104,10 @@ StepKind[FollowArgs](
     undo=Undoing("never", "the control plane does not have its earlier CA or address"),
     doc="""Let the objects and pods of the cluster follow a new CA or address of its control plane.
 
-Changes the ConfigMaps C(cluster-info), C(kube-proxy) and C(kubeadm-config), which are backed up. After a move, names
-the other ConfigMaps and workloads that contain the old address. After M(kuberevive.cluster.keys_new), Secrets whose
-service account token is rejected get a new one, and root's copy of admin.conf is replaced on the control plane nodes.
+Changes the ConfigMaps C(cluster-info), C(kube-proxy) and C(kubeadm-config), which are saved on the node.
+After a move, names the other ConfigMaps and workloads that contain the old address. After
+M(kuberevive.cluster.keys_new), Secrets whose service account token is rejected get a new one, and root's copy of
+admin.conf is replaced on the control plane nodes.
 
 Replaces the pods of kube-proxy, and after a change of the CA those of CoreDNS. Other pods with a service account of
 their own need the consent C(addon.replace_pods), for which the report lists them. These are the pods of kube-system

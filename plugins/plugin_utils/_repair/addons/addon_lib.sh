@@ -13,7 +13,7 @@ kr_addon_keep() {
   kr_map=$1
   shift
   kr_kubectl get "$@" --ignore-not-found -o json >"$KR_KEPT_MAP" ||
-    kr_refuse no_backup "the objects of $kr_map could not be backed up"
+    kr_refuse no_backup "the objects of $kr_map could not be saved on the node"
   kr_flush "$KR_KEPT_MAP"
   printf '@backup %s\n' "$KR_BACKUP"
 }

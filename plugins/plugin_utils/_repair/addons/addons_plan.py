@@ -92,9 +92,9 @@ StepKind[FinishArgs](
     undo=Undoing("never", "the objects that it replaced are in the run directory"),
     doc="""Finish an interrupted repair of CoreDNS or kube-proxy.
 
-Puts back the objects that M(kuberevive.cluster.addon_restore) had backed up before it ran kubeadm, or replaces the pods
-of kube-proxy for M(kuberevive.cluster.proxy_server). Somebody may have edited these objects since, so they are backed
-up again, and this needs the consent C(addon.repair_unfinished). Needs C(kubectl) on the node.
+Puts back the objects that M(kuberevive.cluster.addon_restore) had saved before it ran kubeadm, or replaces the pods
+of kube-proxy for M(kuberevive.cluster.proxy_server). Somebody may have edited these objects since, so they are saved
+again, and this needs the consent C(addon.repair_unfinished). Needs C(kubectl) on the node.
 """,
 ).register()
 StepKind[ReplaceArgs](
@@ -107,7 +107,7 @@ StepKind[ReplaceArgs](
     undo=Undoing("if_named", "kube-proxy could not reach the earlier server"),
     doc="""Let kube-proxy use the API server that the kubelets use.
 
-Changes the server in the ConfigMap C(kube-proxy), which is backed up, and replaces its pods one by one. Needs
+Changes the server in the ConfigMap C(kube-proxy), which is saved on the node, and replaces its pods one by one. Needs
 C(kubectl) on the node, and the consent C(addon.proxy_server_unreachable).
 """,
 ).register()

@@ -227,7 +227,7 @@ StepKind[SyncArgs](
     doc="""Restore the encryption configuration of an API server that decrypts the records in etcd.
 
 Fetches the configuration from the control plane node whose keys decrypt the records, encrypted for a temporary
-certificate. Backs up the old file, writes the new one with the same mode and owner, and restarts kube-apiserver.
+certificate. Saves the old file, writes the new one with the same mode and owner, and restarts kube-apiserver.
 
 Keys are only kept in the memory of this process, never in a result, an argument or a file on the controller.
 """,

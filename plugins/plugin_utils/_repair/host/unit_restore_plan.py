@@ -97,7 +97,7 @@ StepKind[UnitArgs](
 Refused unless all nodes that are asked have the same file. A file in /etc only comes from nodes of the same role, gets
 the name and addresses of this node, and needs the consent C(kubelet.copy_secret_file).
 
-What no other node has comes from the backup of the run, and so do the settings of etcd, which is
+What no other node has comes from the cluster's backup, and so do the settings of etcd, which is
 held until its data was judged.
 A kubelet that was started without its flags is stopped;
 M(kuberevive.cluster.kubelet_start) starts it again.

@@ -106,8 +106,8 @@ StepKind[SettingArgs](
 That is C(NO_PROXY), a line of C(/etc/hosts), the backends of haproxy or nginx, or the kubelet's C(clusterDNS) or
 C(clusterDomain). Needs the consent C(config.connection), which shows the lines that change.
 
-The file is backed up, and the program that reads it is restarted. Unless the connection then works within a minute, the
-file is restored.
+The file is saved on the node, and the program that reads it is restarted. Unless the connection then works within a
+minute, the file is restored.
 """,
 ).register()
 

@@ -54,7 +54,7 @@ kr_leave() { KR_LEFT="$KR_LEFT${KR_LEFT:+; }$kr_named $1"; }
 # kr_keep_text: back up the content that was read. kr_backup would follow a link that a user puts there meanwhile.
 kr_keep_text() {
   kr_v=$(kr_backup_dir) && mkdir -p "$kr_v/files${kr_copy%/*}" && cp "$KR_WORK/conf" "$kr_v/files$kr_copy" ||
-    kr_refuse no_room "no space for a backup of $kr_copy on this node: free some space first"
+    kr_refuse no_room "no space for a saved copy of $kr_copy on this node: free some space first"
   kr_journal "backup $kr_copy"
   kr_flush "$kr_v/files$kr_copy" "$kr_v/journal"
   printf '@backup %s\n' "$kr_v"

@@ -333,7 +333,7 @@ the CA key.
 Needs neither the API server nor etcd. Refused if the clocks of the node and the controller differ by more than 30
 seconds.
 
-All files are backed up on the node before they are overwritten. Afterwards, each certificate must match its key, be
+All files are saved on the node before they are overwritten. Afterwards, each certificate must match its key, be
 signed by its CA, be valid long enough and have all its previous alternative names. Otherwise, all old files are
 restored.
 
@@ -375,6 +375,6 @@ that belongs to root is replaced with admin.conf.
 A copy that another user can write is only updated with the consent C(pki.user_kubeconfig), and with the rights of that
 user.
 
-Refused if admin.conf itself is not valid. The old file is backed up on the node.
+Refused if admin.conf itself is not valid. The old file is saved on the node.
 """,
 ).register()

@@ -146,7 +146,7 @@ kr_relogin() {
 # kr_workplace: create the scratch directory KR_WORK, which is removed when the step ends. Its name has the pid, as a
 # master may sign for two nodes at once. Also remove those of killed runs: they may contain keys.
 kr_workplace() {
-  kr_v=$(kr_backup_dir) || kr_refuse no_room "there is no place on this node for a backup: free some space first"
+  kr_v=$(kr_backup_dir) || kr_refuse no_room "there is no place on this node for saved files: free some space first"
   KR_WORK=$kr_v/work.$$
   for kr_left in /var/lib/kuberevive/*/work.* /run/kuberevive/*/work.* /dev/shm/kuberevive/*/work.*; do
     kill -0 "${kr_left##*.}" 2>/dev/null || rm -rf "$kr_left"

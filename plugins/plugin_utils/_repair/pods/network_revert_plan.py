@@ -64,7 +64,7 @@ StepKind[RevertArgs](
     doc="""Correct the CNI file that the container runtime uses, or move it away so that the next one is used.
 
 The right content is the one with which earlier pods got their network, or that of another node with the subnet of
-this one. The file is backed up, and restored unless pods work better without it.
+this one. The file is saved on the node, and restored unless pods work better without it.
 
 Needs the consent C(config.revert); the question shows the diff. Pods that got their network from the wrong file are
 replaced with the consent C(network.replace_pods), and otherwise named.

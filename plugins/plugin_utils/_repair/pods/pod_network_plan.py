@@ -107,7 +107,7 @@ so that it installs its configuration and programs again.
 
 Evicts the pods of DaemonSets that run in the network of the node and mount its C(/etc/cni/net.d), one at a time, and
 waits for each new pod to be ready. If that fails on one node, the others are not changed. The earlier configuration is
-backed up. Disruption budgets are kept. A pod with an C(emptyDir), as that of Cilium, is only named.
+saved on the node. Disruption budgets are kept. A pod with an C(emptyDir), as that of Cilium, is only named.
 
 Needs C(kubectl) on a control plane node, and the consent C(network.delete_pod).
 """,

@@ -259,7 +259,7 @@ StepKind(
 
 kube-apiserver never repairs this ConfigMap if it contains an invalid value, but recreates it after it was deleted.
 
-Backs up the content on the node, deletes the ConfigMap and waits until it exists again.
+Saves the content on the node, deletes the ConfigMap and waits until it exists again.
 """,
 ).register()
 StepKind[KubeadmArgs](

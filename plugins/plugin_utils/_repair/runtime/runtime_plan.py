@@ -148,7 +148,7 @@ C(config.revert).
 
 Refused if the file names a program or a file that the other node has and this node lacks.
 
-The old file is backed up on the node.
+The old file is saved on the node.
 
 A configuration with credentials is never copied to other nodes; the step is refused.
 """,

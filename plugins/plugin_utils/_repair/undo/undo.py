@@ -282,7 +282,7 @@ def _obstacle(texts: Collection[str], paths: Iterable[str], files: Mapping[str, 
         if file is None:
             return f"it is unknown what {path} is now"
         if file.before == "missing" and f"backup {path}" in texts:
-            return f"the backup of {path} is gone"
+            return f"the saved copy of {path} is gone"
         if file.now == file.before:
             continue
         if path.endswith(_ADMINISTRATORS):

@@ -209,11 +209,11 @@ def test_the_runs_are_a_table_by_run() -> None:
     hosts = {"m1": [renewal], "m2": [older, renewal], "w1": []}
     assert [line.text for line in runs_table(hosts, 80)] == [
         "",
-        "Run 20260101T000000Z-00000000: started 2026-01-01 00:00 UTC, 4 KiB of backups",
+        "Run 20260101T000000Z-00000000: started 2026-01-01 00:00 UTC, saved files 4 KiB",
         "  NODES   UNDO              REPAIR",
         "  m2      cannot be undone  free space",
         "",
-        f"Run {RUN}: started 2026-12-20 03:15 UTC, 2 MiB of backups",
+        f"Run {RUN}: started 2026-12-20 03:15 UTC, saved files 2 MiB",
         "  NODES   UNDO              REPAIR",
         "  m1, m2  can be undone     renew certificates",
     ]

@@ -106,7 +106,7 @@ def test_moved_data_that_a_process_uses_is_not_removed(shell: list[str], tmp_pat
     with (moved / "db").open() as db, subprocess.Popen(["sleep", "600"], stdin=db) as etcd:
         answer = step(shell, tmp_path, "run_prune.sh", keep="0", mib="2048", remove=run)
         etcd.kill()
-    assert answer.lines == [f"the backups of run {run} are not removed, because a process uses them"]
+    assert answer.lines == [f"the saved files of run {run} are not removed, because a process uses them"]
     assert (moved / "db").exists()
 
 

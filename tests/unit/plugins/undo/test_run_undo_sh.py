@@ -102,7 +102,7 @@ def test_what_nobody_can_put_back_rightly_is_not_undone(
         (changed / "old name").write_text("by hand\n")
     undo = told(step(shell, tmp_path, SCRIPTS, **NOTHING, do="tell", id="run1"))
     path = f"{changed}/old name"
-    why = f"the backup of {path} is gone" if lost == "backup" else f"{path} was changed after this run"
+    why = f"the saved copy of {path} is gone" if lost == "backup" else f"{path} was changed after this run"
     assert undo == Undo(kept=(("hosts_entry", why),))
 
 

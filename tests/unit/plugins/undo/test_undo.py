@@ -68,7 +68,7 @@ def test_files_units_and_settings_become_as_they_were() -> None:
         ),
         (FileChange("c", "a"), "/a was changed after this run"),  # the run took it away, and something made a new one
         (None, "it is unknown what /a is now"),
-        (FileChange("b", "missing", "b"), "the backup of /a is gone"),
+        (FileChange("b", "missing", "b"), "the saved copy of /a is gone"),
     ],
 )
 def test_a_repair_is_undone_whole_or_not_at_all(file: FileChange | None, why: str) -> None:

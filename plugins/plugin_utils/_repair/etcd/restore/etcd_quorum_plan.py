@@ -336,7 +336,7 @@ StepKind[RestoreArgs](
 
 Stops etcd on all other control plane nodes, and makes the surviving member the only one of its cluster: etcd does that
 itself (C(--force-new-cluster)), with a copy of the data. The copy replaces the data only after it has answered a
-linearizable read. Its revision is raised where C(etcdutl) can do that. The previous data is moved to the backup
+linearizable read. Its revision is raised where C(etcdutl) can do that. The previous data is moved to the run
 directory.
 
 Before that, the data of every member is copied with checksums: to its run directory if that has room; that of the
@@ -345,7 +345,7 @@ other members to another control plane node if not.
 If no member starts with its data, for example because the write-ahead logs are damaged, new data is made from a
 database file or a snapshot on a control plane node, with C(etcdutl) or C(etcdctl) from the image of etcd: from the one
 with the highest revision, or from the snapshot that C(kuberevive_etcd_snapshot) names. A file that turns out to be
-damaged is not offered again. The backup of the run comes last, with the consent C(backup.restore=TIME).
+damaged is not offered again. The cluster's backup comes last, with the consent C(backup.restore=TIME).
 
 Refused before anything is stopped if the server certificate of that member is unusable; if the cluster has a quorum,
 also if the peer certificate of any member is.

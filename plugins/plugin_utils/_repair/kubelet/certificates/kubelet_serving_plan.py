@@ -120,7 +120,7 @@ StepKind[_ServingArgs](
 The kubelet creates this certificate at its first start, valid for one year, and does not renew it while the file
 exists.
 
-Backs up C(kubelet.crt) and C(kubelet.key), stops the kubelet, moves the files away and starts it again. Then verifies
+Saves C(kubelet.crt) and C(kubelet.key), stops the kubelet, moves the files away and starts it again. Then verifies
 with a TLS handshake that the kubelet serves the new certificate and that it is valid long enough. Otherwise, the old
 files are restored and the kubelet is restarted.
 

@@ -96,7 +96,11 @@ def _plan(node: Node, cluster: Cluster, findings: tuple[Finding, ...]) -> Planne
         consent = need_consent(cluster, main_file(node, component), theirs, f"that of {first['peer']}") or consent
         manifests.append(of)
     names = briefly([path.rpartition("/")[2] for path, __ in lost.values()])
-    how = "from another control plane node" if len(cluster.masters) > 1 else "from a backup, or with kubeadm"
+    how = (
+        "from another control plane node"
+        if len(cluster.masters) > 1
+        else "from a backup or saved copy, or with kubeadm"
+    )
     return Planned(f"recreate {names} {how}", {"manifests": manifests}, consent)
 
 
@@ -183,7 +187,8 @@ def _sole_master_args(node: Node, cluster: Cluster, component: str, address: str
         )
     if _GENERATED not in cluster.allow:
         raise Refuse(
-            f"the manifest of {component} can only come from a backup or from kubeadm, without its latest changes",
+            f"the manifest of {component} can only come from a backup, a saved copy or kubeadm, without its latest"
+            " changes",
             _GENERATED,
         )
     found, cert = versions(node), node.pki.cert("etcd-server")
@@ -317,11 +322,11 @@ etcd if its data directory has no write-ahead log or its member is not in the cl
 variables that may contain a secret. One that was edited by hand is corrected by M(kuberevive.cluster.config_revert), or
 else replaced with the consent C(config.revert).
 
-On the only control plane node, it is the newest backup with the same version and address: the one that the run was
-given, one of an earlier run, or of C(kubeadm upgrade). Without one, kubeadm generates it from C(kubeadm-config); that
-of etcd from its defaults, if its image and data are the newest on the node. Later changes are lost, and the backup of a
-run has the fault that the run repaired. So this needs the consent C(kubelet.manifest_generated). Refused if Secrets are
-encrypted and the manifest would not decrypt them.
+On the only control plane node, it is the newest copy with the same version and address: from the cluster's backup, the
+saved files of an earlier run, or a backup of C(kubeadm upgrade). Without one, kubeadm generates it from
+C(kubeadm-config); that of etcd from its defaults, if its image and data are the newest on the node. Later changes are
+lost, and the saved copy of a run has the fault that the run repaired. So this needs the consent
+C(kubelet.manifest_generated). Refused if Secrets are encrypted and the manifest would not decrypt them.
 
 A manifest that is missing may have been moved away on purpose, which is how a static pod is stopped. So this needs the
 consent C(kubelet.manifest_missing).

@@ -115,7 +115,8 @@ StepKind[NewKeysArgs](
     doc="""Move the cluster to new CAs and service account keys.
 
 For keys that were made anew on all control plane nodes, or that are lost everywhere. A lost one is generated in the
-memory of the control machine, and given to all control plane nodes. What is left of the earlier files is backed up.
+memory of the control machine, and given to all control plane nodes. What is left of the earlier files is saved on
+the node.
 
 Later phases give all nodes of the inventory the CA, issue certificates for the components and the kubelets, and renew
 the tokens of pods. M(kuberevive.cluster.addon_follow) ends the move. Until then, a mark on the node lets each run

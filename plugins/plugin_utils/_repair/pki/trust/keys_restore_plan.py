@@ -336,7 +336,7 @@ only written if it has the public key that was judged to be right. A node that h
 get one.
 
 Without another node, sa.pub is derived from sa.key, and ca.crt is taken from a kubeconfig if it matches ca.key. Then
-the control plane nodes are searched for a copy of the key. The backup of the run comes last. Keys that were replaced on
+the control plane nodes are searched for a copy of the key. The cluster's backup comes last. Keys that were replaced on
 all control plane nodes are only put back with the consent C(pki.old_keys).
 
 If the nodes have different keys, the right one must be proven by what it has signed. Otherwise, if several nodes have
