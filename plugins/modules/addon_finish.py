@@ -9,9 +9,9 @@ module: addon_finish
 short_description: Finish an interrupted repair of CoreDNS or kube-proxy
 version_added: 1.0.0
 description:
-  - Puts back the objects that M(kuberevive.cluster.addon_restore) had backed up before it ran kubeadm, or replaces the
-    pods of kube-proxy for M(kuberevive.cluster.proxy_server). Somebody may have edited these objects since, so they are
-    backed up again, and this needs the consent C(addon.repair_unfinished). Needs C(kubectl) on the node.
+  - Puts back the objects that M(kuberevive.cluster.addon_restore) had saved before it ran kubeadm, or replaces the pods
+    of kube-proxy for M(kuberevive.cluster.proxy_server). Somebody may have edited these objects since, so they are
+    saved again, and this needs the consent C(addon.repair_unfinished). Needs C(kubectl) on the node.
   - "C(rollback.yml) never undoes this repair: the objects that it replaced are in the run directory."
 options:
   allow:
@@ -55,7 +55,7 @@ lines:
   type: list
   elements: str
 backup:
-  description: The directory on the node with the backups of overwritten and moved files.
+  description: The directory on the node with the saved copies of overwritten and moved files.
   returned: if there are any
   type: str
   sample: /var/lib/kuberevive/20261120T233000Z-1f2e3d4c

@@ -9,10 +9,10 @@ module: addon_follow
 short_description: Let the objects and pods of the cluster follow a new CA or address of its control plane
 version_added: 1.1.0
 description:
-  - Changes the ConfigMaps C(cluster-info), C(kube-proxy) and C(kubeadm-config), which are backed up. After a move,
-    names the other ConfigMaps and workloads that contain the old address. After M(kuberevive.cluster.keys_new), Secrets
-    whose service account token is rejected get a new one, and root's copy of admin.conf is replaced on the control
-    plane nodes.
+  - Changes the ConfigMaps C(cluster-info), C(kube-proxy) and C(kubeadm-config), which are saved on the node. After a
+    move, names the other ConfigMaps and workloads that contain the old address. After M(kuberevive.cluster.keys_new),
+    Secrets whose service account token is rejected get a new one, and root's copy of admin.conf is replaced on the
+    control plane nodes.
   - Replaces the pods of kube-proxy, and after a change of the CA those of CoreDNS. Other pods with a service account of
     their own need the consent C(addon.replace_pods), for which the report lists them. These are the pods of kube-system
     and of DaemonSets in the network of their node, and with new keys the pods of all namespaces.
@@ -60,7 +60,7 @@ lines:
   type: list
   elements: str
 backup:
-  description: The directory on the node with the backups of overwritten and moved files.
+  description: The directory on the node with the saved copies of overwritten and moved files.
   returned: if there are any
   type: str
   sample: /var/lib/kuberevive/20261120T233000Z-1f2e3d4c

@@ -10,7 +10,7 @@ short_description: Recreate an invalid ConfigMap extension-apiserver-authenticat
 version_added: 0.1.0
 description:
   - kube-apiserver never repairs this ConfigMap if it contains an invalid value, but recreates it after it was deleted.
-  - Backs up the content on the node, deletes the ConfigMap and waits until it exists again.
+  - Saves the content on the node, deletes the ConfigMap and waits until it exists again.
   - "C(rollback.yml) never undoes this repair: kube-apiserver maintains this ConfigMap; the invalid one is in the run
     directory."
 options:
@@ -54,7 +54,7 @@ lines:
   type: list
   elements: str
 backup:
-  description: The directory on the node with the backups of overwritten and moved files.
+  description: The directory on the node with the saved copies of overwritten and moved files.
   returned: if there are any
   type: str
   sample: /var/lib/kuberevive/20261120T233000Z-1f2e3d4c

@@ -14,7 +14,7 @@ description:
     certificate with the CA key.
   - Needs neither the API server nor etcd. Refused if the clocks of the node and the controller differ by more than 30
     seconds.
-  - All files are backed up on the node before they are overwritten. Afterwards, each certificate must match its key, be
+  - All files are saved on the node before they are overwritten. Afterwards, each certificate must match its key, be
     signed by its CA, be valid long enough and have all its previous alternative names. Otherwise, all old files are
     restored.
   - If no certificate is expired or damaged yet, the cluster keeps working during the renewal. Before any change, all
@@ -82,7 +82,7 @@ lines:
   type: list
   elements: str
 backup:
-  description: The directory on the node with the backups of overwritten and moved files.
+  description: The directory on the node with the saved copies of overwritten and moved files.
   returned: if there are any
   type: str
   sample: /var/lib/kuberevive/20261120T233000Z-1f2e3d4c

@@ -13,8 +13,8 @@ description:
   - Needs the consent C(config.revert), which shows the lines that change. Up to three ways are tried, first the one
     that keeps most of the edit. It corrects the syntax or a spelling, mounts a file, takes back the flag or setting
     that the component complains about, or returns to a configuration that is known to work.
-  - The files are backed up. If the component does not come up and stay up, they are restored. So they are if the
-    component was running before, and the findings stay for a minute.
+  - The files are saved on the node. If the component does not come up and stay up, they are restored. So they are if
+    the component was running before, and the findings stay for a minute.
   - What protects the cluster or its data, such as authorization, encryption and the data directory of etcd, is only
     taken back if a configuration that is known to work says so.
   - C(rollback.yml) undoes this repair only if C(kuberevive_undo) names it, because the component would fail again. The
@@ -59,7 +59,7 @@ lines:
   type: list
   elements: str
 backup:
-  description: The directory on the node with the backups of overwritten and moved files.
+  description: The directory on the node with the saved copies of overwritten and moved files.
   returned: if there are any
   type: str
   sample: /var/lib/kuberevive/20261120T233000Z-1f2e3d4c

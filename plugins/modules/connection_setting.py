@@ -11,8 +11,8 @@ version_added: 1.2.0
 description:
   - That is C(NO_PROXY), a line of C(/etc/hosts), the backends of haproxy or nginx, or the kubelet's C(clusterDNS) or
     C(clusterDomain). Needs the consent C(config.connection), which shows the lines that change.
-  - The file is backed up, and the program that reads it is restarted. Unless the connection then works within a minute,
-    the file is restored.
+  - The file is saved on the node, and the program that reads it is restarted. Unless the connection then works within a
+    minute, the file is restored.
   - C(rollback.yml) undoes this repair only if C(kuberevive_undo) names it, because the connection would fail again.
 options:
   allow:
@@ -54,7 +54,7 @@ lines:
   type: list
   elements: str
 backup:
-  description: The directory on the node with the backups of overwritten and moved files.
+  description: The directory on the node with the saved copies of overwritten and moved files.
   returned: if there are any
   type: str
   sample: /var/lib/kuberevive/20261120T233000Z-1f2e3d4c

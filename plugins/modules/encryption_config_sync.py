@@ -10,7 +10,7 @@ short_description: Restore the encryption configuration of an API server that de
 version_added: 0.1.0
 description:
   - Fetches the configuration from the control plane node whose keys decrypt the records, encrypted for a temporary
-    certificate. Backs up the old file, writes the new one with the same mode and owner, and restarts kube-apiserver.
+    certificate. Saves the old file, writes the new one with the same mode and owner, and restarts kube-apiserver.
   - Keys are only kept in the memory of this process, never in a result, an argument or a file on the controller.
   - "C(rollback.yml) never undoes this repair: an API server with the earlier configuration could not decrypt all
     records."
@@ -55,7 +55,7 @@ lines:
   type: list
   elements: str
 backup:
-  description: The directory on the node with the backups of overwritten and moved files.
+  description: The directory on the node with the saved copies of overwritten and moved files.
   returned: if there are any
   type: str
   sample: /var/lib/kuberevive/20261120T233000Z-1f2e3d4c

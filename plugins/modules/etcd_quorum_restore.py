@@ -11,14 +11,14 @@ version_added: 1.0.0
 description:
   - "Stops etcd on all other control plane nodes, and makes the surviving member the only one of its cluster: etcd does
     that itself (C(--force-new-cluster)), with a copy of the data. The copy replaces the data only after it has answered
-    a linearizable read. Its revision is raised where C(etcdutl) can do that. The previous data is moved to the backup
+    a linearizable read. Its revision is raised where C(etcdutl) can do that. The previous data is moved to the run
     directory."
   - "Before that, the data of every member is copied with checksums: to its run directory if that has room; that of the
     other members to another control plane node if not."
   - "If no member starts with its data, for example because the write-ahead logs are damaged, new data is made from a
     database file or a snapshot on a control plane node, with C(etcdutl) or C(etcdctl) from the image of etcd: from the
     one with the highest revision, or from the snapshot that C(kuberevive_etcd_snapshot) names. A file that turns out to
-    be damaged is not offered again. The backup of the run comes last, with the consent C(backup.restore=TIME)."
+    be damaged is not offered again. The cluster's backup comes last, with the consent C(backup.restore=TIME)."
   - Refused before anything is stopped if the server certificate of that member is unusable; if the cluster has a
     quorum, also if the peer certificate of any member is.
   - "Of a database that is damaged, or older than its log, a fresh one is made first: of all pages that are whole, and
@@ -75,7 +75,7 @@ lines:
   type: list
   elements: str
 backup:
-  description: The directory on the node with the backups of overwritten and moved files.
+  description: The directory on the node with the saved copies of overwritten and moved files.
   returned: if there are any
   type: str
   sample: /var/lib/kuberevive/20261120T233000Z-1f2e3d4c

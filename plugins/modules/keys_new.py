@@ -10,7 +10,8 @@ short_description: Move the cluster to new CAs and service account keys
 version_added: 1.1.0
 description:
   - For keys that were made anew on all control plane nodes, or that are lost everywhere. A lost one is generated in the
-    memory of the control machine, and given to all control plane nodes. What is left of the earlier files is backed up.
+    memory of the control machine, and given to all control plane nodes. What is left of the earlier files is saved on
+    the node.
   - Later phases give all nodes of the inventory the CA, issue certificates for the components and the kubelets, and
     renew the tokens of pods. M(kuberevive.cluster.addon_follow) ends the move. Until then, a mark on the node lets each
     run continue it.
@@ -57,7 +58,7 @@ lines:
   type: list
   elements: str
 backup:
-  description: The directory on the node with the backups of overwritten and moved files.
+  description: The directory on the node with the saved copies of overwritten and moved files.
   returned: if there are any
   type: str
   sample: /var/lib/kuberevive/20261120T233000Z-1f2e3d4c

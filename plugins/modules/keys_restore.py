@@ -13,7 +13,7 @@ description:
     and only written if it has the public key that was judged to be right. A node that has no CA key, and needs none,
     does not get one.
   - Without another node, sa.pub is derived from sa.key, and ca.crt is taken from a kubeconfig if it matches ca.key.
-    Then the control plane nodes are searched for a copy of the key. The backup of the run comes last. Keys that were
+    Then the control plane nodes are searched for a copy of the key. The cluster's backup comes last. Keys that were
     replaced on all control plane nodes are only put back with the consent C(pki.old_keys).
   - If the nodes have different keys, the right one must be proven by what it has signed. Otherwise, if several nodes
     have the same wrong key, if a control plane node was not inspected, or if the node may belong to another cluster,
@@ -62,7 +62,7 @@ lines:
   type: list
   elements: str
 backup:
-  description: The directory on the node with the backups of overwritten and moved files.
+  description: The directory on the node with the saved copies of overwritten and moved files.
   returned: if there are any
   type: str
   sample: /var/lib/kuberevive/20261120T233000Z-1f2e3d4c

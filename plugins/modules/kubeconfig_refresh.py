@@ -16,7 +16,7 @@ description:
     copy that belongs to root is replaced with admin.conf.
   - A copy that another user can write is only updated with the consent C(pki.user_kubeconfig), and with the rights of
     that user.
-  - Refused if admin.conf itself is not valid. The old file is backed up on the node.
+  - Refused if admin.conf itself is not valid. The old file is saved on the node.
   - "C(rollback.yml) never undoes this repair: a user's own file is not written again: copy it from the run directory."
 options:
   allow:
@@ -59,7 +59,7 @@ lines:
   type: list
   elements: str
 backup:
-  description: The directory on the node with the backups of overwritten and moved files.
+  description: The directory on the node with the saved copies of overwritten and moved files.
   returned: if there are any
   type: str
   sample: /var/lib/kuberevive/20261120T233000Z-1f2e3d4c

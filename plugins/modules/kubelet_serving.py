@@ -11,9 +11,9 @@ version_added: 0.1.0
 description:
   - The kubelet creates this certificate at its first start, valid for one year, and does not renew it while the file
     exists.
-  - Backs up C(kubelet.crt) and C(kubelet.key), stops the kubelet, moves the files away and starts it again. Then
-    verifies with a TLS handshake that the kubelet serves the new certificate and that it is valid long enough.
-    Otherwise, the old files are restored and the kubelet is restarted.
+  - Saves C(kubelet.crt) and C(kubelet.key), stops the kubelet, moves the files away and starts it again. Then verifies
+    with a TLS handshake that the kubelet serves the new certificate and that it is valid long enough. Otherwise, the
+    old files are restored and the kubelet is restarted.
   - If the kubelet is not running, the files are only moved away; M(kuberevive.cluster.kubelet_start) starts it. Pods
     are not affected.
   - "C(rollback.yml) never undoes this repair: the earlier certificate was not valid."
@@ -58,7 +58,7 @@ lines:
   type: list
   elements: str
 backup:
-  description: The directory on the node with the backups of overwritten and moved files.
+  description: The directory on the node with the saved copies of overwritten and moved files.
   returned: if there are any
   type: str
   sample: /var/lib/kuberevive/20261120T233000Z-1f2e3d4c

@@ -14,11 +14,11 @@ description:
     Refused for etcd if its data directory has no write-ahead log or its member is not in the cluster any more, and for
     a manifest with variables that may contain a secret. One that was edited by hand is corrected by
     M(kuberevive.cluster.config_revert), or else replaced with the consent C(config.revert).
-  - "On the only control plane node, it is the newest backup with the same version and address: the one that the run was
-    given, one of an earlier run, or of C(kubeadm upgrade). Without one, kubeadm generates it from C(kubeadm-config);
-    that of etcd from its defaults, if its image and data are the newest on the node. Later changes are lost, and the
-    backup of a run has the fault that the run repaired. So this needs the consent C(kubelet.manifest_generated).
-    Refused if Secrets are encrypted and the manifest would not decrypt them."
+  - "On the only control plane node, it is the newest copy with the same version and address: from the cluster's backup,
+    the saved files of an earlier run, or a backup of C(kubeadm upgrade). Without one, kubeadm generates it from
+    C(kubeadm-config); that of etcd from its defaults, if its image and data are the newest on the node. Later changes
+    are lost, and the saved copy of a run has the fault that the run repaired. So this needs the consent
+    C(kubelet.manifest_generated). Refused if Secrets are encrypted and the manifest would not decrypt them."
   - A manifest that is missing may have been moved away on purpose, which is how a static pod is stopped. So this needs
     the consent C(kubelet.manifest_missing).
   - "C(rollback.yml) never undoes this repair: the kubelet would stop a component of the control plane."
@@ -62,7 +62,7 @@ lines:
   type: list
   elements: str
 backup:
-  description: The directory on the node with the backups of overwritten and moved files.
+  description: The directory on the node with the saved copies of overwritten and moved files.
   returned: if there are any
   type: str
   sample: /var/lib/kuberevive/20261120T233000Z-1f2e3d4c

@@ -12,8 +12,8 @@ version_added: 1.0.0
 description:
   - Evicts the pods of DaemonSets that run in the network of the node and mount its C(/etc/cni/net.d), one at a time,
     and waits for each new pod to be ready. If that fails on one node, the others are not changed. The earlier
-    configuration is backed up. Disruption budgets are kept. A pod with an C(emptyDir), as that of Cilium, is only
-    named.
+    configuration is saved on the node. Disruption budgets are kept. A pod with an C(emptyDir), as that of Cilium, is
+    only named.
   - Needs C(kubectl) on a control plane node, and the consent C(network.delete_pod).
   - "C(rollback.yml) never undoes this repair: a deleted pod cannot come back; its DaemonSet has replaced it."
 options:
@@ -58,7 +58,7 @@ lines:
   type: list
   elements: str
 backup:
-  description: The directory on the node with the backups of overwritten and moved files.
+  description: The directory on the node with the saved copies of overwritten and moved files.
   returned: if there are any
   type: str
   sample: /var/lib/kuberevive/20261120T233000Z-1f2e3d4c

@@ -10,7 +10,7 @@ short_description: Correct the CNI file that the container runtime uses, or move
 version_added: 1.2.0
 description:
   - The right content is the one with which earlier pods got their network, or that of another node with the subnet of
-    this one. The file is backed up, and restored unless pods work better without it.
+    this one. The file is saved on the node, and restored unless pods work better without it.
   - Needs the consent C(config.revert); the question shows the diff. Pods that got their network from the wrong file are
     replaced with the consent C(network.replace_pods), and otherwise named.
   - C(rollback.yml) undoes this repair only if C(kuberevive_undo) names it, because new pods would get no working
@@ -55,7 +55,7 @@ lines:
   type: list
   elements: str
 backup:
-  description: The directory on the node with the backups of overwritten and moved files.
+  description: The directory on the node with the saved copies of overwritten and moved files.
   returned: if there are any
   type: str
   sample: /var/lib/kuberevive/20261120T233000Z-1f2e3d4c

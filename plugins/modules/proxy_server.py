@@ -9,8 +9,8 @@ module: proxy_server
 short_description: Let kube-proxy use the API server that the kubelets use
 version_added: 1.0.0
 description:
-  - Changes the server in the ConfigMap C(kube-proxy), which is backed up, and replaces its pods one by one. Needs
-    C(kubectl) on the node, and the consent C(addon.proxy_server_unreachable).
+  - Changes the server in the ConfigMap C(kube-proxy), which is saved on the node, and replaces its pods one by one.
+    Needs C(kubectl) on the node, and the consent C(addon.proxy_server_unreachable).
   - C(rollback.yml) undoes this repair only if C(kuberevive_undo) names it, because kube-proxy could not reach the
     earlier server.
 options:
@@ -55,7 +55,7 @@ lines:
   type: list
   elements: str
 backup:
-  description: The directory on the node with the backups of overwritten and moved files.
+  description: The directory on the node with the saved copies of overwritten and moved files.
   returned: if there are any
   type: str
   sample: /var/lib/kuberevive/20261120T233000Z-1f2e3d4c

@@ -15,7 +15,7 @@ description:
   - A file that was edited by hand is corrected by M(kuberevive.cluster.config_revert), or else replaced with the
     consent C(config.revert).
   - Refused if the file names a program or a file that the other node has and this node lacks.
-  - The old file is backed up on the node.
+  - The old file is saved on the node.
   - A configuration with credentials is never copied to other nodes; the step is refused.
   - "C(rollback.yml) never undoes this repair: the container runtime did not start with the earlier configuration."
 options:
@@ -59,7 +59,7 @@ lines:
   type: list
   elements: str
 backup:
-  description: The directory on the node with the backups of overwritten and moved files.
+  description: The directory on the node with the saved copies of overwritten and moved files.
   returned: if there are any
   type: str
   sample: /var/lib/kuberevive/20261120T233000Z-1f2e3d4c

@@ -11,9 +11,9 @@ version_added: 1.0.0
 description:
   - Refused unless all nodes that are asked have the same file. A file in /etc only comes from nodes of the same role,
     gets the name and addresses of this node, and needs the consent C(kubelet.copy_secret_file).
-  - What no other node has comes from the backup of the run, and so do the settings of etcd, which is held until its
-    data was judged. A kubelet that was started without its flags is stopped; M(kuberevive.cluster.kubelet_start) starts
-    it again.
+  - What no other node has comes from the cluster's backup, and so do the settings of etcd, which is held until its data
+    was judged. A kubelet that was started without its flags is stopped; M(kuberevive.cluster.kubelet_start) starts it
+    again.
   - C(rollback.yml) undoes this repair only if C(kuberevive_undo) names it, because the kubelet or the container runtime
     would not start.
 options:
@@ -56,7 +56,7 @@ lines:
   type: list
   elements: str
 backup:
-  description: The directory on the node with the backups of overwritten and moved files.
+  description: The directory on the node with the saved copies of overwritten and moved files.
   returned: if there are any
   type: str
   sample: /var/lib/kuberevive/20261120T233000Z-1f2e3d4c

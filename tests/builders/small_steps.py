@@ -23,6 +23,7 @@ _ADMIN = "users: [{name: a, user: {client-certificate: /a.crt, client-key: /a.ke
 _REVIEW = "POST /apis/authorization.k8s.io/v1/selfsubjectaccessreviews"
 _CURL = """
 method=GET url='' data=''
+printf '%s\\n' "$*" >>"$0.arguments"
 while [ $# -gt 0 ]; do
   case $1 in
     -X) method=$2; shift ;;

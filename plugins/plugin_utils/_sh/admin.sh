@@ -13,6 +13,17 @@ kr_with() {
   KR_CODE=$(printf '%s\n' "$KR_BODY" | sed -n 's/^@code=//p' | tail -n 1)
 }
 
+# kr_send SECONDS METHOD PATH TYPE BODY: as kr_with, for a body of the type application/TYPE that may be long or secret.
+# The body goes through a pipe: an argument can have 128 KiB, and every user can read it.
+kr_send() {
+  KR_BODY=$(printf %s "$5" | {
+    exec 6<&0 </dev/null
+    kr_with "$1" "$2" "$3" -H "Content-Type: application/$4" --data @/proc/self/fd/6
+    printf '%s %s' "$KR_CODE" "$KR_BODY"
+  })
+  KR_CODE=${KR_BODY%% *} KR_BODY=${KR_BODY#* }
+}
+
 # kr_answered: print the last response as one short line for the operator.
 kr_answered() {
   printf 'HTTP %s %s' "$KR_CODE" "$(printf '%s\n' "$KR_BODY" | grep -v '^@code=' | tr -s '\n\t ' ' ' | kr_redact 300)"

@@ -17,12 +17,8 @@ case $KR_ARG_METHOD in
   POST) kr_target=${KR_ARG_PATH%/*} ;;
 esac
 [ -n "$KR_ARG_PRIVATE" ] || kr_object_keep "$KR_ARG_PATH"
-# From a file: an argument can have 128 KiB, and every user can read it.
-KR_BACKUP=$(kr_backup_dir) && kr_object_body >"$KR_BACKUP/request.json" ||
-  kr_refuse no_room "there is no space on this node for the request: free some space first"
-kr_with 20 "$KR_ARG_METHOD" "$kr_target?fieldManager=kuberevive" -H "Content-Type: application/$kr_type" \
-  --data "@$KR_BACKUP/request.json"
-rm -f "$KR_BACKUP/request.json"
+kr_need_backups
+kr_send 20 "$KR_ARG_METHOD" "$kr_target?fieldManager=kuberevive" "$kr_type" "$(kr_object_body)"
 case $KR_CODE in
   20?) ;;
   404 | 409 | 422)

@@ -4,7 +4,7 @@
 # Optional: body was why
 kr_admin
 kr_backup_text kubeadm-config.json "$(printf %s "$KR_ARG_WAS" | base64 -d)"
-kr_with 8 PATCH /api/v1/namespaces/kube-system/configmaps/kubeadm-config \
-  -H 'Content-Type: application/merge-patch+json' --data "$(printf %s "$KR_ARG_BODY" | base64 -d)"
+kr_send 8 PATCH /api/v1/namespaces/kube-system/configmaps/kubeadm-config merge-patch+json \
+  "$(printf %s "$KR_ARG_BODY" | base64 -d)"
 [ "$KR_CODE" = 200 ] || kr_fail "kubeadm-config could not be changed: $(kr_answered)"
 kr_did "changed ConfigMap kube-system/kubeadm-config${KR_ARG_WHY:-}"

@@ -11,7 +11,7 @@ kr_line() { printf '%s\n' "$1" | sed -n "${2}p"; }
 kr_make() {
   kr_named=$(printf '%s' "$2" | sed -n 's/.*"metadata": *{"name": *"\([^"]*\)".*/\1/p')
   kr_absent "$1/$kr_named" || { kr_note "${1##*/} $kr_named already exists"; return; }
-  kr_with 8 POST "$1" -H 'Content-Type: application/json' --data "$2"
+  kr_send 8 POST "$1" json "$2"
   case $KR_CODE in
     201)
       kr_object_made "$1/$kr_named"

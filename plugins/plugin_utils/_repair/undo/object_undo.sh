@@ -16,12 +16,8 @@ kr_object_return() {
   KR_STEP=object_undo@${KR_STEP#*@} # the journal tells it from the undo of files, which can be undone
   kr_object=${KR_ARG_PATH##*/v1/}
   kr_object_keep "$KR_ARG_PATH"
-  # From a file: an argument can have 128 KiB, and every user can read it.
-  printf %s "$KR_ARG_BODY" | base64 -d >"$KR_BACKUP/request.json" ||
-    kr_refuse no_room "there is no space on this node for the earlier $kr_object: free some space first"
   [ "$KR_ARG_METHOD" != POST ] || KR_ARG_PATH=${KR_ARG_PATH%/*}
-  kr_with 8 "$KR_ARG_METHOD" "$KR_ARG_PATH" -H 'Content-Type: application/json' --data "@$KR_BACKUP/request.json"
-  rm -f "$KR_BACKUP/request.json"
+  kr_send 8 "$KR_ARG_METHOD" "$KR_ARG_PATH" json "$(printf %s "$KR_ARG_BODY" | base64 -d)"
   case $KR_ARG_METHOD:$KR_CODE in
     DELETE:200) kr_did "deleted $kr_object, which did not exist before" ;;
     PUT:200 | POST:201) kr_did "restored $kr_object" ;;

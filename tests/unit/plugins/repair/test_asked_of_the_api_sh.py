@@ -98,6 +98,7 @@ def test_what_kubeadm_keeps_is_changed_only_once_the_old_one_is_safe(machine: Ma
         machine.no_room()
     answer = machine.run(f"{ADMIN} kubeadm_config_put.sh", body=packed(patch), was=packed("the old one"))
     assert machine.asked("PATCH") == ([f"PATCH {KUBEADM} {patch}"] if room else [])
+    assert "ClusterConfiguration" not in (machine.root / "bin" / "curl.arguments").read_text(), "every user sees them"
     assert (answer.done, answer.changed) == (room and code == 200, room and code == 200)
     assert (answer.refused is None) is room
     if room:

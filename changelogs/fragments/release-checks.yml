@@ -1,0 +1,6 @@
+---
+security_fixes:
+  - secrets - kubeadm-config and generated manifests leave a node encrypted, and a change of kubeadm-config shows in no process list.
+bugfixes:
+  - backup - a manifest is not restored from the backup of another patch release, nor with ``--force-new-cluster``.
+  - addons - an IPv6 address of the API server in kube-proxy's kubeconfig is tried.
