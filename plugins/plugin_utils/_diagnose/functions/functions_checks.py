@@ -23,6 +23,8 @@ _NO_NETWORK = (
     # After a boot, kube-proxy and DNS only work once they can read the API.
     *("pki.tokens_rejected@any", "pki.account_key_differs@any", "rbac.bootstrap_object_missing@any"),
     *("rbac.kubeadm_object_missing@any", "apiserver.down@any", "apiserver.not_ready@any", *_NO_LEADER),
+    # These keep DNS from getting a pod. In the first minutes after a boot, no addon.not_ready leads to them.
+    *("apiserver.admission_failing@any", "controllers.pods_denied@any", "node.none_schedulable@any"),
 )
 _NO_LOGS = (
     *("network.kubelet_blocked", "kubelet.serving_csr_pending", "kubelet.serving_csr_unexpected"),

@@ -12,6 +12,7 @@ from ansible_collections.kuberevive.cluster.plugins.plugin_utils._diagnose.funct
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._diagnose.functions.functions import Proof
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._diagnose.functions.policies import forbidding
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._diagnose.functions.table import table
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._inspect.apiserver.webhooks import Blocked
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._inspect.controllers.controllers import Workload
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._inspect.functions.listing import (
     Listing,
@@ -187,6 +188,18 @@ def test_every_report_has_the_table():
     page = page_of(judgement, cluster, run_id="r")
     assert "| serve logs | fails |" in as_markdown(page)
     assert 'mount volumes</th><td><span class="state unknown">not tested</span></td><td>no canary' in as_html(page)
+
+
+@pytest.mark.parametrize(
+    ("facts", "cause"),
+    [
+        ({"blocked": (Blocked("ReplicaSet/coredns-1", "policy", "p", 0, None),)}, "apiserver.admission_failing@m1"),
+        ({"denied": {"ReplicaSet/coredns-1": "exceeded quota"}}, "controllers.pods_denied@m1"),
+    ],
+)
+def test_what_rejects_the_pods_of_dns_explains_its_failure_from_the_first_minute(facts, cause):
+    findings = judged(changed(asked(BAD), "m1", "rbac", **facts)).findings
+    assert [each.cause for each in findings if each.code == "node.pod_network_broken"] == [cause]
 
 
 def test_a_failure_counts_only_if_it_is_repeated_and_its_pod_still_runs():
