@@ -1,19 +1,22 @@
 says: >-
   A hardening profile closed the control plane's ports on all of its nodes, so that etcd has no leader. All data is there: nothing of etcd
-  is changed, and with consent the ports are opened for the nodes of the cluster.
+  is changed, and with consent the ports are opened for the nodes of the cluster, and then the API server for its pods.
 profile: current
 breaks:
   - {fault: network.blocked}
 settle: 30 # then every connection is known to be lost
-allow: [network.open_ports]
+allow: [network.open_ports, network.open_path]
 finds:
   network.blocked: [m1, m2, m3]
 follows: ["apiserver.*", "controllers.*", "node.*", etcd.member_unreachable, network.kubelet_blocked]
 steps:
   firewall_open: [m1, m2, m3]
-also: [kubelet_backoff_reset, controller_backoff_reset, controller_restart, component_restart]
+# --check cannot predict packet_path: no pod can be listed while no API server works.
+also: [packet_path, kubelet_backoff_reset, controller_backoff_reset, controller_restart, component_restart]
+shows: ['/etc/iptables/rules\.v4:\d']
 prove:
   - at: m2
     sh: |
       iptables -S INPUT | grep -q 'REJECT --reject-with icmp-host-prohibited'
       grep -q -- '-A INPUT -s 10.77.*/32 -p tcp -m multiport --dports .*2380.* -j ACCEPT' /etc/iptables/rules.v4
+      iptables -S INPUT | grep -q -- '-s 10.244.* --dport 6443 .*-j ACCEPT'

@@ -155,6 +155,7 @@ KR_RULES=$KR_URLS'
       is_variable = name sign ~ /^[A-Z][A-Z0-9_]+=$/ && name !~ /^(CN|OU|ID)$/ && !is_known_variable(name)
       if (!is_secret(name) && !is_variable && !(name == "-u" && text ~ /^[^ ]*:/) &&
         !(text ~ /^\[/ && tolower(name) ~ /^(arg[sv]|(exec)?command|cmd|env)$/)) continue
+      if (name == "-p" && text ~ /^(tcp|udp|sctp|icmp|all) (.* )?-j /) continue # the protocol of a firewall rule
       if (sign !~ /[=:]/ && text ~ /^"?--[a-z]/) { if (sub(/ $/, "", out)) text = " " text; continue }
       # An error goes on after a colon: "failed to fetch token: connection refused".
       if (!in_file && !is_first && sign ~ /: $/ && tolower(name) !~ /pass|pw|authorization/ &&

@@ -106,6 +106,13 @@ def test_only_lines_about_the_network_leave_a_boot_file():
     assert subprocess.check_output(["sh", "-c", script], input="\n".join(sent + kept), text=True).splitlines() == sent
 
 
+@pytest.mark.parametrize("start", ["", "post-up iptables "])
+def test_a_boot_line_keeps_its_protocol_but_no_password(start):
+    line = f"/etc/a:7:{start}-A INPUT ! -i lo -p tcp -m multiport --dports 2379,6443 -j REJECT; mysql -p hunter2 -j x"
+    said = subprocess.check_output(["sh", "-c", sh_text("redact.sh") + "kr_redact"], input=line, text=True)
+    assert said.strip() == line.replace("hunter2", "blanked")
+
+
 def test_forwarding_keeps_its_own_code():
     cluster = broken(("sysctls", "ip_forward:1", "ip_forward:0"), ("sysctls", "cni0/forwarding:1", "cni0/forwarding:0"))
     assert list(roots(changed(cluster, "w1", "host", ip_forward=False))) == ["host.ip_forward_off@w1"]
