@@ -45,7 +45,7 @@ kr_boot_lines() {
     /etc/sysconfig/ip*tables /etc/sysconfig/nftables.conf /etc/nftables* /etc/sysconfig/network-scripts/r[ou]*-* \
     /etc/network/interfaces* /etc/network/if-up.d /etc/netplan /etc/systemd/network /etc/systemd/system /etc/rc.local \
     /etc/rc.d/rc.local /etc/cron.d /etc/NetworkManager/dispatcher.d /etc/networkd-dispatcher /usr/local/sbin |
-    head -n 2000 | kr_redact
+    head -n 2000 | sed 's/:[[:space:]]*Exec[A-Za-z]*=/:/' | kr_redact # which would blank all arguments after Exec…=
 }
 
 kr_section_packets() {

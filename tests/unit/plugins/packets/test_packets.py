@@ -106,11 +106,13 @@ def test_only_lines_about_the_network_leave_a_boot_file():
     assert subprocess.check_output(["sh", "-c", script], input="\n".join(sent + kept), text=True).splitlines() == sent
 
 
-@pytest.mark.parametrize("start", ["", "post-up iptables "])
-def test_a_boot_line_keeps_its_protocol_but_no_password(start):
-    line = f"/etc/a:7:{start}-A INPUT ! -i lo -p tcp -m multiport --dports 2379,6443 -j REJECT; mysql -p hunter2 -j x"
-    said = subprocess.check_output(["sh", "-c", sh_text("redact.sh") + "kr_redact"], input=line, text=True)
-    assert said.strip() == line.replace("hunter2", "blanked")
+@pytest.mark.parametrize("start", ["", "post-up iptables ", "ExecStart=/sbin/iptables "])
+def test_a_boot_line_keeps_its_rule_but_no_password(start):
+    rule = "-A INPUT ! -i lo -p tcp -m multiport --dports 2379,6443 -j REJECT"
+    script = sh_text("redact.sh") + sh_text("packets.sh") + "kr_limit() { cat; }; kr_boot_lines"
+    said = subprocess.check_output(["sh", "-c", script], input=f"/a:7:{start}{rule}; mysql -p hunter2 -j x", text=True)
+    assert said.startswith("/a:7:")
+    assert said.strip().endswith(f"{rule}; mysql -p blanked -j x")
 
 
 def test_forwarding_keeps_its_own_code():
