@@ -54,7 +54,7 @@ def failing_hosts(cluster: Cluster, findings: Collection[Finding] = ()) -> list[
 
 
 def late_steps(judgement: Judgement, cluster: Cluster) -> list[Step]:
-    """Return the steps against failed functions and their causes. No repair is made twice."""
+    """Return the steps against failed functions and their causes. Only a partial repair is made twice."""
     known = {each.id: each for each in judgement.findings}
     chain = {each.id for each in judgement.critical if shown_by(each) or broken_by(each)}
     while causes := {known[each].cause for each in chain} & known.keys() - chain:
@@ -66,7 +66,7 @@ def late_steps(judgement: Judgement, cluster: Cluster) -> list[Step]:
         if step.phase in _REPEATABLE
         and step.host not in stopped
         and any(f"{code}@{step.host}" in chain for code in step.codes)
-        and (step.kind, step.host) not in cluster.attempts
+        and (KINDS[step.kind].is_partial or (step.kind, step.host) not in cluster.attempts)
     ]
     following = {(KINDS[step.kind].then, step.host) for step in due}
     return [step for step in judgement.steps if step in due or (step.kind, step.host) in following]

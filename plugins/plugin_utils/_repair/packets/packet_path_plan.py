@@ -120,6 +120,7 @@ StepKind[PacketPathArgs](
     _plan,
     answers=tuple(Case(code, when=_is_root, consent=_CONSENT, asks=_is_root) for code in (LOST, NO_RULES)),
     alone=True,
+    is_partial=True,
     undo=Undoing("if_named", "the node would lose the cluster's packets again"),
     doc="""Change the interface, route, sysctl or rule that loses the cluster's packets.
 

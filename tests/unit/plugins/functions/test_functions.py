@@ -283,6 +283,17 @@ def test_after_the_canaries_only_the_causes_of_failed_functions_are_repaired_and
     assert proving.late_steps(judgement, replace(asked(), attempts={("disk_space", "w1"): "done"})) == []
 
 
+@pytest.mark.parametrize(("first", "count"), [("done", 1), ("failed", 0), ("refused", 0)])
+def test_a_path_that_was_opened_is_also_opened_for_the_nodes_that_only_have_a_canary(first, count):
+    findings = (
+        Finding("node.pod_network_broken", "m2", "critical", "", cause="network.packets_lost@m1"),
+        Finding("network.packets_lost", "m1", "critical", ""),
+    )
+    step = Step("packet_path", "host", "m1", "", ("network.packets_lost",))
+    judgement = replace(judged(asked()), findings=findings, steps=(step,))
+    assert proving.late_steps(judgement, replace(asked(), attempts={("packet_path", "m1"): first})) == [step] * count
+
+
 def test_a_function_is_waited_for_after_a_repair():
     cluster = replace(asked(BAD), attempts={("kubelet_start", "w1"): "done"})
     assert proving.patience(judged(cluster), cluster, 240) == 240
