@@ -98,7 +98,7 @@ def test_a_repair_is_one_line_a_node(tmp_path: Path) -> None:
     assert sorted(seen) == [
         "host         m2: done: free about 2.0 GiB on /",
         "host         m3: done: disable swap (/swap.img), also after a reboot",
-        "host         w1: failed: enable kubelet: no such unit; backup:",
+        "host         w1: failed: enable kubelet: no such unit; saved files:",
     ]
     assert lines[lines.index(seen[-1]) + 1].strip() == "/var/lib/kuberevive/1"
     assert [line for line in lines if line.startswith("Verdict: ")] == lines[-1:]
