@@ -100,9 +100,10 @@ def test_the_findings_of_what_is_undone_are_back_and_no_other(story: Story) -> N
     again = report_of(story, "repaired-again")["done"] if due - found else []
     assert due - found - {(code, step["host"]) for step in again for code in step["codes"]} == set()
     left = {(each["code"], each["host"]) for each in report_of(story, "converge-1")["findings"]}
-    assert {
-        (code, host) for code, host in found - story.finds - story.placed(left) if not story.may_follow(code)
-    } == set()
+    # The first diagnosis may not have seen these, because another fault hid them.
+    uncovered = {(code, step["host"]) for step in _steps(story, "undone") for code in step["codes"]}
+    others = found - story.finds - story.placed(left) - uncovered
+    assert {(code, host) for code, host in others if not story.may_follow(code)} == set()
 
 
 def test_each_file_is_as_before_unless_a_repair_that_is_not_undone_has_recorded_it(story: Story) -> None:
