@@ -41,11 +41,12 @@ kr_boot_lines() {
   kr_words="$kr_words|(nft|type|ip6?|tcp|udp|meta|[io]if(name)?) .*(drop|reject|nat to)|(blackhole|unreachable) [0-9]"
   kr_words="$kr_words|ip +(-[46] +)?(route|rule|link|addr|neigh)|tc +qdisc|(sysctl +-w +)?net[./]|[0-9a-f.:/]+ via "
   kr_words="^[[:space:]]*(Exec[A-Za-z]+=-?|(post-|pre-)?up +|@reboot +root +)?(/[a-z/]+/)?($kr_words|(mtu|MTU)[ :=])"
+  # The redactor blanks all arguments after ExecStart=, so that word is removed unless a second command follows.
   kr_limit 8 grep -rsnIHE "$kr_words" /etc/sysctl.conf /etc/sysctl.d /usr/lib/sysctl.d /etc/ufw /etc/iptables \
     /etc/sysconfig/ip*tables /etc/sysconfig/nftables.conf /etc/nftables* /etc/sysconfig/network-scripts/r[ou]*-* \
     /etc/network/interfaces* /etc/network/if-up.d /etc/netplan /etc/systemd/network /etc/systemd/system /etc/rc.local \
     /etc/rc.d/rc.local /etc/cron.d /etc/NetworkManager/dispatcher.d /etc/networkd-dispatcher /usr/local/sbin |
-    head -n 2000 | sed 's/:[[:space:]]*Exec[A-Za-z]*=/:/' | kr_redact # which would blank all arguments after Exec…=
+    head -n 2000 | sed '/;/!s/:[[:space:]]*Exec[A-Za-z]*=/:/' | kr_redact
 }
 
 kr_section_packets() {

@@ -106,13 +106,20 @@ def test_only_lines_about_the_network_leave_a_boot_file():
     assert subprocess.check_output(["sh", "-c", script], input="\n".join(sent + kept), text=True).splitlines() == sent
 
 
-@pytest.mark.parametrize("start", ["", "post-up iptables ", "ExecStart=/sbin/iptables "])
-def test_a_boot_line_keeps_its_rule_but_no_password(start):
+@pytest.mark.parametrize(
+    ("line", "is_kept"),
+    [
+        ("{}", True),
+        ("post-up iptables {}; mysql -p hunter2 -j x", True),
+        ("ExecStart=/sbin/iptables {}", True),
+        ("ExecStart=/sbin/iptables {} ; /bin/login hunter2", False),
+    ],
+)
+def test_a_boot_line_keeps_its_rule_but_no_password(line, is_kept):
     rule = "-A INPUT ! -i lo -p tcp -m multiport --dports 2379,6443 -j REJECT"
     script = sh_text("redact.sh") + sh_text("packets.sh") + "kr_limit() { cat; }; kr_boot_lines"
-    said = subprocess.check_output(["sh", "-c", script], input=f"/a:7:{start}{rule}; mysql -p hunter2 -j x", text=True)
-    assert said.startswith("/a:7:")
-    assert said.strip().endswith(f"{rule}; mysql -p blanked -j x")
+    said = subprocess.check_output(["sh", "-c", script], input=f"/a:7:{line.format(rule)}", text=True)
+    assert (said[:5], rule in said, "hunter2" in said) == ("/a:7:", is_kept, False)
 
 
 def test_forwarding_keeps_its_own_code():
