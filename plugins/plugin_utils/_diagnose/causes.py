@@ -20,6 +20,7 @@ from .edits.failure import RUNTIME, Failure, failure_of
 from .etcd.etcd_membership import places
 from .etcd.etcd_volume import unmounted
 from .functions.functions import with_breakers
+from .node_gates import is_critical, lacks_inodes
 from .rbac.rbac import forbids_probes
 
 __all__ = [
@@ -97,7 +98,7 @@ _API_PREFIXES = ("apiserver", "rbac", "controllers", "node", "addon")
 
 _POD_FAILURES = (
     *("kubelet.pods_stuck", "node.canary_failed", "node.essential_pod_down", "runtime.image_damaged"),
-    *("etcd.member_unreachable", "apiserver.down", "controllers.down"),
+    *("etcd.member_unreachable", "apiserver.down", "apiserver.not_ready", "controllers.down"),
 )
 _LATELY = 600  # seconds
 
@@ -123,15 +124,23 @@ def link(
 
 
 def _failing_disk(finding: Finding, cluster: Cluster) -> str:
-    """Return the id of the file system finding if recent disk errors can explain this pod failure, or "".
+    """Return the id of the finding about a failing or full disk that can explain this pod failure, or "".
 
-    Only recent errors count, because ext4 keeps old ones until fsck has run.
+    Only recent errors count, because ext4 keeps old ones until fsck has run. A disk that is only low on space
+    stops no pod of the control plane.
     """
     if finding.code not in _POD_FAILURES or (host := cluster.node(finding.host).host) is None:
         return ""
-    is_failing = any(disk.errors and cluster.now.timestamp() - disk.last_error < _LATELY for disk in host.disks)
-    is_cause = is_failing and not _own_failures(finding.code, finding.host, cluster)
-    return f"host.filesystem_corrupted@{finding.host}" if is_cause else ""
+    if _own_failures(finding.code, finding.host, cluster):
+        return ""
+    if any(disk.errors and cluster.now.timestamp() - disk.last_error < _LATELY for disk in host.disks):
+        return f"host.filesystem_corrupted@{finding.host}"
+    writable = [disk for disk in host.disks if not disk.read_only]
+    if any(map(is_critical, writable)):
+        return f"host.disk_full@{finding.host}"
+    if any(map(lacks_inodes, writable)):
+        return f"host.inodes_exhausted@{finding.host}"
+    return ""
 
 
 def with_worst_severity(findings: tuple[Finding, ...]) -> tuple[Finding, ...]:

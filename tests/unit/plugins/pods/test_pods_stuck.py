@@ -135,3 +135,15 @@ def test_a_pull_that_failed_once_is_not_why_a_pod_crashes(count, cause) -> None:
     error = StartError(pod.name, "image", 'failed to pull image "r.io/a:1": dial tcp', count, 60 * count, 60)
     findings, _ = judge(with_pods(Pods(is_listed=True, waiting=(pod,), errors=(error,))))
     assert [f.code for f in findings if not f.cause] == [cause]
+
+
+@pytest.mark.parametrize("state", [{"readyz": 500}, {"listening": False, "started": 0, "readyz": 0}])
+@pytest.mark.parametrize(
+    ("left", "cause"),
+    [({"free": 0}, "host.disk_full@m2"), ({"inodes_free": 0}, "host.inodes_exhausted@m2"), ({"free": 2**30}, "")],
+)
+def test_a_full_disk_explains_the_api_server_although_etcd_has_just_answered(state, left, cause):
+    cluster = changed(with_needs("w1"), "m2", "apiserver", log_tail=(), **state)
+    first, *others = cluster.node("m2").host.disks
+    findings, _ = judge(changed(cluster, "m2", "host", disks=(replace(first, size=2**34, **left), *others)))
+    assert [f.cause for f in findings if f.code.startswith("apiserver.")] == [cause]
