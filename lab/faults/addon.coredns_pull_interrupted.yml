@@ -9,5 +9,5 @@ steps:
           >"/var/lib/kubelet/image_manager/pulling/sha256-$(printf %s "$image" | sha256sum | cut -c1-64)"
       pkill -KILL -x coredns
       systemctl start kubelet
-      timeout 240 sh -c "until journalctl -u kubelet -o cat --since=-1min | grep -q ImagePullBackOff; do sleep 3; done"
+      timeout 240 sh -c "until journalctl -u kubelet -o cat --since=-1min | grep -qE 'ErrImagePull|ImagePullBackOff'; do sleep 3; done"
       sleep 20 # an error counts when it is repeated
