@@ -14,5 +14,16 @@
         name: kuberevive.cluster.host
         rolespec_validate: false
 
+# Controllers stay in CrashLoopBackOff, and kubelets keep DiskPressure, for minutes after the disk has room again.
+- name: "Repair schedulers and controller managers"
+  hosts: "{{ groups['kr_controllers'] | default([]) }}"
+  gather_facts: false
+  tags: [controllers]
+  tasks:
+    - name: Run the due repairs
+      ansible.builtin.import_role:
+        name: kuberevive.cluster.controllers
+        rolespec_validate: false
+
 - name: Verify and report
   ansible.builtin.import_playbook: kuberevive.cluster.verify
