@@ -188,8 +188,7 @@ def not_ready(node: Node, cluster: Cluster) -> Verdict:
     on="masters",
     needs=("apiserver",),
     explained_by=(
-        "runtime.image_damaged",
-        "runtime.container_orphaned",
+        *CONTAINER_UNUSABLE,
         *SHARED_KEYS_UNUSABLE,
         "pki.cert_untrusted",
         "pki.certs_copied",

@@ -203,8 +203,7 @@ def _why(each: Controller, facts: ControllersFacts) -> str:
     on="masters",
     needs=("controllers",),
     explained_by=(
-        "runtime.image_damaged",
-        "runtime.container_orphaned",
+        *CONTAINER_UNUSABLE,
         *SHARED_KEYS_UNUSABLE,
         "rbac.bootstrap_object_missing@any",
         "pki.cert_unreadable",

@@ -135,17 +135,24 @@ def test_an_image_that_only_an_earlier_kubelet_missed_is_not_missing(shell: list
     assert probe_section(shell, f"{pretended}; kr_out said kr_needs_words").outputs["said"].text.split()[-1] == since
 
 
-def test_a_damaged_image_explains_the_backoff_of_its_component() -> None:
+@pytest.mark.parametrize(
+    ("log", "errors", "cause"),
+    [
+        ("exec format error", (), "runtime.image_damaged@m2"),
+        (
+            "",
+            ('ErrImagePull: failed to pull image "a/kube-apiserver:v1"', "CrashLoopBackOff"),
+            "runtime.image_missing@m2",
+        ),
+    ],
+)
+def test_an_unusable_image_explains_the_backoff_of_its_component(log, errors, cause) -> None:
     api = CURRENT.node("m2").apiserver
     assert api
-    exited = {
-        "log_written": api.now - 60,
-        "kubelet_started": api.now - 600,
-        "restarts": 5,
-        "log_tail": ("exec format error",),
-    }
-    findings, _ = judge(changed(CURRENT, "m2", "apiserver", listening=False, started=0, readyz=0, **exited))
-    assert {f.code: f.cause for f in findings}["apiserver.crash_loop_backoff"] == "runtime.image_damaged@m2"
+    exited = {"log_written": api.now - 60, "kubelet_started": api.now - 600, "restarts": 5, "log_tail": (log,)}
+    cluster = changed(CURRENT, "m2", "apiserver", listening=False, started=0, readyz=0, **exited)
+    findings, _ = judge(changed(cluster, "m2", "kubelet", needs=PodNeeds(errors=tuple(map(_error, errors)))))
+    assert {f.code: f.cause for f in findings}["apiserver.crash_loop_backoff"] == cause
 
 
 _DOCKER = """
