@@ -197,17 +197,19 @@ kr_crash_words() {
 }
 
 # kr_runtime_refusals: report why containerd runs without its CRI plugin, which only its journal shows. Skip this if the
-# kubelet has run for a minute: without the plugin, the kubelet would have exited.
+# kubelet started after containerd and has run for a minute: without the plugin, a kubelet exits at its start.
 kr_runtime_refusals() {
-  [ "$KR_RUNTIME" = containerd ] && kr_have journalctl || return 0
-  if kr_since kubelet && ! kr_is_new 61; then return 0; fi
-  kr_since containerd && kr_refused=$(kr_runtime_words) && [ -n "$kr_refused" ] || return 0
+  [ "$KR_RUNTIME" = containerd ] && kr_have journalctl && kr_since containerd || return 0
+  kr_daemon_since=$KR_SINCE
+  if kr_since kubelet && [ "$KR_SINCE" -ge "$kr_daemon_since" ] && ! kr_is_new 61; then return 0; fi
+  kr_refused=$(kr_runtime_words "$kr_daemon_since") && [ -n "$kr_refused" ] || return 0
   kr_text refusals "$kr_refused"
   kr_runtime_root containerd "$kr_text" "$kr_cfg"
 }
 
+# kr_runtime_words START: print the refusals of containerd's first ten minutes. Its journal may go on for months.
 kr_runtime_words() {
-  kr_limit 3 journalctl -u containerd.service --since "@$KR_SINCE" -o cat --no-pager | kr_refusals
+  kr_limit 3 journalctl -u containerd.service --since "@$1" --until "@$(($1 + 600))" -o cat --no-pager | kr_refusals
 }
 
 # kr_refusals <LOG: print the first two lines about CRI plugins that failed to load.

@@ -351,3 +351,13 @@ def test_an_error_about_a_container_that_was_removed_is_dropped(shell: list[str]
         kr_text said "$(printf 'a/b sandbox 3 T0 T9 %s\\n' '{said}' 'to create a sandbox: {said}' | \
 kr_still_unreadable)" """
     assert len(probe_section(shell, script).outputs["said"].text.splitlines()) == left
+
+
+@pytest.mark.parametrize(("kubelet_started", "is_read"), [(100, True), (300, False)])
+def test_only_a_kubelet_that_started_after_containerd_proves_its_cri_plugin(shell, kubelet_started, is_read):
+    script = f"""
+    kr_since() {{ KR_SINCE=200; [ "$1" != kubelet ] || KR_SINCE={kubelet_started}; }}
+    kr_is_new() {{ false; }}; kr_have() {{ :; }}; kr_runtime_root() {{ :; }}
+    kr_limit() {{ case "$*" in *'--since @200 '*) echo 'failed to load plugin id=io.containerd.cri.v1' ;; esac; }}
+    KR_RUNTIME=containerd kr_text= kr_cfg=; kr_runtime_refusals; kr_val end 1"""
+    assert ("refusals" in probe_section(shell, script).outputs) == is_read
