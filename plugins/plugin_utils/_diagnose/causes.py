@@ -27,6 +27,7 @@ __all__ = [
     "CERT_UNUSABLE",
     "COMPONENTS_OF",
     "CONTAINER_UNUSABLE",
+    "KUBELET_CUT_OFF",
     "MEMBER_LOST",
     "NO_STATIC_PODS",
     "SHARED_KEYS_UNUSABLE",
@@ -42,6 +43,24 @@ CONTAINER_UNUSABLE = ("runtime.image_missing", "runtime.image_damaged", "runtime
 SHARED_KEYS_UNUSABLE = ("pki.ca_differs", "pki.ca_missing", "pki.shared_key_damaged")
 CERT_UNUSABLE = ("pki.ca_expired", "pki.cert_expired", "pki.cert_unreadable", "pki.cert_not_yet_valid")
 MEMBER_LOST = ("etcd.member_data_lost", "etcd.data_inconsistent", "etcd.data_dir_empty", "etcd.member_removed")
+# What keeps a kubelet from using the API. Its node still looks Ready until the lease has run out.
+KUBELET_CUT_OFF = (
+    "kubelet.node_reset",
+    "pki.ca_differs",
+    "pki.ca_copy_differs",
+    "kubelet.client_cert_not_yet_valid",
+    "kubelet.node_name_taken",
+    "kubelet.drop_in_missing",
+    "kubelet.down",
+    "runtime.down",
+    "kubelet.client_cert_expired",
+    "kubelet.client_cert_empty",
+    "kubelet.endpoint_unresolved",
+    "kubelet.endpoint_unreachable",
+    "host.address_changed",
+    "kubelet.address_outdated",
+    "kubelet.host_name_changed",
+)
 # What keeps the whole control plane of a node from starting.
 NO_STATIC_PODS = (
     "kubelet.down",

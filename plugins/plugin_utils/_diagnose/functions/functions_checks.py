@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 from ...model import Cluster, Node, once
+from ..causes import KUBELET_CUT_OFF
 from ..engine import CouldNotTell, Found, NotApplicable, Ok, Verdict, check
 from .answers import answers_of, attempted, failed_questions
 
@@ -12,7 +13,7 @@ _NO_LEADER = ("controllers.down@any", "controllers.lease_stale@any")
 _NO_START = (
     *("kubelet.network_plugin_missing", "kubelet.network_config_missing", "kubelet.resolver_missing"),
     *("kubelet.pod_addresses_exhausted", "kubelet.cgroup_driver", "kubelet.network_differs", "kubelet.pods_stuck"),
-    *("host.disk_full", "node.cache_outdated", "node.not_ready", "kubelet.down", "runtime.down"),
+    *("host.disk_full", "node.cache_outdated", "node.not_ready", *KUBELET_CUT_OFF),
     *("apiserver.webhook_unavailable@any", "apiserver.admission_failing@any", "etcd.no_space@any", *_NO_LEADER),
 )
 _NO_NETWORK = (
@@ -28,11 +29,11 @@ _NO_NETWORK = (
 )
 _NO_LOGS = (
     *("network.kubelet_blocked", "kubelet.serving_csr_pending", "kubelet.serving_csr_unexpected"),
-    *("kubelet.serving_cert_unusable", "kubelet.serving_cert_near_expiry", "node.not_ready", "kubelet.down"),
-    *("runtime.down", "pki.ca_copy_differs", "kubelet.endpoint_unreachable", "kubelet.client_cert_expired"),
-    "pki.cert_unreadable@master",
+    *("kubelet.serving_cert_unusable", "kubelet.serving_cert_near_expiry", "node.not_ready", *KUBELET_CUT_OFF),
+    *("kubelet.client_cert_untrusted", "pki.cert_unreadable@master"),
     *("pki.cert_expired@master", "pki.cert_untrusted@master", "rbac.kubeadm_object_missing@any"),
-    *("rbac.bootstrap_object_missing@any", "pki.ca_differs@any", "host.address_changed", "apiserver.not_ready@any"),
+    *("rbac.bootstrap_object_missing@any", "pki.ca_differs@any", "network.blocked@any", "apiserver.not_ready@any"),
+    *("runtime.cri_not_loaded", "runtime.config_empty"),
 )
 
 

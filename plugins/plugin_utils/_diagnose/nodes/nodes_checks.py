@@ -9,6 +9,7 @@ from datetime import datetime, timezone
 from ..._inspect.controllers.controllers import ControllersFacts, NodeObject
 from ..._inspect.kubelet.kubelet import KubeletFacts
 from ...model import Cluster, Node, facts_of, once
+from ..causes import KUBELET_CUT_OFF
 from ..controllers.controllers_checks import _age
 from ..controllers.leases import STALE, Heartbeats, Pulse, heartbeats, lease_reporter, names_of, unread
 from ..coverage import coverage
@@ -28,21 +29,7 @@ __all__ = ["node_not_ready"]
     vital="it is unknown whether the kubelet of this node reports; if it does not, its pods are lost",
     unseen=True,
     explained_by=(
-        "kubelet.node_reset",
-        "pki.ca_differs",
-        "pki.ca_copy_differs",
-        "kubelet.client_cert_not_yet_valid",
-        "kubelet.node_name_taken",
-        "kubelet.drop_in_missing",
-        "kubelet.down",
-        "runtime.down",
-        "kubelet.client_cert_expired",
-        "kubelet.client_cert_empty",
-        "kubelet.endpoint_unresolved",
-        "kubelet.endpoint_unreachable",
-        "host.address_changed",
-        "kubelet.address_outdated",
-        "kubelet.host_name_changed",
+        *KUBELET_CUT_OFF,
         "kubelet.network_config_missing",
         "host.disk_full",
         "host.unreachable",
@@ -55,6 +42,8 @@ __all__ = ["node_not_ready"]
         "apiserver.not_ready@any",
         "pki.ca_differs@master",
         "pki.ca_expired@master",
+        "runtime.cri_not_loaded",
+        "runtime.config_empty",
     ),
     also={
         "node.object_missing": (

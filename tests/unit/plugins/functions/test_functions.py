@@ -8,6 +8,8 @@ from types import SimpleNamespace
 import pytest
 from builders.captured import captured, changed
 
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._diagnose.causes import link
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._diagnose.engine import causes
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._diagnose.functions import ring
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._diagnose.functions.functions import Proof
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._diagnose.functions.policies import forbidding
@@ -200,6 +202,14 @@ def test_every_report_has_the_table():
 def test_what_rejects_the_pods_of_dns_explains_its_failure_from_the_first_minute(facts, cause):
     findings = judged(changed(asked(BAD), "m1", "rbac", **facts)).findings
     assert [each.cause for each in findings if each.code == "node.pod_network_broken"] == [cause]
+
+
+@pytest.mark.parametrize("code", ["node.logs_unavailable", "node.canary_failed"])
+@pytest.mark.parametrize("cause", ["kubelet.endpoint_unresolved", "kubelet.host_name_changed"])
+def test_a_kubelet_without_the_api_explains_failures_while_its_node_looks_ready(code, cause):
+    (failure,) = judged(cluster := asked(log="Authorization error")).findings
+    linked = link((replace(failure, code=code), replace(failure, code=cause)), cluster, causes())
+    assert [each.code for each in linked if not each.cause] == [cause]
 
 
 def test_a_failure_counts_only_if_it_is_repeated_and_its_pod_still_runs():
