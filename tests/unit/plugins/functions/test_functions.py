@@ -205,8 +205,8 @@ def test_what_rejects_the_pods_of_dns_explains_its_failure_from_the_first_minute
 
 
 @pytest.mark.parametrize("code", ["node.logs_unavailable", "node.canary_failed"])
-@pytest.mark.parametrize("cause", ["kubelet.endpoint_unresolved", "kubelet.host_name_changed"])
-def test_a_kubelet_without_the_api_explains_failures_while_its_node_looks_ready(code, cause):
+@pytest.mark.parametrize("cause", ["kubelet.endpoint_unresolved", "kubelet.host_name_changed", "etcd.cluster_empty"])
+def test_failing_logs_and_canaries_have_their_cause_while_the_node_looks_ready(code, cause):
     (failure,) = judged(cluster := asked(log="Authorization error")).findings
     linked = link((replace(failure, code=code), replace(failure, code=cause)), cluster, causes())
     assert [each.code for each in linked if not each.cause] == [cause]
