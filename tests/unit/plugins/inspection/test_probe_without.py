@@ -30,6 +30,7 @@ _SENT = read_probe((FIXTURES / "current" / "healthy" / "m1.txt").read_text(encod
 _MOVES = re.compile(
     r"host\|val\t(node_time|swap|eater|freeable|crowd)|runtime\|val\t(process|log)|etcd\|(val|out)\tlog_"
     r"|kubelet\|val\treserved"
+    r"|host\|out\tkernel"  # only while a disk of this machine takes no writes, such as that of a lab in a power cut
 )
 _REPORTED = ("tool", "tools", "api", "openssl")  # whose value counts, and not only that it is said
 
