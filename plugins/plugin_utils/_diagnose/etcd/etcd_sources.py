@@ -243,9 +243,12 @@ def _is_behind(source: Source, cluster: Cluster) -> bool:
 
 
 def _is_of_earlier_cluster(source: Source, trusted: list[Source]) -> bool:
-    """Return whether a snapshot predates a rebuild of the cluster: data written later has a lower revision."""
+    """Return whether a snapshot predates a rebuild of the cluster: data written later has a lower revision.
+
+    Data with gaps proves no rebuild, because its last revisions may be among the lost ones.
+    """
     return source.kind == "snapshot" and any(
-        source.revision > each.revision and source.written < each.written for each in trusted
+        source.revision > each.revision and source.written < each.written and not each.has_gaps for each in trusted
     )
 
 
