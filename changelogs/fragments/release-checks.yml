@@ -5,3 +5,4 @@ bugfixes:
   - backup - a manifest is not restored from the backup of another patch release, nor with ``--force-new-cluster``.
   - addons - an IPv6 address of the API server in kube-proxy's kubeconfig is tried.
   - runtime - a containerd without its CRI plugin is also found if the kubelet has kept running.
+  - etcd - a whole snapshot is preferred to a damaged database whose salvage ends before that snapshot.

@@ -244,3 +244,13 @@ def test_a_held_member_that_seems_behind_is_started_before_it_is_offered(revisio
     _, steps, refusals = decide(cluster(held, torn, facts(3, **SILENT, wal_files=0, db_used=0)))
     assert ("etcd_release", "m1") in {(s.kind, s.host) for s in steps}
     assert [r.consent for r in refusals if r.kind == "etcd_quorum_restore"] == [offered]
+
+
+@pytest.mark.parametrize(
+    ("gaps", "allow", "first"), [(1, (), "snapshot"), (1, ("etcd.quorum_restore=m1",), "database"), (0, (), "database")]
+)
+def test_a_salvage_that_lost_its_end_does_not_disown_a_later_snapshot(gaps, allow, first) -> None:
+    night = Snapshot("/x.db", 4096 + 32, 100, PARTIAL.revision + 2)
+    torn = facts(1, **TORN, data_mtime=200, log_mtime=200, snapshots=(night,))
+    salvages = {("m1", f"{torn.data_dir}/member/snap/db"): replace(PARTIAL, gaps=gaps)}
+    assert sources(replace(cluster(torn, allow=allow), salvages=salvages))[0].kind == first
