@@ -4,6 +4,7 @@ A check declares each possible cause in one of these forms:
 - "code": on the same node;
 - "code@any": on any node;
 - "code@master": on any master or etcd host;
+- "code@critical": on the same node, if that finding is critical;
 - "code@mount": on the same node, if the missing file belongs on the unmounted disk;
 - "code@probes": on any node, if the role that admits the kubelet's probes is missing;
 - "code@own": on the same node, if the component of that finding fails for a reason of its own.
@@ -226,12 +227,14 @@ def without(
 
 
 def _first(findings: tuple[Finding, ...], cluster: Cluster) -> dict[tuple[str, str, str], str]:
-    """Map (code, scope, host) to the id of the first such finding, for the scopes "same", "any" and "master"."""
+    """Map (code, scope, host) to the id of the first such finding, for the scopes same, critical, any and master."""
     masters = {node.name for node in cluster.control_plane}
     first: dict[tuple[str, str, str], str] = {}
     for each in findings:
         first.setdefault((each.code, "same", each.host), each.id)
         first.setdefault((each.code, "any", ""), each.id)
+        if each.severity == "critical":
+            first.setdefault((each.code, "critical", each.host), each.id)
         if each.host in masters:
             first.setdefault((each.code, "master", ""), each.id)
         if each.code == "host.directory_lost":  # a lost directory explains all that a node reset would
@@ -257,8 +260,8 @@ def _cause(finding: Finding, first: dict[tuple[str, str, str], str], cluster: Cl
             if not forbids_probes(cluster):
                 continue
             where = "any"
-        near = (where, "") if where in ("any", "master") else ("same", finding.host)
-        cause = first.get((code, *near), "")
+        scope = where if where in ("any", "master", "critical") else "same"
+        cause = first.get((code, scope, "" if scope in ("any", "master") else finding.host), "")
         if cause and (where != "mount" or _is_on_missing_mount(finding, cluster)):
             return cause
     # The only member has started empty, so every object of the API is missing.

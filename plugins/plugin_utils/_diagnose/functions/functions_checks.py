@@ -35,7 +35,7 @@ _NO_LOGS = (
     *(f"{code}@master" for code in (*CERT_UNUSABLE, "pki.cert_untrusted")),
     *("rbac.kubeadm_object_missing@any", "rbac.bootstrap_object_missing@any", "rbac.bootstrap_rules_missing@any"),
     *("etcd.cluster_empty@any", "pki.ca_differs@any", "network.blocked@any", "apiserver.not_ready@any"),
-    *("runtime.cri_not_loaded", "runtime.config_empty"),
+    *("runtime.cri_not_loaded", "runtime.config_empty@critical"),
 )
 
 

@@ -43,7 +43,7 @@ __all__ = ["node_not_ready"]
         "pki.ca_differs@master",
         "pki.ca_expired@master",
         "runtime.cri_not_loaded",
-        "runtime.config_empty",
+        "runtime.config_empty@critical",
     ),
     also={
         "node.object_missing": (

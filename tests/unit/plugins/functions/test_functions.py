@@ -212,6 +212,14 @@ def test_failing_logs_and_canaries_have_their_cause_while_the_node_looks_ready(c
     assert [each.code for each in linked if not each.cause] == [cause]
 
 
+@pytest.mark.parametrize("code", ["node.logs_unavailable", "node.not_ready"])
+@pytest.mark.parametrize(("severity", "is_blamed"), [("critical", True), ("info", False)])
+def test_a_runtime_configuration_that_is_empty_on_all_nodes_is_not_blamed(code, severity, is_blamed):
+    (failure,) = judged(cluster := asked(log="Authorization error")).findings
+    findings = (replace(failure, code=code), replace(failure, code="runtime.config_empty", severity=severity))
+    assert any(each.cause for each in link(findings, cluster, causes())) == is_blamed
+
+
 def test_a_failure_counts_only_if_it_is_repeated_and_its_pod_still_runs():
     due = [ring.Due(1, WEB, "dns", "10.96.0.10", "k")]
     bad, good = (f"asked 0 7 10.96.0.10 k own {words}" for words in ("timeout no answer", "answered"))
