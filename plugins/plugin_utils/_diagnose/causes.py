@@ -28,8 +28,8 @@ __all__ = [
     "CERT_UNUSABLE",
     "COMPONENTS_OF",
     "CONTAINER_UNUSABLE",
-    "KUBELET_CUT_OFF",
     "MEMBER_LOST",
+    "NODE_NOT_READY",
     "NO_STATIC_PODS",
     "SHARED_KEYS_UNUSABLE",
     "causes_of",
@@ -44,8 +44,8 @@ CONTAINER_UNUSABLE = ("runtime.image_missing", "runtime.image_damaged", "runtime
 SHARED_KEYS_UNUSABLE = ("pki.ca_differs", "pki.ca_missing", "pki.shared_key_damaged")
 CERT_UNUSABLE = ("pki.ca_expired", "pki.cert_expired", "pki.cert_unreadable", "pki.cert_not_yet_valid")
 MEMBER_LOST = ("etcd.member_data_lost", "etcd.data_inconsistent", "etcd.data_dir_empty", "etcd.member_removed")
-# What keeps a kubelet from using the API. Its node still looks Ready until the lease has run out.
-KUBELET_CUT_OFF = (
+# What makes a node NotReady. The node still looks Ready until its lease has run out, but its functions fail already.
+NODE_NOT_READY = (
     "kubelet.node_reset",
     "pki.ca_differs",
     "pki.ca_copy_differs",
@@ -61,6 +61,21 @@ KUBELET_CUT_OFF = (
     "host.address_changed",
     "kubelet.address_outdated",
     "kubelet.host_name_changed",
+    "kubelet.network_config_missing",
+    "host.disk_full",
+    "host.unreachable",
+    "etcd.no_space@any",
+    "etcd.data_corrupt@any",
+    "rbac.bootstrap_object_missing@any",
+    "network.blocked@any",
+    "apiserver.not_ready",
+    "apiserver.down",
+    "apiserver.down@any",
+    "apiserver.not_ready@any",
+    "pki.ca_differs@master",
+    "pki.ca_expired@master",
+    "runtime.cri_not_loaded",
+    "runtime.config_empty@critical",
 )
 # What keeps the whole control plane of a node from starting.
 NO_STATIC_PODS = (

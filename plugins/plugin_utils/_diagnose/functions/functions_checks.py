@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 from ...model import Cluster, Node, once
-from ..causes import CERT_UNUSABLE, KUBELET_CUT_OFF
+from ..causes import CERT_UNUSABLE, NODE_NOT_READY
 from ..engine import CouldNotTell, Found, NotApplicable, Ok, Verdict, check
 from .answers import answers_of, attempted, failed_questions
 
@@ -13,9 +13,9 @@ _NO_LEADER = ("controllers.down@any", "controllers.lease_stale@any")
 _NO_START = (
     *("kubelet.network_plugin_missing", "kubelet.network_config_missing", "kubelet.resolver_missing"),
     *("kubelet.pod_addresses_exhausted", "kubelet.cgroup_driver", "kubelet.network_differs", "kubelet.pods_stuck"),
-    *("host.disk_full", "node.cache_outdated", "node.not_ready", *KUBELET_CUT_OFF),
+    *("host.disk_full", "node.cache_outdated", "node.not_ready"),
     *("apiserver.webhook_unavailable@any", "apiserver.admission_failing@any", "etcd.no_space@any", *_NO_LEADER),
-    "etcd.cluster_empty@any",
+    *("etcd.cluster_empty@any", *NODE_NOT_READY),
 )
 _NO_NETWORK = (
     *("host.ip_forward_off", "host.bridge_unfiltered", "kubelet.network_differs", "addon.missing@any"),
@@ -30,12 +30,11 @@ _NO_NETWORK = (
 )
 _NO_LOGS = (
     *("network.kubelet_blocked", "kubelet.serving_csr_pending", "kubelet.serving_csr_unexpected"),
-    *("kubelet.serving_cert_unusable", "kubelet.serving_cert_near_expiry", "node.not_ready", *KUBELET_CUT_OFF),
+    *("kubelet.serving_cert_unusable", "kubelet.serving_cert_near_expiry", "node.not_ready"),
     "kubelet.client_cert_untrusted",
     *(f"{code}@master" for code in (*CERT_UNUSABLE, "pki.cert_untrusted")),
     *("rbac.kubeadm_object_missing@any", "rbac.bootstrap_object_missing@any", "rbac.bootstrap_rules_missing@any"),
-    *("etcd.cluster_empty@any", "pki.ca_differs@any", "network.blocked@any", "apiserver.not_ready@any"),
-    *("runtime.cri_not_loaded", "runtime.config_empty@critical"),
+    *("etcd.cluster_empty@any", "pki.ca_differs@any", *NODE_NOT_READY),
 )
 
 

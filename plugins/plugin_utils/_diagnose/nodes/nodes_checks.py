@@ -9,7 +9,7 @@ from datetime import datetime, timezone
 from ..._inspect.controllers.controllers import ControllersFacts, NodeObject
 from ..._inspect.kubelet.kubelet import KubeletFacts
 from ...model import Cluster, Node, facts_of, once
-from ..causes import KUBELET_CUT_OFF
+from ..causes import NODE_NOT_READY
 from ..controllers.controllers_checks import _age
 from ..controllers.leases import STALE, Heartbeats, Pulse, heartbeats, lease_reporter, names_of, unread
 from ..coverage import coverage
@@ -28,23 +28,7 @@ __all__ = ["node_not_ready"]
     needs=(),
     vital="it is unknown whether the kubelet of this node reports; if it does not, its pods are lost",
     unseen=True,
-    explained_by=(
-        *KUBELET_CUT_OFF,
-        "kubelet.network_config_missing",
-        "host.disk_full",
-        "host.unreachable",
-        "etcd.no_space@any",
-        "etcd.data_corrupt@any",
-        "rbac.bootstrap_object_missing@any",
-        "network.blocked@any",
-        "apiserver.not_ready",
-        "apiserver.down@any",
-        "apiserver.not_ready@any",
-        "pki.ca_differs@master",
-        "pki.ca_expired@master",
-        "runtime.cri_not_loaded",
-        "runtime.config_empty@critical",
-    ),
+    explained_by=NODE_NOT_READY,
     also={
         "node.object_missing": (
             "kubelet.node_reset",
