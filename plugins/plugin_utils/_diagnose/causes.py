@@ -62,7 +62,7 @@ NODE_NOT_READY = (
     "kubelet.address_outdated",
     "kubelet.host_name_changed",
     "kubelet.network_config_missing",
-    "host.disk_full",
+    "host.disk_full@critical",
     "host.unreachable",
     "etcd.no_space@any",
     "etcd.data_corrupt@any",

@@ -205,7 +205,9 @@ def test_what_rejects_the_pods_of_dns_explains_its_failure_from_the_first_minute
 
 
 @pytest.mark.parametrize("code", ["node.logs_unavailable", "node.canary_failed"])
-@pytest.mark.parametrize("cause", ["kubelet.endpoint_unresolved", "kubelet.host_name_changed", "etcd.cluster_empty"])
+@pytest.mark.parametrize(
+    "cause", ["kubelet.endpoint_unresolved", "kubelet.host_name_changed", "apiserver.down", "etcd.cluster_empty"]
+)
 def test_failing_logs_and_canaries_have_their_cause_while_the_node_looks_ready(code, cause):
     (failure,) = judged(cluster := asked(log="Authorization error")).findings
     linked = link((replace(failure, code=code), replace(failure, code=cause)), cluster, causes())
