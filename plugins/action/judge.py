@@ -25,7 +25,6 @@ from ..plugin_utils._actions.second_look import second_look
 from ..plugin_utils._actions.site_look import run_site_checks
 from ..plugin_utils._actions.step_base import StepBase
 from ..plugin_utils._diagnose.controllers.leases import leaders
-from ..plugin_utils._diagnose.functions.functions import shown_by
 from ..plugin_utils._diagnose.site.site_findings import with_site_results
 from ..plugin_utils._repair import registry
 from ..plugin_utils._repair.etcd.restore.salvage import examine_sources
@@ -164,11 +163,11 @@ class ActionModule(ActionBase):
         seconds = 0 if self._task.check_mode or self._task.delegate_to else int(self._task.args.get("wait") or 0)
         while seconds and time.monotonic() - start < (limit := scaled(proving.patience(judgement, cluster, seconds))):
             with self._work(variables) as work:
-                symptoms = (each.summary for each in judgement.findings if shown_by(each))
-                if (symptom := next(symptoms, "an add-on is not ready yet")) != awaited:
+                failures = proving.awaited(judgement.findings)
+                if (symptom := failures[0].summary if failures else "an add-on is not ready yet") != awaited:
                     work.say("wait", f"waiting up to {limit} s, because {(awaited := symptom)}")
                 time.sleep(_PAUSE)
-                work.look_again(proving.failing_hosts(cluster))
+                work.look_again(dict.fromkeys((*proving.failing_hosts(cluster), *(each.host for each in failures))))
             judgement, cluster = judged()
         if awaited:
             wait = Wait(work.host, began, datetime.now(timezone.utc), f"waited because {awaited}")

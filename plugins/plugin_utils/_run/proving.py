@@ -14,7 +14,7 @@ from .._repair.registry import KINDS
 from ..model import Cluster, Finding, Judgement, Step
 from . import settling
 
-__all__ = ["LAST_PHASE", "canary_hosts", "failing_hosts", "late_steps", "patience"]
+__all__ = ["LAST_PHASE", "awaited", "canary_hosts", "failing_hosts", "late_steps", "patience"]
 
 # What the option `phases` of judge calls the repairs that follow the canaries.
 LAST_PHASE = "functions"
@@ -23,6 +23,7 @@ _REPEATABLE = ("host", "runtime", "kubelet", "apiserver", "rbac", "controllers",
 _SAMPLE = 5  # nodes that get a canary although nothing is known against them
 _MOST = 100  # nodes that get a canary because of a finding or a repair
 _BRIEFLY = 15  # seconds
+_ESSENTIAL_POD = "node.essential_pod_down"  # declares no function, because that depends on the pod
 
 
 def canary_hosts(judgement: Judgement, cluster: Cluster, inside: Collection[str]) -> list[str]:
@@ -72,6 +73,18 @@ def late_steps(judgement: Judgement, cluster: Cluster) -> list[Step]:
     return [step for step in judgement.steps if step in due or (step.kind, step.host) in following]
 
 
+def awaited(findings: Collection[Finding]) -> list[Finding]:
+    """Return the failures of functions, and of the pods that functions need, that may pass by themselves.
+
+    After an outage, the API reports such a pod as ready until its kubelet is back, so the first wait can miss it.
+    """
+
+    def is_obstacle(finding: Finding) -> bool:
+        return finding.severity == "critical" and (bool(broken_by(finding)) or finding.code == _ESSENTIAL_POD)
+
+    return [each for each in findings if each.settling and (shown_by(each) or is_obstacle(each))]
+
+
 def patience(judgement: Judgement, cluster: Cluster, seconds: int) -> int:
     """Return how many of these seconds the failed functions are worth waiting for.
 
@@ -81,7 +94,7 @@ def patience(judgement: Judgement, cluster: Cluster, seconds: int) -> int:
     # The pods are asked after the inspection, so an add-on may answer although the facts still call it not ready.
     may_be_starting = bool(judgement.unproven) or settling.has_repaired(cluster)
     is_behind = may_be_starting and bool(unserved(cluster)) and _has_answers(cluster)
-    if not is_behind and not any(each.settling and shown_by(each) for each in findings):
+    if not is_behind and not awaited(findings):
         return 0
     is_stuck = settling.stuck(findings) or any(each.code == "host.unreachable" for each in findings)
     return min(seconds, _BRIEFLY) if is_stuck or late_steps(judgement, cluster) else seconds

@@ -314,6 +314,16 @@ def test_a_path_that_was_opened_is_also_opened_for_the_nodes_that_only_have_a_ca
     assert proving.late_steps(judgement, replace(asked(), attempts={("packet_path", "m1"): first})) == [step] * count
 
 
+@pytest.mark.parametrize("code", ["node.essential_pod_down", "kubelet.pods_stuck"])
+@pytest.mark.parametrize(
+    ("severity", "settling", "seconds"), [("critical", True, 240), ("critical", False, 0), ("warning", True, 0)]
+)
+def test_a_starting_pod_is_waited_for_although_all_functions_work(code, severity, settling, seconds):
+    cluster = replace(asked(GOOD), attempts={("kubelet_start", "w1"): "done"})
+    judgement = replace(judged(cluster), findings=(Finding(code, "w1", severity, "", settling=settling),))
+    assert proving.patience(judgement, cluster, 240) == seconds
+
+
 def test_a_function_is_waited_for_after_a_repair():
     cluster = replace(asked(BAD), attempts={("kubelet_start", "w1"): "done"})
     assert proving.patience(judged(cluster), cluster, 240) == 240
