@@ -6,3 +6,4 @@ bugfixes:
   - addons - an IPv6 address of the API server in kube-proxy's kubeconfig is tried.
   - runtime - a containerd without its CRI plugin is also found if the kubelet has kept running.
   - etcd - a whole snapshot is preferred to a damaged database whose salvage ends before that snapshot.
+  - verify - a run waits for a kube-proxy or network agent that is still starting, also if all functions work already.

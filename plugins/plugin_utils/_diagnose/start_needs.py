@@ -97,7 +97,7 @@ def _of_kubelet(node: Node, cluster: Cluster) -> Iterator[Lack]:
     at_start = {
         "swap_off": node.host is not None and node.host.active_swaps and kubelet.fail_swap_on,
         "host_name": is_renamed(kubelet),
-        "kubelet_flags_file": has_damaged_flags(node, cluster),
+        "kubelet_flags_file": not node.is_etcd_only and has_damaged_flags(node, cluster),
         "unit_restore": kubelet.standalone == "next",
     }
     kinds = dict.fromkeys((*needed_to_start(node, cluster), *(kind for kind, is_due in at_start.items() if is_due)))

@@ -57,9 +57,10 @@ def needed_to_start(node: Node, cluster: Cluster) -> list[str]:
     cert = kubelet.client
     if kubelet.config_named and (not kubelet.config_kind_ok or lost_settings(node, cluster)):
         kinds.append("kubelet_config")
-    if kubelet.kubeconfig_problem:
+    lacks_kubeconfig = kubelet.kubeconfig_problem and not node.is_etcd_only  # a standalone kubelet needs none
+    if lacks_kubeconfig:
         kinds.append("kubelet_kubeconfig")
-    if (kubelet.kubeconfig_problem or kubelet.kubeconfig_cert) and (
+    if (lacks_kubeconfig or kubelet.kubeconfig_cert) and (
         cert is None or cert.state != "ok" or cert.key_state not in ("ok", "unknown") or cert.expired(cluster.now)
     ):
         kinds.append("kubelet_credential")

@@ -86,6 +86,15 @@ def test_a_restart_is_refused_with_what_is_missing(kind, args, broken, said):
     assert said in guard_restart(step, broken(), (), ()).reason
 
 
+def test_the_standalone_kubelet_of_an_etcd_host_needs_no_files_of_a_cluster_node():
+    gone = FileFact("/gone", "missing")
+    files = {"kubeconfig": gone, "flags_env": gone, "client": None, "kubeconfig_cert": ""}
+    cluster = changed(healthy(), "m1", "kubelet", kubeconfig_problem="missing", **files)
+    needed = {each.repairs[0] for each in lacks(cluster.node("m1"), cluster, "kubelet")}
+    assert needed == {"kubelet_kubeconfig", "kubelet_credential", "kubelet_flags_file"}
+    assert lacks(replace(cluster.node("m1"), groups=("etcd",)), cluster, "kubelet") == []
+
+
 def test_a_rolling_restart_minds_all_masters():
     cluster = without_file("m3", "kube-apiserver", "/etc/audit.yaml")
     assert "kube-apiserver of m3" in guard_restart(planned("encryption_rewrite", {}), cluster, (), ()).reason
