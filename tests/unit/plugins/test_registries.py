@@ -63,7 +63,7 @@ def test_the_catalogue_has_the_severities_that_the_check_can_say(check: engine.C
 def test_causes_name_findings_that_exist() -> None:
     causes = {tuple(cause.partition("@")[::2]) for each in engine.causes().values() for cause in each}
     assert {code for code, _ in causes} - codes() == set()
-    assert {place for _, place in causes} - {"", "any", "master", "mount", "probes", "own"} == set()
+    assert {place for _, place in causes} - {"", "any", "master", "critical", "mount", "probes", "own"} == set()
 
 
 def test_no_finding_is_its_own_cause_by_way_of_others() -> None:
