@@ -167,7 +167,7 @@ class ActionModule(ActionBase):
                 if (symptom := failures[0].summary if failures else "an add-on is not ready yet") != awaited:
                     work.say("wait", f"waiting up to {limit} s, because {(awaited := symptom)}")
                 time.sleep(_PAUSE)
-                work.look_again(dict.fromkeys((*proving.failing_hosts(cluster), *(each.host for each in failures))))
+                work.look_again(proving.failing_hosts(cluster, failures))
             judgement, cluster = judged()
         if awaited:
             wait = Wait(work.host, began, datetime.now(timezone.utc), f"waited because {awaited}")

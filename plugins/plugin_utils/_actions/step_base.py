@@ -16,7 +16,7 @@ from ansible.errors import AnsibleConnectionFailure, AnsibleError
 from ansible.plugins.action import ActionBase
 from ansible.utils.display import Display
 
-from .._diagnose.functions.functions import Proof
+from .._diagnose.functions.functions import Proof, broken_by
 from .._diagnose.functions.table import proofs
 from .._inspect.edits.history import History
 from .._inspect.records import printable
@@ -207,7 +207,8 @@ class StepBase(ActionBase):
         """Inspect again, and ask the pods again. Where a function failed, a canary is replaced first."""
         with self.store.locked("functions"):  # steps on several nodes may be on trial at once
             known = self.cluster_known()
-            hosts = sorted(failing_hosts(known, findings_of(known)[0]), key=lambda host: host != self.host)[:_AGAIN]
+            breaking = [each for each in findings_of(known)[0] if broken_by(each)]
+            hosts = sorted(failing_hosts(known, breaking), key=lambda host: host != self.host)[:_AGAIN]
             for host in hosts:
                 if canary := known.pod_canaries.get(host):
                     renew_canary(self, self.store, known.node(host), _CANARY, garbage=bool(canary.garbage))

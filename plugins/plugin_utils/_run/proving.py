@@ -45,12 +45,12 @@ def canary_hosts(judgement: Judgement, cluster: Cluster, inside: Collection[str]
 def failing_hosts(cluster: Cluster, findings: Collection[Finding] = ()) -> list[str]:
     """Return the nodes at either end of a failed question, without logs or a running canary, or closed by a taint.
 
-    Add the nodes of those findings that break a function.
+    Add the nodes of these findings.
     """
     hosts = [host for each in failed_questions(cluster) for host in (each.host, each.destination_host) if host]
     hosts += [host for host, each in cluster.asked.items() if each.log not in ("", "ok")]
     hosts += [host for host, each in cluster.pod_canaries.items() if each.not_started or each.garbage == "left"]
-    hosts += [each.host for each in findings if broken_by(each)]
+    hosts += [each.host for each in findings]
     return list(dict.fromkeys((*closed_hosts(cluster), *hosts)))
 
 

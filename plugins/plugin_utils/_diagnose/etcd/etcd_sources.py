@@ -131,7 +131,7 @@ def sources(cluster: Cluster, snapshot_only: bool = False) -> tuple[Source, ...]
     named = any(node.etcd.snapshot_named and node.etcd.snapshots for node in cluster.etcd_hosts if node.etcd)
     if named:  # the operator has chosen among the files
         found = [each for each in found if each.kind != "database" and not each.is_archived]
-    trusted = [each for each in found if each.kind != "snapshot" and each.revision and not _is_behind(each, cluster)]
+    trusted = [each for each in found if _dates_its_revision(each, cluster)]
     own = [each for each in found if not _is_of_earlier_cluster(each, trusted)]
     highest = max((each.revision for each in own if each.kind != "member"), default=0)
     newest = max((*_known(cluster), *(each.revision for each in own)), default=0)
@@ -237,18 +237,19 @@ def _when(written: int, now: datetime) -> str:
     return age(datetime.fromtimestamp(written, timezone.utc) if written else None, now)
 
 
-def _is_behind(source: Source, cluster: Cluster) -> bool:
-    """Return whether the data was rolled back: when it was written says nothing of its revision."""
-    return condition(source.node, cluster).is_rolled_back
+def _dates_its_revision(source: Source, cluster: Cluster) -> bool:
+    """Return whether a member's data shows which revision the cluster had when the data was last written.
+
+    Data that was rolled back does not. Nor does data with gaps, whose last revisions may be among the lost ones.
+    """
+    is_whole = source.kind != "snapshot" and source.revision > 0 and not source.has_gaps
+    return is_whole and not condition(source.node, cluster).is_rolled_back
 
 
 def _is_of_earlier_cluster(source: Source, trusted: list[Source]) -> bool:
-    """Return whether a snapshot predates a rebuild of the cluster: data written later has a lower revision.
-
-    Data with gaps proves no rebuild, because its last revisions may be among the lost ones.
-    """
+    """Return whether a snapshot predates a rebuild of the cluster: data written later has a lower revision."""
     return source.kind == "snapshot" and any(
-        source.revision > each.revision and source.written < each.written and not each.has_gaps for each in trusted
+        source.revision > each.revision and source.written < each.written for each in trusted
     )
 
 

@@ -216,9 +216,10 @@ def test_failing_logs_and_canaries_have_their_cause_while_the_node_looks_ready(c
 
 @pytest.mark.parametrize("code", ["node.logs_unavailable", "node.not_ready"])
 @pytest.mark.parametrize(("severity", "is_blamed"), [("critical", True), ("info", False)])
-def test_a_runtime_configuration_that_is_empty_on_all_nodes_is_not_blamed(code, severity, is_blamed):
+@pytest.mark.parametrize("cause", ["runtime.config_empty", "host.disk_full"])
+def test_a_finding_that_is_harmless_here_is_not_blamed(cause, code, severity, is_blamed):
     (failure,) = judged(cluster := asked(log="Authorization error")).findings
-    findings = (replace(failure, code=code), replace(failure, code="runtime.config_empty", severity=severity))
+    findings = (replace(failure, code=code), replace(failure, code=cause, severity=severity))
     assert any(each.cause for each in link(findings, cluster, causes())) == is_blamed
 
 
