@@ -12,12 +12,13 @@ from typing import Any
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._inspect.kubelet.kubelet import KubeletFacts
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._inspect.pods import pods
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._inspect.pods.pods import Pods, StartError, WaitingPod
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._inspect.records import Section
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils.model import Cluster, facts_of
 from builders.captured import captured, changed
 from builders.listing import Reply, Request, listing
 from builders.probe_functions import probe_section, tool
 
-__all__ = ["probed", "recorded", "with_pods", "without_sandbox"]
+__all__ = ["probed", "probed_section", "recorded", "with_pods", "without_sandbox"]
 
 
 def without_sandbox(said: str) -> Pods:
@@ -41,6 +42,14 @@ def recorded(situation: str) -> dict[str, Any]:
 
 def probed(shell: list[str], folder: Path, record: dict[str, Any]) -> tuple[Pods, list[Request]]:
     """The facts, and what was asked for them. folder/read exists if the journal was read."""
+    section, asked = probed_section(shell, folder, record)
+    return pods.parse(section), asked
+
+
+def probed_section(
+    shell: list[str], folder: Path, record: dict[str, Any], then: str = ""
+) -> tuple[Section, list[Request]]:
+    """Run kr_pods against the recording, and then more sh. Return the section and the requests."""
     (folder / "journal").write_text("".join(f"{line}\n" for line in record["journal"]))
     tools = tool(folder / "bin", "journalctl", f"touch {folder}/read; cat {folder}/journal")
 
@@ -55,5 +64,6 @@ kr_ca_file={folder}/ca.crt
             read -r up _ </proc/uptime; KR_BOOT=$(({int(datetime.fromisoformat(record["at"]).timestamp())} - \
 ${{up%.*}}))
             kr_since() {{ KR_SINCE=1; }}
-            kr_pods"""
-        return pods.parse(probe_section(shell, script, tools)), server.asked
+            kr_pods
+            {then}"""
+        return probe_section(shell, script, tools), server.asked

@@ -14,7 +14,7 @@ KR_SERVING='?includeObject=Object&fieldSelector=spec.signerName%3Dkubernetes.io%
 #   pod         NAME STATUS
 #   bound       of a pod: pod (and terminating) NODE NAMESPACE/NAME
 #   state       of a whole Node: condition TYPE SINCE MESSAGE for those that are True, allocatable RESOURCE AMOUNT,
-#               taints JSON CHANGED
+#               version KUBELET-VERSION, taints JSON CHANGED
 #   tenant      of a Node's whole pods: tolerates KEY for each taint that an application names, evicted COUNT REASON
 #   unbound     of a whole pod without a node: pending NAMESPACE/NAME KIND/OWNER CREATED SCHEDULER REASON MESSAGE
 #   doomed      of a whole Namespace: doomed NAME DELETED TYPE MESSAGE for each condition that is True, or once with -
@@ -74,10 +74,11 @@ KR_ROWS='
     print "pod", cell[7], about
     if (cell[3] == "Terminating") print "terminating", cell[7], about
   }
-  function state(   text, part, n, i) {
-    split($0, part, "\",\""); home = part[6]
+  function state(   text, part, n, i, version) {
+    split($0, part, "\",\""); version = part[5]; home = part[6]
     text = from("\"allocatable\":{"); text = substr(text, 1, index(text, "}"))
     for (n = split("pods cpu memory", part, " "); n; n--) print "allocatable", part[n], word(text, part[n])
+    print "version", version
     n = split(from("\"conditions\":["), part, /[{]"type":/)
     for (i = 2; i <= n; i++) if (part[i] ~ /^"[A-Za-z]+","status":"True"/ && part[i] !~ /^"Ready"/) {
       text = "\"type\":" part[i]

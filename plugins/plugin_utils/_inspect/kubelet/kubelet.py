@@ -65,7 +65,7 @@ class Endpoint:
 class KubeletFacts:
     """The kubelet as installed, configured and seen running."""
 
-    # May be empty if the Node object has the version: see kubelet_version.
+    # Empty if neither the program nor the node's own Node object could be asked: see kubelet_version.
     version: str = ""
     # From its client certificate, else --hostname-override, else hostname.
     node_name: str = ""

@@ -243,14 +243,19 @@ kr_kubelet_standalone() {
   esac
 }
 
-# kr_kubelet_version: report the kubelet's version. That costs a third of this section, so skip it if the installed
-# kubelet is healthy and connected: the Node object has its version, and layer pki has that of kubeadm.
+# kr_kubelet_version: report the kubelet's version. Starting the program costs a third of this section, so take the
+# version from the Node object if kr_pods has just read it, unless the program was replaced since the kubelet started.
 kr_kubelet_version() {
-  [ -z "${KR_SET_VERSION:-}" ] || { kr_text version "$KR_SET_VERSION"; return; }
-  kr_f=$(command -v kubelet) || return 0
+  kr_w=${KR_SET_VERSION:-} kr_f=$(command -v kubelet)
   # shellcheck disable=SC3013 # every shell of a node has -ef
-  [ "$kr_health${KR_CONNECTED:-}" = okyes ] && [ "/proc/$kr_pid/exe" -ef "$kr_f" ] && kr_have kubeadm ||
+  if [ -z "$kr_w" ] && { [ -z "$kr_f" ] || [ "/proc/$kr_pid/exe" -ef "$kr_f" ]; }; then
+    case ${kr_bound:-} in *"${NL}version v"*) kr_w=${kr_bound#*"${NL}version "} ;; esac
+  fi
+  if [ -n "$kr_w" ]; then
+    kr_text version "${kr_w%%"$NL"*}"
+  elif [ -n "$kr_f" ]; then
     kr_out version kr_limit 4 kubelet --version
+  fi
 }
 
 kr_section_kubelet() {

@@ -68,7 +68,7 @@ def _as_certified(node: Node) -> Node:
 def _alike(one: Node, other: Node, cluster: Cluster) -> bool:
     """Return whether two nodes have the same minor version and container runtime.
 
-    Without an API server, the version of a running kubelet is unknown. Then use that of kubeadm, which wrote the file.
+    If the version of a kubelet is unknown, use that of kubeadm, which wrote the file.
     """
     versions = {minor_of(kubelet_version(n, cluster) or (n.pki.kubeadm if n.pki else "")) for n in (one, other)}
     return len(versions) == 1 and len({n.runtime.kind if n.runtime else "" for n in (one, other)}) == 1

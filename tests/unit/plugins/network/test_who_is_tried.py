@@ -2,8 +2,6 @@
 
 from __future__ import annotations
 
-import shutil
-import subprocess
 from pathlib import Path
 
 import pytest
@@ -206,28 +204,6 @@ def test_kubelets_that_one_program_does_not_reach_are_tried_again(shell: list[st
     section = probe_section(shell, "KR_FAR=' '; kr_kubelets 10.0.0.1 fd00::2 10.0.0.3", bin_dir)
     assert section.value("kubelets") == "10.0.0.1 fd00::2 10.0.0.3"
     assert unreached(section) == (Unreached("fd00::2", 10250, "no route to host"),)
-
-
-@pytest.mark.parametrize(
-    ("state", "is_started"),
-    [
-        ("", False),
-        ("kr_health=", True),
-        ("KR_CONNECTED=", True),
-        ("kr_pid=$$", True),  # its package was upgraded, and the earlier program still runs
-    ],
-)
-def test_the_kubelet_is_not_started_for_a_version_that_its_node_object_has(
-    shell: list[str], tmp_path: Path, state: str, is_started: bool
-) -> None:
-    bin_dir = tool(tmp_path, "kubeadm", "exit 1")
-    shutil.copy2("/bin/sleep", bin_dir / "kubelet")
-    with subprocess.Popen([bin_dir / "kubelet", "600"]) as kubelet:
-        try:
-            script = f"kr_health=ok KR_CONNECTED=yes kr_pid={kubelet.pid}\n{state}\nkr_kubelet_version"
-            assert ("out version" in probe_output(shell, script, bin_dir)) is is_started
-        finally:
-            kubelet.kill()
 
 
 @pytest.mark.parametrize(
