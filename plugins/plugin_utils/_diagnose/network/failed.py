@@ -121,12 +121,18 @@ def _reports(cluster: Cluster, node: Node) -> bool:
 
 
 def _of_kubelet(cluster: Cluster, node: Node) -> Iterator[Connection]:
-    """Yield the connection of a running kubelet that does not report to the working API servers."""
+    """Yield the connection of a running kubelet that does not reach the working API servers.
+
+    A lease stays fresh for a while after the connection has failed. A request for logs shows the failure at once,
+    because the kubelet asks the API server to authorize that request.
+    """
     kubelet, beats = node.kubelet, heartbeats(cluster)
-    if kubelet is None or not kubelet.running or not serving(cluster) or _reports(cluster, node):
+    log = cluster.asked[node.name].log if node.name in cluster.asked else ""
+    log_error = "it could not have a request for logs authorized" if "Authorization error" in log else ""
+    if kubelet is None or not kubelet.running or not serving(cluster) or (_reports(cluster, node) and not log_error):
         return
     logged = kubelet.needs.api_error or (node.controllers.kubelet_error if node.controllers is not None else "")
-    error = logged or next((to.how for to in kubelet.unreached), "")
+    error = logged or next((to.how for to in kubelet.unreached), "") or log_error
     # "Unauthorized" is an answer of the server. "Forbidden" may be that of a proxy.
     if error != "Unauthorized" and (error or (beats is not None and _has_served(cluster))):
         error = error or "its lease is not renewed"

@@ -21,7 +21,10 @@ __all__ = ["broken_at", "paths", "symptoms_of", "with_hops"]
 _OF_CONTROLLERS = ("controllers.down", "controllers.lease_stale")
 # The two ends of a connection -> the findings on the client's node that its failure causes.
 _SYMPTOMS = {
-    ("kubelet", "apiserver"): ("node.not_ready", "kubelet.endpoint_unreachable", "kubelet.endpoint_unresolved"),
+    ("kubelet", "apiserver"): (
+        *("node.not_ready", "kubelet.endpoint_unreachable", "kubelet.endpoint_unresolved"),
+        *("node.logs_unavailable", "node.canary_failed"),  # while the node still looks Ready
+    ),
     ("kube-controller-manager", "apiserver"): _OF_CONTROLLERS,
     ("kube-scheduler", "apiserver"): _OF_CONTROLLERS,
     ("kube-apiserver", "etcd"): ("apiserver.down", "apiserver.not_ready"),

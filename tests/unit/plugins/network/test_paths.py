@@ -58,10 +58,10 @@ def followed(cluster, **facts):
     return replace(cluster, nodes=tuple(replace(each, traces=traces.get(each.name)) for each in cluster.nodes))
 
 
-def behind_proxy(*files, through="refused", direct="answers"):
+def behind_proxy(*files, through="refused", direct="answers", cluster=None):
     variables = {"kubelet": {"HTTPS_PROXY": "http://blanked@p:1"}}
     own = ClientFacts({"kubelet": files}, variables, direct={0: Trial(direct)}, proxied={0: Trial(through)})
-    return followed(silent("10.9.9.9"), w1=own, m1=ClientFacts(environments={"kubelet": {}}))
+    return followed(cluster or silent("10.9.9.9"), w1=own, m1=ClientFacts(environments={"kubelet": {}}))
 
 
 def behind_balancer(program, text, result="closed", started=200):
@@ -129,6 +129,19 @@ def test_a_proxy_is_the_cause_with_its_line_a_peer_and_a_diff():
     assert "on m1, where it works, kubelet has no proxy" in result.findings[0].evidence
     (refusal,) = result.refusals
     assert (refusal.consent, refusal.diff[-1].split()[-1]) == ("config.connection", "NO_PROXY=localhost,10.9.9.9")
+
+
+@pytest.mark.parametrize(
+    ("log", "through", "root"),
+    [
+        ("Authorization error (user=x, verb=get, resource=nodes)", "refused", "network.proxy_in_the_way@w1"),
+        ("Authorization error (user=x, verb=get, resource=nodes)", "answers", "node.logs_unavailable@w1"),
+        ("Forbidden (user=x, verb=get, resource=nodes)", "refused", "node.logs_unavailable@w1"),  # the server answered
+    ],
+)
+def test_a_kubelet_with_a_fresh_lease_is_followed_if_it_cannot_authorize_a_request(log, through, root):
+    cluster = replace(HEALTHY, asked={"w1": Asked(log=log)})
+    assert roots(behind_proxy(file("unit", GLOBAL), through=through, cluster=cluster)) == [root]
 
 
 @pytest.mark.parametrize(("through", "direct"), [("answers", "answers"), ("unknown", "answers"), ("closed", "refused")])
