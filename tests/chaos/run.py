@@ -1,4 +1,4 @@
-"""Plays seeds, and adds each result to tests/results/chaos.csv. A seed that is there is not played again.
+"""Plays the seeds that tests/results/chaos.csv lacks, and adds their results. The first row of a seed is its first try.
 
 PYTHONPATH=lab:tests .venv/bin/python -m chaos.run SEED …
 """
@@ -15,6 +15,7 @@ from chaos.draw import Draw, draw
 from chaos.events import disturbed
 from chaos.watch import keys, quorum_of, sampled
 from kr_lab.state import load
+from scenarios.memory import commit_of
 from scenarios.recovery import KEPT, asked_for, ends_well, is_kept, on_a_lab, repaired, result_of, roots
 from scenarios.runs import lab, play
 from scenarios.story import ROOT, Story, all_stories
@@ -39,6 +40,7 @@ class Outcome:
     is_data_kept: bool | None  # None: no API server answers
     are_keys_kept: bool
     quorum: str  # see quorum_of; or restored, with consent
+    commit: str
 
     @property
     def is_good(self) -> bool:
@@ -60,6 +62,7 @@ class Outcome:
             "data": KEPT[self.is_data_kept],
             "keys": KEPT[self.are_keys_kept],
             "quorum": self.quorum,
+            "commit": self.commit,
         }
 
 
@@ -70,8 +73,8 @@ def experiment(seed: int) -> Draw:
 
 
 def played(seed: int, keep: bool = False) -> Outcome:
-    """Play a seed on its own lab. With keep, a missed goal prints the outcome, exits, and leaves the lab up."""
-    drawn = experiment(seed)
+    """Play a seed on its own lab, and record the outcome. With keep, a missed goal exits and leaves the lab up."""
+    drawn, commit = experiment(seed), commit_of("tests/chaos")
     story = Story(f"chaos-{seed}", "", drawn.profile, drawn.encryption)
     with on_a_lab(story, keep) as data:
         cluster = load(story.lab)
@@ -95,8 +98,9 @@ def played(seed: int, keep: bool = False) -> Outcome:
         is_restored = any(each.startswith(_STOPS_ETCD) for each in consents)
         quorum = "restored" if is_restored else quorum_of(samples, healthy[0].cluster, event)
         outcome = Outcome(
-            drawn, partly, when, consents, result, left, is_kept(story, data), own <= keys(cluster), quorum
+            drawn, partly, when, consents, result, left, is_kept(story, data), own <= keys(cluster), quorum, commit
         )
+        record(outcome)
         if keep and not outcome.is_good:
             raise SystemExit(outcome.row())
         return outcome
@@ -144,9 +148,7 @@ def _main() -> None:
     for seed in given.seeds:
         if seed not in recorded():
             print(draw(seed), flush=True)
-            outcome = played(seed, given.keep)
-            print(outcome.row(), flush=True)
-            record(outcome)
+            print(played(seed, given.keep).row(), flush=True)
 
 
 if __name__ == "__main__":

@@ -1,19 +1,45 @@
-"""Starts the scenarios that were selected, when all unit tests before them have passed."""
+"""Starts the selected scenarios when all unit tests before them have passed, and records the other tests here."""
 
 from __future__ import annotations
 
 import os
-from collections.abc import Iterator, Sequence
+from collections.abc import Generator, Iterator, Sequence
+from pathlib import Path
 from typing import Any
 
 import pytest
 
 from scenarios.client import CLIENT
+from scenarios.memory import commit_of, not_due
 from scenarios.pool import MOST_LABS, Pool, labs_at_once
+from scenarios.results import record
 from scenarios.story import Story, all_stories, plays_all
 
 _NODES = 6  # for each core, in make test-all
+_COMMIT_AT_START = commit_of("tests/chaos") if plays_all() else ""
 _SLOWEST = pytest.StashKey[list[tuple[float, str]]]()
+
+
+def _recorded_as(item: pytest.Item) -> str:
+    """Return a test's name in the table of results. Empty for a scenario, which the pool records, and a unit test."""
+    is_own = item.path.parent == Path(__file__).parent and "pool" not in getattr(item, "fixturenames", ())
+    return f"{item.path.stem}::{item.name}" if is_own and plays_all() else ""
+
+
+def pytest_collection_modifyitems(config: pytest.Config, items: list[pytest.Item]) -> None:
+    """Deselect the tests that SHARD=missing or SHARD=since:COMMIT leaves out."""
+    done = not_due(os.environ.get("KUBEREVIVE_SHARD", ""))
+    config.hook.pytest_deselected(items=[item for item in items if _recorded_as(item) in done])
+    items[:] = [item for item in items if _recorded_as(item) not in done]
+
+
+@pytest.hookimpl(wrapper=True)
+def pytest_runtest_makereport(item: pytest.Item) -> Generator[None, pytest.TestReport, pytest.TestReport]:
+    """Record a test that is no scenario. A fixture that fails before or after it is a failure, too."""
+    report = yield
+    if (name := _recorded_as(item)) and (report.failed or (report.passed and report.when == "call")):
+        record(name, _COMMIT_AT_START, report.duration, has_passed=report.passed)
+    return report
 
 
 def selected(items: Sequence[Any]) -> list[Story]:

@@ -11,7 +11,7 @@ from pathlib import Path
 from scenarios.results import recorded_as_passed
 from scenarios.story import ROOT, Story
 
-__all__ = ["commit_of", "passed", "remember", "shard"]
+__all__ = ["commit_of", "not_due", "passed", "remember", "shard"]
 
 # What a scenario is made of; the other scenarios and the unit tests are not.
 _PARTS = (
@@ -37,12 +37,19 @@ def remember(story: Story, seconds: float) -> None:
 def shard(stories: list[Story], wanted: str) -> list[Story]:
     """The part that "2/4" means: each goes to one part, however they are called. Other words: see docs/testing.md."""
     if wanted == "missing" or wanted.startswith("since:"):
-        done = recorded_as_passed() if wanted == "missing" else _passed_since(wanted.removeprefix("since:"))
+        done = not_due(wanted)
         return [story for story in stories if story.name not in done]
     number, slash, parts = wanted.partition("/")
     if not (slash and number.isdigit() and parts.isdigit() and 1 <= int(number) <= int(parts)):
         raise ValueError(f"SHARD is a part of the scenarios, such as 2/4, missing or since:COMMIT, not {wanted!r}")
     return stories[int(number) - 1 :: int(parts)]
+
+
+def not_due(wanted: str) -> set[str]:
+    """Return the names of the scenarios and other tests that this SHARD leaves out because they have passed."""
+    if wanted.startswith("since:"):
+        return _passed_since(wanted.removeprefix("since:"))
+    return set(recorded_as_passed()) if wanted == "missing" else set()
 
 
 def _passed_since(commit: str) -> set[str]:
@@ -55,9 +62,9 @@ def _passed_since(commit: str) -> set[str]:
     return {name for name, on in recorded_as_passed().items() if on[:8] in recent}
 
 
-def commit_of(story: Story) -> str:
-    """The commit that is checked out; with a + if something that the scenario is made of differs from it."""
-    changes = _git("status", "--porcelain", "--", *_PARTS, f"molecule/{story.name}")
+def commit_of(*paths: str) -> str:
+    """Return the commit that is checked out, with a + if the product, the lab or one of these paths differs from it."""
+    changes = _git("status", "--porcelain", "--", *_PARTS, *paths)
     return _git("rev-parse", "--short=8", "HEAD").strip() + ("+" if changes else "")
 
 

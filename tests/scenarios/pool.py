@@ -161,7 +161,7 @@ def _played_before(story: Story) -> Result | None:
 
 def _molecule(story: Story, lab: str) -> Result:
     """lab: that of an earlier scenario, which has passed; empty: a new one. It stays up."""
-    began, commit = time.monotonic(), commit_of(story)
+    began, commit = time.monotonic(), commit_of(f"molecule/{story.name}")
     log = story.out.with_suffix(".log")
     log.parent.mkdir(parents=True, exist_ok=True)
     say(f"scenario {story.name}: started{f' on the lab of {lab}' if lab else ''}; follow it in {log.relative_to(ROOT)}")

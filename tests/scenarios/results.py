@@ -1,4 +1,4 @@
-"""How each scenario last ended in `make test-all`. The file is committed, so unlike the cache it outlives a machine."""
+"""How each scenario and other lab test last ended in `make test-all`. The file is committed, unlike the cache."""
 
 from __future__ import annotations
 

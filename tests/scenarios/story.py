@@ -218,5 +218,6 @@ def plays_all() -> bool:
 
 
 def is_first_shard_of_all() -> bool:
-    """Whether the tests that are no scenario, and need a lab of their own, are played."""
-    return plays_all() and (os.environ.get("KUBEREVIVE_SHARD") or "1/").startswith("1/")
+    """Return whether the tests that are no scenario are played. A SHARD without a number counts as the first."""
+    number = os.environ.get("KUBEREVIVE_SHARD", "").partition("/")[0]
+    return plays_all() and (number == "1" or not number.isdigit())

@@ -188,7 +188,7 @@ def test_a_generated_part_has_an_end(path: Path) -> None:
 
 def test_the_figures_of_interrupted_repairs_are_those_of_the_recorded_runs() -> None:
     with (ROOT / "tests" / "results" / "chaos.csv").open(encoding="utf-8", newline="") as table:
-        runs = list(csv.DictReader(table))
+        runs = {run["seed"]: run for run in reversed(list(csv.DictReader(table)))}.values()  # the first of each seed
     result, data, keys, quorum = (Counter(run[name] for run in runs) for name in ("result", "data", "keys", "quorum"))
     page = (ROOT / "docs" / "testing.md").read_text(encoding="utf-8")
     assert set(result) == {"healthy", "refused"}

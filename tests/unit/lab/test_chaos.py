@@ -98,7 +98,9 @@ def test_an_outcome_is_added_below_the_columns_of_the_table(monkeypatch: pytest.
     monkeypatch.setattr(running, "_TABLE", table)
     before = running.recorded()
     drawn = drawing.Draw(9001, "current", ("host.swap_on", "host.clock_wrong"), "reboot", "m2", 1.0)
-    outcome = running.Outcome(drawn, ("host.swap_on",), "at 1.0 s", (), "refused", ("a.b@m2",), None, True, "kept")
+    outcome = running.Outcome(
+        drawn, ("host.swap_on",), "at 1.0 s", (), "refused", ("a.b@m2",), None, True, "kept", "ab"
+    )
     running.record(outcome)
     assert running.recorded() == {**before, 9001: drawn.faults}
     with table.open(encoding="utf-8", newline="") as text:

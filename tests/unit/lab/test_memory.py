@@ -2,13 +2,15 @@
 
 from __future__ import annotations
 
+import os
 import subprocess
+import sys
 from pathlib import Path
 
 import pytest
 
 from scenarios import memory, pool, results
-from scenarios.story import all_stories
+from scenarios.story import all_stories, is_first_shard_of_all
 
 STORIES = all_stories()
 
@@ -80,3 +82,50 @@ def test_only_a_pass_with_the_undo_counts(
     assert pool.Pool([story], 1).result(story.name).rc == rc
     assert (table.parent / "tree" / story.name).exists() == counts
     assert (story.name in results.recorded_as_passed()) == counts
+
+
+@pytest.mark.parametrize(
+    ("wanted", "is_first"),
+    [("", True), ("1/4", True), ("11/12", False), ("missing", True), ("since:origin/main", True)],
+)
+def test_only_a_later_part_leaves_out_the_tests_that_are_no_scenario(monkeypatch, wanted, is_first):
+    monkeypatch.setenv("KUBEREVIVE_SCENARIOS", "all")
+    monkeypatch.setenv("KUBEREVIVE_SHARD", wanted)
+    assert is_first_shard_of_all() == is_first
+
+
+_OTHER_TESTS = """
+import pytest
+
+@pytest.fixture
+def loses_data():
+    yield
+    assert False
+
+def test_passes(): pass
+def test_fails(): assert False
+def test_skipped(): pytest.skip()
+def test_loses_data(loses_data): pass
+"""
+
+
+def test_a_test_that_is_no_scenario_is_recorded_and_only_replayed_if_missing(table):
+    """The hooks of tests/scenarios/conftest.py run on a directory of this test's own."""
+    hooks = (memory.ROOT / "tests/scenarios/conftest.py").read_text(encoding="utf-8")
+    own_table = f"import scenarios.results; scenarios.results._TABLE = Path({str(table)!r})"
+    (table.parent / "conftest.py").write_text(f"{hooks}\n{own_table}\n", encoding="utf-8")
+    (table.parent / "test_other.py").write_text(_OTHER_TESTS, encoding="utf-8")
+    env = {"PYTHONPATH": os.pathsep.join(sys.path), "KUBEREVIVE_SCENARIOS": "all", "KUBEREVIVE_SHARD": "missing"}
+
+    def last_line():
+        argv = [sys.executable, "-m", "pytest", "-q"]
+        done = subprocess.run(argv, cwd=table.parent, env=os.environ | env, capture_output=True, text=True, check=False)
+        return done.stdout.splitlines()[-1]
+
+    assert "deselected" not in last_line()
+    assert [line.split(",")[:2] for line in table.read_text(encoding="utf-8").splitlines()[1:]] == [
+        ["test_other::test_fails", "FAILED"],
+        ["test_other::test_loses_data", "FAILED"],
+        ["test_other::test_passes", "passed"],
+    ]
+    assert last_line().startswith("1 failed, 1 passed, 1 skipped, 1 deselected, 1 error")
