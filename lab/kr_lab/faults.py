@@ -18,6 +18,7 @@ from kr_lab.state import Lab, Node
 
 __all__ = ["Fault", "Step", "catalogue", "find", "inject", "read_fault"]
 
+_SH_SECONDS = 720  # a fault may write 2 GiB to etcd, on a machine that runs other labs
 _FOLDER = LAB_DIR / "faults"
 _PLACES = (LAB_DIR / "places.sh").read_text(encoding="utf-8")
 _VERBS = ("sh", "expire", "copy", "install", "power", "fault")
@@ -122,13 +123,13 @@ def _run_sh(lab: Lab, step: Step, nodes: tuple[Node, ...]) -> None:
     """Run a step's script on the nodes or on a peer, with the broken node's name and address as $1 and $2."""
     script = f"{_PLACES}set -eu\n{step.what}"
     if step.at == "nodes":
-        each(lambda node: node_sh(lab, node, script, node.name, node.ip), nodes)
+        each(lambda node: node_sh(lab, node, script, node.name, node.ip, timeout=_SH_SECONDS), nodes)
         return
     if step.at != "peer":
         raise LabError(f"a step's 'at' is 'nodes' or 'peer' (a master that is not broken), not '{step.at}'")
     peer = _peer(lab, nodes)
     for node in nodes:
-        node_sh(lab, peer, script, node.name, node.ip)
+        node_sh(lab, peer, script, node.name, node.ip, timeout=_SH_SECONDS)
 
 
 def _peer(lab: Lab, nodes: Sequence[Node]) -> Node:
