@@ -73,7 +73,9 @@ def taken(monkeypatch: pytest.MonkeyPatch) -> list[tuple[str, ...]]:
     monkeypatch.setattr(faults, "cut", record("cut"))
     monkeypatch.setattr(faults, "start", record("start"))
     monkeypatch.setattr(faults, "halt", lambda _lab, node: seen.append(("halt", node.name)))
-    monkeypatch.setattr(faults, "node_sh", lambda _lab, node, _script, *arguments: seen.append((node.name, *arguments)))
+    monkeypatch.setattr(
+        faults, "node_sh", lambda _lab, node, _script, *arguments, **_: seen.append((node.name, *arguments))
+    )
     return seen
 
 
