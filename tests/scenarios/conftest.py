@@ -10,9 +10,10 @@ from typing import Any
 import pytest
 
 from scenarios.client import CLIENT
-from scenarios.memory import commit_of, not_due
+from scenarios.memory import commit_of
 from scenarios.pool import MOST_LABS, Pool, labs_at_once
 from scenarios.results import record
+from scenarios.shards import selected_shard
 from scenarios.story import Story, all_stories, plays_all
 
 _NODES = 6  # for each core, in make test-all
@@ -28,7 +29,7 @@ def _recorded_as(item: pytest.Item) -> str:
 
 def pytest_collection_modifyitems(config: pytest.Config, items: list[pytest.Item]) -> None:
     """Deselect the tests that SHARD=missing or SHARD=since:COMMIT leaves out."""
-    done = not_due(os.environ.get("KUBEREVIVE_SHARD", ""))
+    done = selected_shard().not_due
     config.hook.pytest_deselected(items=[item for item in items if _recorded_as(item) in done])
     items[:] = [item for item in items if _recorded_as(item) not in done]
 

@@ -17,7 +17,6 @@ __all__ = [
     "ROOT",
     "Story",
     "all_stories",
-    "is_first_shard_of_all",
     "of_this_process",
     "plays_all",
     "read_story",
@@ -215,9 +214,3 @@ def of_this_process() -> Story:
 def plays_all() -> bool:
     """Whether this is make test-all."""
     return os.environ.get("KUBEREVIVE_SCENARIOS") == "all"
-
-
-def is_first_shard_of_all() -> bool:
-    """Return whether the tests that are no scenario are played. A SHARD without a number counts as the first."""
-    number = os.environ.get("KUBEREVIVE_SHARD", "").partition("/")[0]
-    return plays_all() and (number == "1" or not number.isdigit())

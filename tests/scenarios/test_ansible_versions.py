@@ -17,7 +17,8 @@ import tomllib
 
 from scenarios.recovery import on_a_lab
 from scenarios.runs import command, environment, lab
-from scenarios.story import ROOT, Story, is_first_shard_of_all
+from scenarios.shards import is_first_shard_of_all
+from scenarios.story import ROOT, Story
 
 __test__ = is_first_shard_of_all()
 

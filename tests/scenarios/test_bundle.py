@@ -10,7 +10,8 @@ import subprocess
 
 from scenarios.nodes import ask, forget, succeeds
 from scenarios.runs import lab
-from scenarios.story import ROOT, Story, is_first_shard_of_all
+from scenarios.shards import is_first_shard_of_all
+from scenarios.story import ROOT, Story
 
 __test__ = is_first_shard_of_all()
 

@@ -9,7 +9,7 @@ import pytest
 
 from chaos import run as chaos
 from scenarios.pool import labs_at_once, say
-from scenarios.story import is_first_shard_of_all
+from scenarios.shards import is_first_shard_of_all
 
 _OF_DEFECTS = (5, 8, 11, 20, 41, 48, 60, 65, 77, 84, 92, 103, 119, 126, 127, 132, 166, 178)  # each has found one
 _ALL = (1, 2, 18, *_OF_DEFECTS)

@@ -9,7 +9,7 @@ import pytest
 
 from scenarios import data_plane, edits, files, seeded, torn_cuts
 from scenarios.recovery import ends_well
-from scenarios.story import is_first_shard_of_all
+from scenarios.shards import is_first_shard_of_all
 
 _SEEDS = (("current", 1, 3), ("current", 2, 3), ("current", 3, 1), ("legacy", 1, 3), ("legacy", 2, 1))
 

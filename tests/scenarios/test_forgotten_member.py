@@ -9,7 +9,8 @@ import yaml
 from scenarios.nodes import ask
 from scenarios.recovery import is_kept, on_a_lab, repaired
 from scenarios.runs import Run, lab, play
-from scenarios.story import Story, is_first_shard_of_all
+from scenarios.shards import is_first_shard_of_all
+from scenarios.story import Story
 
 __test__ = is_first_shard_of_all()
 

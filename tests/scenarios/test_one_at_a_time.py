@@ -11,6 +11,7 @@ from collections.abc import Iterator
 from concurrent.futures import ThreadPoolExecutor, wait
 from contextlib import contextmanager
 from pathlib import Path
+from typing import Any
 
 import pytest
 
@@ -18,7 +19,8 @@ from scenarios.interrupts import cut_off
 from scenarios.nodes import ask, succeeds
 from scenarios.recovery import is_kept, on_a_lab
 from scenarios.runs import Run, command, environment, lab, play
-from scenarios.story import Story, is_first_shard_of_all
+from scenarios.shards import is_first_shard_of_all
+from scenarios.story import Story
 
 __test__ = is_first_shard_of_all()
 
@@ -30,17 +32,19 @@ _UNCOVERED = 4  # seconds after an inspection in which a change is not noticed: 
 
 
 @pytest.fixture(scope="module")
-def cluster() -> Iterator[Story]:
+def cluster() -> Iterator[tuple[Story, dict[str, Any]]]:
     story = Story("one-at-a-time", "", "legacy")
     with on_a_lab(story) as data:
-        yield story
-        assert is_kept(story, data)
+        yield story, data
 
 
 @pytest.fixture
-def broken(cluster: Story) -> Story:
-    lab("break", "--name", cluster.lab, "kubelet.config_cut")
-    return cluster
+def broken(cluster: tuple[Story, dict[str, Any]]) -> Iterator[Story]:
+    """Check the data after each test, so that a loss is recorded as a failure of the test that caused it."""
+    story, data = cluster
+    lab("break", "--name", story.lab, "kubelet.config_cut")
+    yield story
+    assert is_kept(story, data)
 
 
 @contextmanager

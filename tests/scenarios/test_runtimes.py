@@ -17,7 +17,8 @@ from ansible_collections.kuberevive.cluster.plugins.plugin_utils._sh.step_text i
 from kr_lab.build import CACHE
 from scenarios.nodes import ask
 from scenarios.recovery import on_a_lab
-from scenarios.story import Story, is_first_shard_of_all
+from scenarios.shards import is_first_shard_of_all
+from scenarios.story import Story
 
 __test__ = is_first_shard_of_all()
 

@@ -5,18 +5,13 @@ One of them: pytest tests/scenarios -k compound-1-31. What it said: tests/output
 
 from __future__ import annotations
 
-import os
-
 import pytest
 
-from scenarios.memory import shard
 from scenarios.pool import Pool
+from scenarios.shards import selected_shard
 from scenarios.story import Story, all_stories, plays_all
 
-_TODAY = shard(
-    [s for s in all_stories() if s.everyday or plays_all()],
-    os.environ.get("KUBEREVIVE_SHARD") or "1/1",
-)
+_TODAY = selected_shard().select([s for s in all_stories() if s.everyday or plays_all()])
 
 
 @pytest.mark.parametrize("story", [s for s in _TODAY if not s.must_fail], ids=lambda story: story.name)

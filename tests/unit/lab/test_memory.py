@@ -10,13 +10,14 @@ from pathlib import Path
 import pytest
 
 from scenarios import memory, pool, results
-from scenarios.story import all_stories, is_first_shard_of_all
+from scenarios.shards import is_first_shard_of_all, parse_shard
+from scenarios.story import all_stories
 
 STORIES = all_stories()
 
 
 def test_the_parts_are_all_of_them_and_none_twice() -> None:
-    parts = [memory.shard(STORIES, f"{number}/4") for number in (1, 2, 3, 4)]
+    parts = [parse_shard(f"{number}/4").select(STORIES) for number in (1, 2, 3, 4)]
     assert sorted(story.name for part in parts for story in part) == sorted(story.name for story in STORIES)
     assert max(map(len, parts)) - min(map(len, parts)) <= 1
 
@@ -24,7 +25,7 @@ def test_the_parts_are_all_of_them_and_none_twice() -> None:
 @pytest.mark.parametrize("wanted", ["", "2", "0/4", "5/4", "a/b", "1/0"])
 def test_what_is_no_part_is_reported(wanted: str) -> None:
     with pytest.raises(ValueError, match="SHARD is a part of the scenarios, such as 2/4"):
-        memory.shard(STORIES, wanted)
+        parse_shard(wanted).select(STORIES)
 
 
 def test_what_passed_is_known_until_it_changes(monkeypatch: pytest.MonkeyPatch, tmp_path: Path) -> None:
@@ -49,23 +50,23 @@ def test_a_scenario_is_missing_unless_its_last_result_is_a_pass(table: Path) -> 
     fixed, broken, unplayed = STORIES[:3]
     for story, has_passed in ((broken, True), (fixed, False), (broken, False), (fixed, True)):
         results.record(story.name, "0123abcd", 12.3, has_passed=has_passed)
-    assert memory.shard(STORIES[:3], "missing") == [broken, unplayed]
-    assert memory.shard(STORIES, "1/1") == STORIES
+    assert parse_shard("missing").select(STORIES[:3]) == [broken, unplayed]
+    assert parse_shard("1/1").select(STORIES) == STORIES
     first_cells = [line.split(",")[0] for line in table.read_text(encoding="utf-8").splitlines()]
     assert first_cells == ["scenario", fixed.name, broken.name]
 
 
 def test_a_pass_before_the_commit_or_on_another_branch_is_due_again(monkeypatch, table):
     monkeypatch.setattr(memory, "ROOT", table.parent)
-    memory._git("init")
+    memory.git("init")
     for message in ("old", "first", "later"):
-        memory._git("-c", "user.name=a", "-c", "user.email=a@example.test", "commit", "--allow-empty", "-m", message)
-    later, first, old = (each[:8] for each in memory._git("rev-list", "HEAD").split())
+        memory.git("-c", "user.name=a", "-c", "user.email=a@example.test", "commit", "--allow-empty", "-m", message)
+    later, first, old = (each[:8] for each in memory.git("rev-list", "HEAD").split())
     for story, commit in zip(STORIES, (first, f"{later}+", old, "0123abcd"), strict=False):
         results.record(story.name, commit, 1, has_passed=True)
-    assert memory.shard(STORIES[:5], "since:HEAD~1") == STORIES[2:5]
+    assert parse_shard("since:HEAD~1").select(STORIES[:5]) == STORIES[2:5]
     with pytest.raises(ValueError, match="needs a commit of this repository, not 'monday'"):
-        memory.shard(STORIES, "since:monday")
+        parse_shard("since:monday").select(STORIES)
 
 
 @pytest.mark.parametrize(("scenarios", "rc", "counts"), [("all", 0, True), ("all", 1, False), ("", 0, False)])
@@ -86,7 +87,7 @@ def test_only_a_pass_with_the_undo_counts(
 
 @pytest.mark.parametrize(
     ("wanted", "is_first"),
-    [("", True), ("1/4", True), ("11/12", False), ("missing", True), ("since:origin/main", True)],
+    [("", True), ("1/4", True), ("11/12", False), ("missing", True), ("since:HEAD", True)],
 )
 def test_only_a_later_part_leaves_out_the_tests_that_are_no_scenario(monkeypatch, wanted, is_first):
     monkeypatch.setenv("KUBEREVIVE_SCENARIOS", "all")
