@@ -17,12 +17,13 @@ from chaos.watch import keys, quorum_of, sampled
 from kr_lab.state import load
 from scenarios.memory import commit_of
 from scenarios.recovery import KEPT, asked_for, ends_well, is_kept, on_a_lab, repaired, result_of, roots
+from scenarios.results import RESULTS, append_row
 from scenarios.runs import lab, play
-from scenarios.story import ROOT, Story, all_stories
+from scenarios.story import Story, all_stories
 
-__all__ = ["Outcome", "experiment", "played", "record", "recorded"]
+__all__ = ["Outcome", "experiment", "played", "recorded"]
 
-_TABLE = ROOT / "tests" / "results" / "chaos.csv"
+_TABLE = RESULTS / "chaos.csv"
 _SETTLE = 15  # seconds until the operator is there
 _STOPS_ETCD = ("etcd.quorum_restore=", "etcd.snapshot_restore=")  # consents; see "etcd quorum" in docs/safety.md
 
@@ -100,7 +101,7 @@ def played(seed: int, keep: bool = False) -> Outcome:
         outcome = Outcome(
             drawn, partly, when, consents, result, left, is_kept(story, data), own <= keys(cluster), quorum, commit
         )
-        record(outcome)
+        append_row(_TABLE, outcome.row())
         if keep and not outcome.is_good:
             raise SystemExit(outcome.row())
         return outcome
@@ -130,12 +131,6 @@ def recorded() -> dict[int, tuple[str, ...]]:
     with _TABLE.open(encoding="utf-8", newline="") as table:
         rows = csv.DictReader(table)
         return {int(row["seed"]): tuple(row["faults"].replace(" (partly)", "").split(", ")) for row in rows}
-
-
-def record(outcome: Outcome) -> None:
-    """Add its row to the table."""
-    with _TABLE.open("a", encoding="utf-8", newline="") as table:
-        csv.writer(table, lineterminator="\n").writerow(outcome.row().values())
 
 
 def _main() -> None:

@@ -5,13 +5,16 @@ from __future__ import annotations
 import csv
 import fcntl
 import time
+from collections.abc import Mapping
+from pathlib import Path
 
 from scenarios.story import ROOT
 
-__all__ = ["record", "recorded_as_passed"]
+__all__ = ["RESULTS", "append_row", "record", "recorded_as_passed"]
 
 # Not in tests/scenarios: a change there makes memory.py forget what has passed.
-_TABLE = ROOT / "tests" / "results" / "scenarios.csv"
+RESULTS = ROOT / "tests" / "results"
+_TABLE = RESULTS / "scenarios.csv"
 
 
 def record(scenario: str, commit: str, seconds: float, *, has_passed: bool) -> None:
@@ -24,6 +27,14 @@ def record(scenario: str, commit: str, seconds: float, *, has_passed: bool) -> N
         table.seek(0)
         csv.writer(table, lineterminator="\n").writerows([head, *sorted([*others, new])])
         table.truncate()
+
+
+def append_row(path: Path, row: Mapping[str, str]) -> None:
+    """Add a run to the table of a random series, which keeps each try. The row has the columns of the table's head."""
+    with path.open("r+", encoding="utf-8", newline="") as table:
+        fcntl.flock(table, fcntl.LOCK_EX)
+        head, *_ = csv.reader(table)
+        csv.DictWriter(table, head, lineterminator="\n").writerow(row)
 
 
 def recorded_as_passed() -> dict[str, str]:

@@ -3,7 +3,7 @@
     PYTHONPATH=lab:tests .venv/bin/python -m scenarios.torn_cuts [--profile legacy] [--masters 1] SEED …
 
 The seed chooses the nodes and the moment. What breaks also depends on what they write just then, so a seed does not
-repeat its damage. Prints a table; docs/testing.md explains it.
+repeat its damage. Each cut adds a row to tests/results/torn_cuts.csv; docs/testing.md explains the results.
 """
 
 from __future__ import annotations
@@ -13,13 +13,16 @@ import random
 import time
 from dataclasses import dataclass
 
+from scenarios.memory import commit_of
 from scenarios.nodes import ask, forget, put
 from scenarios.recovery import KEPT, is_kept, on_a_lab, repaired, result_of, roots
+from scenarios.results import RESULTS, append_row
 from scenarios.runs import Run, lab
 from scenarios.story import Story
 
 __all__ = ["Cut", "played"]
 
+_TABLE = RESULTS / "torn_cuts.csv"
 _RUNS = 8  # of the repair: each damaged layer hides the next one, and may need a consent
 _LOAD = """
 k='kubectl --kubeconfig /etc/kubernetes/admin.conf --request-timeout=10s -n load'
@@ -52,23 +55,35 @@ class Cut:
     consents: tuple[str, ...]  # and what was done by hand
     result: str  # healthy | refused: all that is left has a refusal | unexplained
     is_data_kept: bool | None  # None: no API server answers
+    commit: str
 
-    def row(self) -> str:
-        """In Markdown."""
-        found, consents = (", ".join(f"`{each}`" for each in words) or "–" for words in (self.found, self.consents))
-        data = KEPT[self.is_data_kept]
-        lab_and_cut = f"{self.profile} | {self.masters} | {self.seed} | {' '.join(self.nodes)}"
-        return f"| {lab_and_cut} | {found} | {self.runs} | {consents} | {self.result} | {data} |"
+    def row(self) -> dict[str, str]:
+        """Return the cut by the columns of the table."""
+        return {
+            "profile": self.profile,
+            "masters": str(self.masters),
+            "seed": str(self.seed),
+            "torn": " ".join(self.nodes),
+            "found": ", ".join(self.found),
+            "runs": str(self.runs),
+            "consents": ", ".join(self.consents),
+            "result": self.result,
+            "data": KEPT[self.is_data_kept],
+            "commit": self.commit,
+        }
 
 
 def played(profile: str, seed: int, masters: int = 3, keep: bool = False) -> Cut:
-    """On a lab of its own. keep: a result that is not healthy is printed and ends the program, and its lab stays up."""
+    """Play a cut on its own lab, and record it. With keep, a result that is not healthy exits and leaves the lab up."""
     story = Story(f"torn-{profile}-{masters}-{seed}", "", profile, topology=f"{masters}+1")
+    commit = commit_of()
     with on_a_lab(story, keep) as data:
         nodes = _cut(story, random.Random(seed))
         runs, consents = repaired(story, _RUNS)
         result = result_of(story, runs[-1])
-        cut = Cut(profile, masters, seed, nodes, _found(runs), len(runs), consents, result, is_kept(story, data))
+        is_data_kept = is_kept(story, data)
+        cut = Cut(profile, masters, seed, nodes, _found(runs), len(runs), consents, result, is_data_kept, commit)
+        append_row(_TABLE, cut.row())
         if keep and result != "healthy":
             raise SystemExit(cut.row())
         return cut

@@ -17,6 +17,7 @@ from chaos.draw import EVENTS, LEFT_OUT, draw
 from chaos.events import Clock
 from chaos.watch import Sample, quorum_of
 from kr_lab.faults import Fault, Step, catalogue
+from scenarios.results import append_row
 from scenarios.story import ROOT
 
 
@@ -101,7 +102,7 @@ def test_an_outcome_is_added_below_the_columns_of_the_table(monkeypatch: pytest.
     outcome = running.Outcome(
         drawn, ("host.swap_on",), "at 1.0 s", (), "refused", ("a.b@m2",), None, True, "kept", "ab"
     )
-    running.record(outcome)
+    append_row(table, outcome.row())
     assert running.recorded() == {**before, 9001: drawn.faults}
     with table.open(encoding="utf-8", newline="") as text:
         last = list(csv.DictReader(text))[-1]
