@@ -40,7 +40,8 @@ _STATUS = (
 )
 _PROCESSES = "for p in $(pgrep -x etcd); do cut -d' ' -f1,22 /proc/$p/stat; done"  # id and the tick it began at
 _PAUSE = 0.2  # seconds between two requests
-_CUT_OFF = (ConnectionResetError, BrokenPipeError, ssl.SSLEOFError)
+# A TLS handshake that is cut off raises SSLZeroReturnError in Python 3.11.2 (Debian 12), and SSLEOFError in 3.11.7.
+_CUT_OFF = (ConnectionResetError, BrokenPipeError, ssl.SSLEOFError, ssl.SSLZeroReturnError)
 # The share of new connections that may be cut off: a stopping API server drops only those of a split second.
 _FEW = 0.01
 _PATIENCE = 30  # seconds for one request: up to two labs share two cores; how long the slowest took is told

@@ -4,6 +4,7 @@ from __future__ import annotations
 
 import http.client
 import socket
+import ssl
 import threading
 from collections.abc import Iterator, Sequence
 from contextlib import contextmanager
@@ -68,6 +69,13 @@ def test_it_does_not_go_on_asking(answers: Sequence[bytes], repeated: int) -> No
     with answering(answers) as connection, pytest.raises((ConnectionResetError, http.client.IncompleteRead)):
         _get(connection, count)
     assert count.repeated == repeated
+
+
+def test_a_tls_handshake_that_is_cut_off_is_tried_once_more() -> None:
+    count = RequestCount("new connections")
+    with answering([CUT_OFF, CUT_OFF]) as plain, pytest.raises(ssl.SSLError):
+        _get(http.client.HTTPSConnection(plain.host, plain.port, timeout=5), count)
+    assert count.repeated == 1
 
 
 def test_an_answer_that_is_reset_on_its_way_is_not_asked_for_again(monkeypatch: pytest.MonkeyPatch) -> None:
