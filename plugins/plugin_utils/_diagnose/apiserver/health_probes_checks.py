@@ -60,13 +60,13 @@ def probe_unauthorized(node: Node, cluster: Cluster) -> Verdict:
         return Ok()
     if facts.listening and not facts.asked:
         return CouldNotTell(facts.ask_error, lacks=facts.lacks)
-    if facts.listening and facts.anonymous:
+    if facts.anonymous:
         return CouldNotTell(
             "the running kube-apiserver still accepts anonymous requests: "
             "the kubelet has not restarted it with this manifest yet"
         )
     why = "--anonymous-auth=false" if not facts.authn_path else f"--authentication-config={facts.authn_path}"
-    response = (f"https://{facts.endpoint}/livez: HTTP 401 without a credential",) if facts.listening else ()
+    response = (f"https://{facts.endpoint}/livez: HTTP 401 without a credential",) if facts.anonymous is False else ()
     return Found(
         "critical",
         f"kube-apiserver rejects the kubelet's probes ({why}), "

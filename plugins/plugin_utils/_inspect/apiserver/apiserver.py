@@ -69,8 +69,8 @@ class ApiserverFacts:
     parse_error: str = ""
     # --client-ca-file
     client_ca: str = f"{Layout.pki_dir}/ca.crt"
-    # an anonymous request got a status other than 401
-    anonymous: bool = True
+    # whether an anonymous request got a status other than 401; None if it got no answer
+    anonymous: bool | None = None
     # whether the health request could be made: the server listens and the node has a suitable curl
     asked: bool = False
     # why there was no answer: curl's message
@@ -158,7 +158,7 @@ def parse(section: Section) -> ApiserverFacts:
         expected=section.value("expected"),
         parse_error=parse_error,
         client_ca=section.value("client_ca"),
-        anonymous=section.value("anonymous") != "no",
+        anonymous=_accepts_anonymous(section),
         asked="health" in section.outputs and not _UNABLE.search(section.outputs["health"].text),
         now=section.number("now"),
         started=started,
@@ -218,6 +218,14 @@ def _health(text: str) -> dict[str, Any]:
         "tls_error": error if tls else "",
         "ask_error": "" if tls else error,
     }
+
+
+def _accepts_anonymous(section: Section) -> bool | None:
+    """Return whether the API server accepted a request without a credential, or None if it did not answer."""
+    if section.value("anonymous") == "no":
+        return False
+    health = section.outputs.get("health")
+    return True if health and any(int(code) for code in _CODE.findall(health.text)) else None
 
 
 def _not_queried(section: Section) -> dict[str, Any]:

@@ -48,7 +48,8 @@ kr_probe_lines() {
     tr '{' '\n' | awk '
       /"kind":"Pod"/ { pod = $0; sub(/.*"name":"/, "", pod); sub(/".*/, "", pod) }
       /"reason":"Unhealthy"/ || /"message":"[A-Z][a-z]* probe failed/ {
-        said = $0; if (!match(said, /"message":"[^"]*"/)) next
+        said = $0; gsub(/\\["\\]/, "", said) # an escaped quote does not end the message
+        if (!match(said, /"message":"[^"]*"/)) next
         said = substr(said, RSTART + 11, RLENGTH - 12)
         if (pod ~ /^kube-apiserver-/ && !(pod said in told)) { told[pod said]; print pod ": " said }
       }' | tail -n 6

@@ -3,11 +3,12 @@
 from __future__ import annotations
 
 import base64
+import json
 import subprocess
 from datetime import datetime, timezone
 
 import pytest
-from builders.sh_files import sh_file
+from builders.sh_files import sh_file, sh_text
 from builders.wire import read_probe
 
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._inspect.apiserver import apiserver
@@ -104,6 +105,26 @@ def test_the_checks_that_failed_are_named() -> None:
 def test_no_answer_and_a_certificate_that_does_not_verify_are_distinguished(health: str, tls: str, error: str) -> None:
     facts = parsed(health=health)
     assert (facts.readyz, facts.tls_error, facts.ask_error) == (0, tls, error)
+
+
+@pytest.mark.parametrize(
+    ("health", "anonymous"),
+    [(READY, True), ("okcurl: (28) timed out\n\n@code=200\n\n@code=000\n", True), (REFUSED, None), (EXPIRED, None)],
+)
+def test_only_an_answer_shows_that_anonymous_requests_are_accepted(health: str, anonymous: bool | None) -> None:
+    assert parsed(health=health).anonymous is anonymous
+
+
+def test_the_event_of_a_failed_probe_is_not_cut_off_at_a_quote(shell: list[str]) -> None:
+    event = {
+        "involvedObject": {"kind": "Pod", "name": "kube-apiserver-m3"},
+        "reason": "Unhealthy",
+        "message": 'Readiness probe failed: Get "https://10.77.0.13:6443/readyz": connection refused',
+    }
+    script = f"{sh_text('apiserver.sh')}\nkr_lists_within() {{ cat; }}\nkr_probe_lines"
+    listed = json.dumps(event, separators=(",", ":")) + "\n"
+    done = subprocess.run([*shell, "-c", script], input=listed, capture_output=True, text=True, check=True)
+    assert done.stdout == "kube-apiserver-m3: " + event["message"].replace('"', "") + "\n"
 
 
 @pytest.mark.parametrize(

@@ -172,6 +172,13 @@ def test_the_one_that_runs_was_started_with_another_manifest() -> None:
     assert "still accepts anonymous requests" in output
 
 
+@pytest.mark.parametrize("listening", [True, False], ids=["starting or stopping", "stopped"])
+def test_the_probes_are_repaired_while_the_kubelet_restarts_the_api_server(listening: bool) -> None:
+    node = master(listening=listening, readyz=0, anonymous=None)
+    assert not [line for line in found(node)["apiserver.probe_unauthorized"].evidence if "HTTP 401" in line]
+    assert planned(node)["kubeadm"]["remove"] == ["anonymous-auth"]
+
+
 def test_since_1_32_only_the_paths_of_health_are_opened() -> None:
     args = planned(master())
     pod = yaml.safe_load(text_of(args))
