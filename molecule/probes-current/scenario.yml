@@ -23,7 +23,9 @@ prove:
     sh: |
       api="kubectl --kubeconfig /etc/kubernetes/admin.conf"
       $api -n kube-system get configmap kubeadm-config -o jsonpath='{.data.ClusterConfiguration}' >/root/cluster.yaml
-      kubeadm init phase control-plane apiserver --config /root/cluster.yaml --dry-run >/root/generated
-      grep -q -e '--authentication-config=/etc/kubernetes/authentication-config.yaml' /root/generated
-      grep -q 'mountPath: /etc/kubernetes/authentication-config.yaml' /root/generated
-      ! grep -q anonymous-auth /root/generated
+      mkdir -p /root/generated
+      KUBEADM_INIT_DRYRUN_DIR=/root/generated kubeadm init phase control-plane apiserver --config /root/cluster.yaml --dry-run
+      manifest=/root/generated/kube-apiserver.yaml
+      grep -q -e '--authentication-config=/etc/kubernetes/authentication-config.yaml' $manifest
+      grep -q 'mountPath: /etc/kubernetes/authentication-config.yaml' $manifest
+      ! grep -q anonymous-auth $manifest
