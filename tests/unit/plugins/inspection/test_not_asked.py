@@ -30,7 +30,6 @@ YES_OR_NO = {
     "Abilities.tells_cni_paths": _TABLE,
     "ApiserverFacts.parses": _FILE,
     "ApiserverFacts.listening": f"/proc/net/tcp needs no tool, and {_REPORTED}",
-    "ApiserverFacts.anonymous": "only judged where it was asked",
     "ApiserverFacts.asked": "says itself that nobody asked",
     "Chain.is_nat": "the type of a chain that was read",
     "Match.is_negated": "the syntax of a rule that was read",
