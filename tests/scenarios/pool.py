@@ -137,7 +137,9 @@ def labs_at_once() -> int:
 
 
 def _size(story: Story) -> int:
-    return len(story.nodes) * len(story.labs) + story.database // 256  # a large etcd costs as much as nodes
+    """Return a scenario's load, in plain nodes. Cilium's agents compile their programs at each start."""
+    per_node = 2 if story.layout == "cilium" else 1
+    return per_node * len(story.nodes) * len(story.labs) + story.database // 256
 
 
 def _vacant(story: Story) -> list[int]:

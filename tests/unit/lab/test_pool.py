@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import time
 from pathlib import Path
 from threading import Barrier
 
@@ -54,8 +55,10 @@ def test_one_whose_golden_cluster_is_vacant_goes_first(monkeypatch: pytest.Monke
     assert events == ["b", "a"]
 
 
-@pytest.mark.parametrize(("nodes", "together"), [(3, 1), (8, 2), (11, 2)])
-def test_no_more_nodes_run_than_fit(monkeypatch: pytest.MonkeyPatch, nodes: int, together: int) -> None:
+@pytest.mark.parametrize(
+    ("layout", "nodes", "together"), [("kubeadm", 3, 1), ("kubeadm", 8, 2), ("kubeadm", 11, 2), ("cilium", 16, 2)]
+)
+def test_no_more_nodes_run_than_fit(monkeypatch: pytest.MonkeyPatch, layout: str, nodes: int, together: int) -> None:
     running: set[str] = set()
     seen = []
     all_there = Barrier(together, timeout=60)
@@ -63,6 +66,7 @@ def test_no_more_nodes_run_than_fit(monkeypatch: pytest.MonkeyPatch, nodes: int,
     def molecule(story: Story, lab: str) -> pool.Result:
         running.add(story.name)
         all_there.wait()
+        time.sleep(0.1)  # a lab that does not fit would start now
         seen.append(len(running))
         all_there.wait()
         running.remove(story.name)
@@ -71,6 +75,6 @@ def test_no_more_nodes_run_than_fit(monkeypatch: pytest.MonkeyPatch, nodes: int,
     monkeypatch.setattr(pool, "_molecule", molecule)
     monkeypatch.setattr(pool, "_down", lambda name: None)
     monkeypatch.setattr(pool, "_vacant", lambda story: [])
-    made = pool.Pool([Story(name, "", "current") for name in "abcd"], 4, nodes)
+    made = pool.Pool([Story(name, "", "current", layout=layout) for name in "abcd"], 4, nodes)
     assert [made.result(name).rc for name in "abcd"] == [0] * 4
     assert seen == [together] * 4
