@@ -115,7 +115,7 @@ def test_what_was_rotated_today_goes_late(shell: list[str]) -> None:
 def test_what_another_process_has_open_is_left_alone(shell: list[str], tmp_path: Path, by: str, how: str) -> None:
     """By device and inode, for in a container the same file has another path."""
     log, seen = tmp_path / "app.log.1", tmp_path / "seen-in-the-container"
-    log.write_text("x" * 1000)
+    log.write_text("x" * 999 + "\n")  # the tail of uutils prints only whole lines
     seen.hardlink_to(log)
     text = sh_text("disk_space.sh").replace("kr_disk_space </dev/null", "")
     text = text.replace("/var/crash/*", f"{tmp_path}/*").replace(
