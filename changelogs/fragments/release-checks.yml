@@ -9,3 +9,4 @@ bugfixes:
   - verify - a run waits for a kube-proxy or network agent that is still starting, also if all functions work already.
   - kubelet - its version is also known while no API server answers, so a lost manifest comes from the backup, not from kubeadm's defaults.
   - apiserver - the probes of a hardened API server are also repaired if the kubelet restarts it just then.
+  - apiserver - after a dead webhook is ignored, the rejected pods are created at once, not up to 17 minutes later.

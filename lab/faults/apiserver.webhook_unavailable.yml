@@ -37,3 +37,15 @@ steps:
           sideEffects: None
           admissionReviewVersions: [v1]
       EOF
+  # Each change makes the controllers fail again, and double their wait. So they end up as after an hour of rejections.
+  - sh: |
+      k='kubectl --kubeconfig /etc/kubernetes/admin.conf -n policy'
+      timeout 60 sh -c "until $k run try --image=x --dry-run=server 2>&1 | grep -q 'failed calling webhook'; do sleep 1; done"
+      for kind in Deployment DaemonSet StatefulSet; do
+        echo "---
+      {apiVersion: apps/v1, kind: $kind, metadata: {name: rejected}, spec: {selector: {matchLabels: {of: $kind}}, template: {
+        metadata: {labels: {of: $kind}},
+        spec: {tolerations: [{operator: Exists}], containers: [{name: web, image: 'registry.k8s.io/kuberevive/web:1'}]}}}}"
+      done | $k create --validate=false -f -
+      sleep 11
+      for n in $(seq 12); do $k annotate replicasets,daemonsets,statefulsets --all --overwrite "failures=$n"; done

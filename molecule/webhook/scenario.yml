@@ -22,3 +22,9 @@ prove:
       policy="kubectl --kubeconfig /etc/kubernetes/admin.conf get validatingwebhookconfiguration -o jsonpath={.webhooks[0].failurePolicy}"
       [ "$($policy engine)" = Ignore ] && [ "$($policy living)" = Fail ]
   - {at: m1, sh: "kubectl --kubeconfig /etc/kubernetes/admin.conf run try --image=x --dry-run=server"}
+  - at: m1 # the controllers have not waited for the end of their back-off
+    sh: |
+      k="kubectl --kubeconfig /etc/kubernetes/admin.conf -n policy"
+      [ "$($k get pods -o name | wc -l)" = 3 ]
+      [ "$($k get replicasets,daemonsets,statefulsets -o jsonpath={..metadata.generation})" = "1 1 1" ]
+      [ "$($k get replicasets,daemonsets,statefulsets -o json | grep -c kuberevive.io/retry)" = 0 ]

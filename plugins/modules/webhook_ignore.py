@@ -11,6 +11,8 @@ version_added: 1.0.0
 description:
   - Sets C(failurePolicy) to C(Ignore) for webhooks whose service has no ready pod. Nothing is deleted. The
     configuration gets an annotation with their names, by which M(kuberevive.cluster.webhook_restore) finds them again.
+  - After many rejected pods, a controller waits up to 17 minutes before its next try. To end that wait, an annotation
+    is added to each ReplicaSet, DaemonSet and StatefulSet that lacks pods, and removed again. No pod is replaced.
   - Needs the consent C(apiserver.webhook_ignore), because objects are accepted meanwhile that the webhook would reject.
   - C(rollback.yml) undoes this repair only if C(kuberevive_undo) names it, because a webhook that does not answer would
     reject requests again.

@@ -11,6 +11,7 @@ KR_SERVING='?includeObject=Object&fieldSelector=spec.signerName%3Dkubernetes.io%
 #   node        NAME STATUS ROLES [INTERNAL-IP [EXTERNAL-IP]] VERSION
 #   ready       of a whole Node: @ready, NAME, STATUS, REASON, SINCE, MESSAGE, tabs between
 #   Deployment, DaemonSet   KIND NAME READY WANTED
+#   daemonsets, replicasets, statefulsets   lacking NAMESPACE/KIND/NAME for each one that has too few pods
 #   pod         NAME STATUS
 #   bound       of a pod: pod (and terminating) NODE NAMESPACE/NAME
 #   state       of a whole Node: condition TYPE SINCE MESSAGE for those that are True, allocatable RESOURCE AMOUNT,
@@ -68,6 +69,11 @@ KR_ROWS='
     said = word(text, "message"); gsub(/\\./, " ", said)
     printf "@ready\t%s\t%s\t%s\t%s\t%s\n", name, word(text, "status"), word(text, "reason"),
       word(text, "lastTransitionTime"), substr(said, 1, 400)
+  }
+  # The row of a StatefulSet has only READY/WANTED, so an unready pod counts as missing there.
+  function lacking(   of) {
+    if (split(cell[2], of, "/") != 2) { of[1] = cell[3]; of[2] = cell[2] }
+    if (of[1] + 0 < of[2] + 0) print "lacking", word(meta(), "namespace") "/" kind "/" cell[1]
   }
   function bound(   about) {
     about = word(meta(), "namespace") "/" word(meta(), "name")
@@ -163,6 +169,7 @@ KR_ROWS='
   kind == "request" { request() }
   kind == "Deployment" && cells() && split(cell[2], of, "/") == 2 { print kind, cell[1], of[1], of[2] }
   kind == "DaemonSet" && cells() { print kind, cell[1], cell[4], cell[2] }
+  kind ~ /^(daemon|replica|stateful)sets$/ && cells() { lacking() }
   kind == "pod" && cells() > 2 { print cell[1], cell[3] }
   kind == "bound" && cells() { bound() }
   kind == "volume" && cells() { print "volume", cell[4], cell[3] }

@@ -64,13 +64,16 @@ StepKind(
     50,
     _plan_ignore,
     answers=(Case("apiserver.webhook_unavailable", consent="apiserver.webhook_ignore"),),
-    scripts="api.sh x509.sh admin.sh object_lib.sh api_patch.sh",
-    limit=120,
+    scripts="api.sh x509.sh admin.sh list.sh rows.sh object_lib.sh api_patch.sh workload_retry.sh",
+    limit=360,
     undo=Undoing("if_named", "a webhook that does not answer would reject requests again"),
     doc="""Ignore admission webhooks that do not answer.
 
 Sets C(failurePolicy) to C(Ignore) for webhooks whose service has no ready pod. Nothing is deleted. The configuration
 gets an annotation with their names, by which M(kuberevive.cluster.webhook_restore) finds them again.
+
+After many rejected pods, a controller waits up to 17 minutes before its next try. To end that wait, an annotation is
+added to each ReplicaSet, DaemonSet and StatefulSet that lacks pods, and removed again. No pod is replaced.
 
 Needs the consent C(apiserver.webhook_ignore), because objects are accepted meanwhile that the webhook would reject.
 """,
