@@ -10,6 +10,7 @@ from __future__ import annotations
 
 import argparse
 import random
+import subprocess
 import time
 from dataclasses import dataclass
 
@@ -53,7 +54,7 @@ class Cut:
     found: tuple[str, ...]  # CODE@HOST that were repaired, refused or left, without the usual consequences
     runs: int
     consents: tuple[str, ...]  # and what was done by hand
-    result: str  # healthy | refused: all that is left has a refusal | unexplained
+    result: str  # healthy | refused: all that is left has a refusal | unexplained | hung: its runs are not recorded
     is_data_kept: bool | None  # None: no API server answers
     commit: str
 
@@ -79,10 +80,14 @@ def played(profile: str, seed: int, masters: int = 3, keep: bool = False) -> Cut
     commit = commit_of()
     with on_a_lab(story, keep) as data:
         nodes = _cut(story, random.Random(seed))
-        runs, consents = repaired(story, _RUNS)
-        result = result_of(story, runs[-1])
+        try:
+            runs, consents = repaired(story, _RUNS)
+            found, result = _found(runs), result_of(story, runs[-1])
+        except subprocess.TimeoutExpired as hung:
+            print(hung)
+            runs, consents, found, result = [], (), (), "hung"
         is_data_kept = is_kept(story, data)
-        cut = Cut(profile, masters, seed, nodes, _found(runs), len(runs), consents, result, is_data_kept, commit)
+        cut = Cut(profile, masters, seed, nodes, found, len(runs), consents, result, is_data_kept, commit)
         append_row(_TABLE, cut.row())
         if keep and result != "healthy":
             raise SystemExit(cut.row())
