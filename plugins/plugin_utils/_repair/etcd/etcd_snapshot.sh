@@ -6,6 +6,7 @@
 # Optional: db_size into own peer_ca peer_cert peer_endpoint peer_key
 
 KR_CUT="it ends before its checksum"
+KR_SHORT="the database file of the member lacks its last pages: run etcdctl defrag there, which writes a new file"
 
 kr_sum_before() { head -c "$2" "$1" | kr_sha256; }
 
@@ -40,12 +41,14 @@ kr_by_etcdctl() {
 
 # kr_by_gateway: save the snapshot through the gateway, which sends a line of JSON for each 32 KiB. Some base64 programs
 # keep all their input in memory, so each gets only some lines; one that stops at the first padding gets a single line.
+# If the database file is shorter than its header says, etcd sends lines without data forever.
 kr_by_gateway() {
   kr_lines=512
   [ "$(printf 'YQ==\nYQ==\n' | base64 -d 2>/dev/null)" = aa ] || kr_lines=1
   kr_etcd_request 86400 -X POST -d '{}' "$KR_ARG_PEER_ENDPOINT/v3/maintenance/snapshot" |
-    awk -F'"' -v lines="$kr_lines" '
+    awk -F'"' -v lines="$kr_lines" -v short="$KR_SHORT" '
       { for (i = 2; i < NF; i += 2) if ($i == "blob") break }
+      i >= NF && /"remaining_bytes": *"[1-9].*[}][}]$/ { print short >"/dev/stderr"; exit 1 }
       i >= NF { if (NF) print substr($0, 1, 300) >"/dev/stderr"; next }
       { print $(i + 2) | "base64 -d" }
       ++n % lines == 0 && close("base64 -d") { exit 1 }
@@ -61,6 +64,7 @@ kr_save() {
   [ -n "$KR_WHY" ] || ! kr_proven "$KR_PART" || return 0
   kr_saved_so_far
   [ "$KR_DONE" -gt 0 ] || [ "$KR_WHY" != "$KR_CUT" ] || KR_WHY="nothing has arrived"
+  case $kr_said in *"$KR_SHORT"*) KR_WHY=$KR_SHORT kr_said= ;; esac
   kr_said=$(printf '%s\n' "$kr_said" | grep -iE 'error|curl|awk|base64|message' | tail -n 1 | cut -c1-300)
   KR_REASONS="$KR_REASONS; $1, after $(kr_mib $((KR_DONE / 1024))): $KR_WHY${kr_said:+ ($kr_said)}"
   rm -f "$KR_PART" "$KR_PART.part"

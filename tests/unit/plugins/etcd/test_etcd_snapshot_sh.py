@@ -68,6 +68,7 @@ def test_if_etcdctl_fails_the_gateway_is_used(node):
     [
         ("head -n 9 @; echo 'curl: (56) reset by peer' >&2", "it ends before its checksum (curl: (56) reset by peer)"),
         ("head -c 100001 @", "it ends before its checksum"),
+        ("""head -n 9 @; yes '{"result":{"remaining_bytes":"159744"}}' | head -n 99999""", "lacks its last pages"),
         ("head -n 9 @; sleep 600", "it made no progress for 2 s"),
         ("""echo '{"error":{"message":"permission denied"}}'""", "nothing has arrived ("),
     ],
