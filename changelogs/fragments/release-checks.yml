@@ -10,3 +10,5 @@ bugfixes:
   - kubelet - its version is also known while no API server answers, so a lost manifest comes from the backup, not from kubeadm's defaults.
   - apiserver - the probes of a hardened API server are also repaired if the kubelet restarts it just then.
   - apiserver - after a dead webhook is ignored, the rejected pods are created at once, not up to 17 minutes later.
+  - etcd - if the write-ahead log of the last member ends before its database, the quorum is restored from that database.
+  - etcd - a snapshot of a database file that lacks its last pages fails with that reason, instead of filling the node's memory.

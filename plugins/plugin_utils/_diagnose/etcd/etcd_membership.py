@@ -226,13 +226,26 @@ def _by_log(node: Node, facts: EtcdFacts, cluster: Cluster) -> Condition:
     said = log_verdict(facts)
     if said is not None and search(said.line, "etcd_data_differs") and inconsistent_consent(node.name) in cluster.allow:
         return Condition(node, "unusable", (said.line,))
-    is_alone = len(cluster.etcd_hosts) == 1 and len(facts.known_members) <= 1
-    if said is None and is_alone and (short := short_wal(facts)):
+    if said is None and (short := short_wal(facts)) and not _may_catch_up(facts, cluster):
         return Condition(node, "unusable", (short,))
     seen = _by_list(node, facts, cluster) if said is None else _by_line(node, said.state, said.line, said.fresh)
     if (said is None or said.state == "removed") and (more := _more_than_quorum(node, facts, cluster, seen.state)):
         return Condition(node, "unusable", (more,), has_more=True)
     return seen
+
+
+def _may_catch_up(facts: EtcdFacts, cluster: Cluster) -> bool:
+    """Return whether a leader may send a member the entries that its short WAL lacks.
+
+    That needs a member with a whole log, and a majority to elect it. Unread or unmounted data may be whole.
+    """
+    short = {n.name for n in cluster.etcd_hosts if n.etcd and short_wal(n.etcd) and log_verdict(n.etcd) is None}
+    others = (n for n in cluster.etcd_hosts if n.name not in short)
+    states = ["unknown" if n.etcd and elsewhere(n, n.etcd) else condition(n, cluster).state for n in others]
+    listed = len(short) + sum(state != "none" for state in states)
+    voters = max(listed, len(facts.known_members))
+    whole = sum(state in ("good", "unknown") for state in states) + voters - listed
+    return whole > 0 and whole + len(short) > voters // 2
 
 
 def _by_line(node: Node, state: State, line: str, disposable: bool) -> Condition:

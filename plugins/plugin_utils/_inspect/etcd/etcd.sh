@@ -254,7 +254,7 @@ kr_section_etcd() {
   [ "$kr_how$kr_db_state" != unhealthyok ] || kr_val db_revision "$(kr_etcd_revision "$kr_db")"
   # Read the database's index before the end of the WAL, so that the WAL of a working member never seems behind.
   case $kr_how$kr_db_state:${KR_ETCD_WORDS:-} in
-    unhealthyok:*'failed to publish local member'* | unhealthyok:*'publish error'*)
+    unhealthyok:*'failed to publish local member'* | unhealthyok:*'publish error'* | unhealthyok:*'new election'*)
       kr_val db_index "$(kr_etcd_index "$kr_db")" ;;
   esac
   if [ "$kr_how$kr_wal_state" = unhealthyok ]; then

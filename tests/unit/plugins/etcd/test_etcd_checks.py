@@ -29,6 +29,7 @@ from builders.judged import judge
 from builders.parsed import parsed_controllers, parsed_etcd, parsed_host
 
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._diagnose.etcd import etcd_membership
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._diagnose.etcd.etcd_sources import sources
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._inspect.controllers.controllers import NodeObject
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._inspect.etcd.etcd import Member
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._inspect.etcd.etcd_content import position
@@ -180,6 +181,28 @@ def test_a_wal_that_ends_before_the_database_is_lost_data_unless_it_can_catch_up
     waiting = facts(1, **{**SILENT, "listening": True}, wal_end=position("3 300 300"), db_index=index)
     findings, _, _ = decide(cluster(waiting, *map(facts, others)))
     assert [each.id for each in findings if not each.cause] == [code]
+
+
+SHORT_WAL = {**SILENT, "listening": True, "wal_end": position("99 2358 2359"), "db_index": 2603}
+
+
+@pytest.mark.parametrize(
+    ("others", "source"),
+    [
+        ((EMPTY, EMPTY), "database"),
+        ((SHORT_WAL, EMPTY), "database"),
+        ((SHORT_WAL, SHORT_WAL), "database"),
+        ((SILENT, EMPTY, EMPTY, EMPTY), "database"),  # the whole member cannot be elected
+        ((SILENT, EMPTY), "member"),
+        ((SILENT, SHORT_WAL), "member"),
+        (({**SILENT, "data_unreadable": "timed out"}, EMPTY), "member"),
+        (({**EMPTY, "dangling": "/var/lib/etcd"}, EMPTY), "member"),  # its disk may come back
+    ],
+)
+def test_a_short_wal_that_no_leader_can_complete_is_no_source_of_a_restore(others, source):
+    """Restored from such a log, etcd 3.4 ignored all writes until the log had reached the database."""
+    known = cluster(*(facts(number, **each) for number, each in enumerate((SHORT_WAL, *others), 1)))
+    assert [each.kind for each in sources(known) if each.node.name == "m1"] == [source]
 
 
 def unrepaired(error: str) -> dict[str, Any]:

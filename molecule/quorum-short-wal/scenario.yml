@@ -1,0 +1,18 @@
+says: >-
+  One of two etcd members has lost its database, and the write-ahead log of the other ends before its database. No leader can complete that
+  log, so with consent the cluster continues with the database file. The tools of etcd 3.4 would keep the short log.
+profile: legacy
+topology: 2+0
+breaks:
+  - {fault: etcd.quorum_lost, at: [m2]}
+  - {fault: etcd.wal_short, at: [m1]}
+allow: [etcd.quorum_restore=m1]
+finds:
+  etcd.member_data_lost: [m1, m2]
+follows: ["apiserver.*", "controllers.*", "node.*", etcd.quorum_lost, etcd.start_unsafe, etcd.start_overdue, etcd.member_unreachable]
+steps:
+  etcd_hold: [m1, m2]
+  etcd_quorum_restore: [m1]
+  etcd_member_replace: [m2]
+also: [kubelet_start, kubelet_backoff_reset, controller_backoff_reset, controller_restart, component_restart, kubelet_relist]
+shows: [its write-ahead log ends at entry]
