@@ -4,9 +4,9 @@ says: >-
 profile: legacy
 topology: 2+0
 breaks:
-  - {fault: etcd.quorum_lost, at: [m2]}
-  - {fault: etcd.wal_short, at: [m1]}
+  - {fault: incident.etcd_survivor_short}
 allow: [etcd.quorum_restore=m1]
+settle: 45 # until both members have started
 finds:
   etcd.member_data_lost: [m1, m2]
 follows: ["apiserver.*", "controllers.*", "node.*", etcd.quorum_lost, etcd.start_unsafe, etcd.start_overdue, etcd.member_unreachable]
@@ -16,3 +16,5 @@ steps:
   etcd_member_replace: [m2]
 also: [kubelet_start, kubelet_backoff_reset, controller_backoff_reset, controller_restart, component_restart, kubelet_relist]
 shows: [its write-ahead log ends at entry]
+prove:
+  - {at: m2, sh: "kubectl --kubeconfig /etc/kubernetes/admin.conf -n default get configmap late-100"} # it was only in the database
