@@ -35,10 +35,10 @@ def machine(shell, tmp_path):
 def ignored(machine, before=""):
     """Run the scripts of webhook_ignore, and return their lines after the one about the webhook."""
     registry.load()
+    scripts = registry.KINDS["webhook_ignore"].scripts
+    assert scripts.endswith("api_patch.sh workload_retry.sh")
     one_list_at_a_time = 'kr_api_pages() { curl "$KR_URL$4"; }'  # the stub of curl answers only one URL
-    answer = machine.run(
-        registry.KINDS["webhook_ignore"].scripts, f"{one_list_at_a_time}\n{before}", paths=HOOK, bodies="[]"
-    )
+    answer = machine.run(scripts, f"{one_list_at_a_time}\n{before}", paths=HOOK, bodies="[]")
     assert (answer.done, answer.failure) == (True, ""), answer.rest
     return answer.lines[1:]
 
