@@ -17,7 +17,7 @@ from .objects import Protection, kind_of, name_of, protection
 from .pages import Pages, scan
 from .replay import Item, State, replayed
 from .sieve import Sieve
-from .stream import Files, Stream, Unsalvageable, Value
+from .stream import Files, ReadFailed, Stream, Unsalvageable, Value
 from .tree import END, Gaps, Tree
 from .wire import coded
 
@@ -95,11 +95,11 @@ class Remains:
         return item is not None and not item.is_logged and item.revision == revision
 
     def values(self, stream: Stream) -> Iterator[tuple[bytes, bytes]]:
-        """Yield key and value of each object in stream order. Raises Unsalvageable if the files have changed."""
+        """Yield key and value of each object in stream order. Raises ReadFailed if the files have changed."""
         for key, _item, value in self._ordered():
             data = stream.get(value.at, value.size) if value.size else b""
             if zlib.crc32(data) != value.checksum:
-                raise Unsalvageable("its files have changed while they were read")
+                raise ReadFailed("its files have changed while they were read")
             yield key, data
 
     def _ordered(self) -> list[tuple[bytes, Item, Value]]:
@@ -177,7 +177,7 @@ def examine(files: Files, keys: Keys | None = None) -> Remains:
     read: list[tuple[Pages, wal.Log]] = []
     files.read(lambda stream: read.append((scan(stream, files.database), wal.read(stream, files))))
     if not read:
-        raise Unsalvageable("its files could not be read")
+        raise ReadFailed("its files could not be read")
     found = _without_garbage(files, *read.pop(), keys or Keys())
     if not found.state.items:
         raise Unsalvageable("no object is left in it")

@@ -6,11 +6,15 @@ from collections.abc import Callable, Iterator, Sequence
 from dataclasses import dataclass
 from typing import NamedTuple
 
-__all__ = ["Files", "Stream", "Unsalvageable", "Value"]
+__all__ = ["Files", "ReadFailed", "Stream", "Unsalvageable", "Value"]
 
 
 class Unsalvageable(Exception):
     """Nothing can be made of these files; the message says why."""
+
+
+class ReadFailed(Unsalvageable):
+    """This reading failed, but another may succeed: an etcd that starts meanwhile rewrites and shortens its files."""
 
 
 class Value(NamedTuple):
@@ -29,7 +33,7 @@ class Stream:
         self._chunks, self._buffer, self._start = chunks, bytearray(), 0
 
     def get(self, at: int, size: int) -> bytes:
-        """Return size bytes at that offset, which must not be lower than in an earlier call. Raises Unsalvageable."""
+        """Return size bytes at that offset, which must not be lower than in an earlier call. Raises ReadFailed."""
         while True:
             past = min(at - self._start, len(self._buffer))
             del self._buffer[:past]
@@ -39,7 +43,7 @@ class Stream:
                     return bytes(view[:size])
             chunk = next(self._chunks, None)
             if chunk is None:
-                raise Unsalvageable("its files could not be read to their end")
+                raise ReadFailed("its files could not be read to their end")
             self._buffer += chunk
 
 

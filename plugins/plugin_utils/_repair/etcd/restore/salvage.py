@@ -10,7 +10,7 @@ from ansible.errors import AnsibleError
 from ...._diagnose.etcd.etcd_sources import to_examine
 from ...._inspect.etcd.salvage import Salvage
 from ...._salvage.salvage import examine
-from ...._salvage.stream import Files, Stream, Unsalvageable
+from ...._salvage.stream import Files, ReadFailed, Stream, Unsalvageable
 from ....model import Cluster, Finding
 from ...transfer.node_files import after_mark, completed
 from ...work import Work
@@ -33,10 +33,10 @@ def examine_sources(work: Work, cluster: Cluster, findings: Collection[Finding])
                 found[host, path] = examine(files_on(work, host, path), keys()).summary()
             else:
                 found[host, path] = Salvage(unexamined="the connection is neither ssh nor paramiko")
+        except (AnsibleError, ReadFailed) as error:  # the next evaluation tries again
+            found.setdefault((host, path), Salvage(unexamined=str(error) or "the transfer failed"))
         except Unsalvageable as error:
             found[host, path] = Salvage(why=str(error))
-        except AnsibleError as error:  # the next evaluation tries again
-            found.setdefault((host, path), Salvage(unexamined=str(error) or "the transfer failed"))
     if found != cluster.salvages:
         work.store.put_note("salvages", found)
     return found != cluster.salvages
