@@ -12,4 +12,4 @@ bugfixes:
   - apiserver - after a dead webhook is ignored, the rejected pods are created at once, not up to 17 minutes later.
   - etcd - if the write-ahead log of the last member ends before its database, the quorum is restored from that database.
   - etcd - a snapshot of a database file that lacks its last pages fails with that reason, instead of filling the node's memory.
-  - etcd - a database stays a source of a restore if its member restarts while the database is read.
+  - etcd - a database that could not be read to its end stays a source of a restore, and is read again.
