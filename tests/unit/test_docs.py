@@ -188,11 +188,15 @@ def test_a_generated_part_has_an_end(path: Path) -> None:
 
 def test_the_figures_of_interrupted_repairs_are_those_of_the_recorded_runs() -> None:
     with (ROOT / "tests" / "results" / "chaos.csv").open(encoding="utf-8", newline="") as table:
-        runs = {run["seed"]: run for run in reversed(list(csv.DictReader(table)))}.values()  # the first of each seed
+        rows = list(csv.DictReader(table))
+    runs = {run["seed"]: run for run in reversed(rows)}.values()  # the first of each seed
+    latest = {run["seed"]: run["result"] for run in rows}
     result, data, keys, quorum = (Counter(run[name] for run in runs) for name in ("result", "data", "keys", "quorum"))
     page = (ROOT / "docs" / "testing.md").read_text(encoding="utf-8")
-    assert set(result) == {"healthy", "refused"}
-    assert f"of {len(runs)} runs, {result['healthy']} ended healthy and {result['refused']} refused" in page
+    assert set(latest.values()) == {"healthy", "refused"}
+    assert set(result) <= {"healthy", "refused", "unexplained"}
+    ends = f"{result['healthy']} ended healthy, {result['refused']} refused, and {result['unexplained']} unexplained"
+    assert f"of {len(runs)} runs, {ends}" in page
     assert f"| {data['kept']} kept; {data['not readable']} not readable" in page
     assert f"| {keys['kept']} kept |" in page
     assert f"| {quorum['kept']} kept; {quorum['restored']} restored" in page
