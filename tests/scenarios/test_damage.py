@@ -1,13 +1,16 @@
 """Damage that nobody chose: each control plane file in turn, random changes, and torn power cuts (docs/testing.md).
 
-Only in make test-all, in its first shard, each on a lab of its own.
+Only in make test-all, in its first shard, each on a lab of its own. Each series prints its figures for the manual.
 """
 
 from __future__ import annotations
 
+from collections import Counter
+
 import pytest
 
 from scenarios import data_plane, edits, files, seeded, torn_cuts
+from scenarios.pool import say
 from scenarios.recovery import ends_well
 from scenarios.shards import is_first_shard_of_all
 
@@ -18,6 +21,7 @@ __test__ = is_first_shard_of_all()
 
 def test_no_damaged_file_is_missed() -> None:
     cells = list(files.played("current"))
+    say(f"damaged files: {dict(Counter(cell.result for cell in cells))}\n{files.table(cells)}")
     assert len(cells) > 120
     assert [cell for cell in cells if cell.result in ("missed", "failed")] == []
 
@@ -26,6 +30,7 @@ def test_no_damaged_file_is_missed() -> None:
 def test_random_changes_are_named_and_taken_back(series, repaired) -> None:
     outcomes = list(seeded.played(series.outcome_of, 1, range(1, series.COUNT + 1)))
     count, rows = seeded.totals(outcomes), "\n".join(each.row() for each in outcomes)
+    say(f"{series.__name__}: {count}\n{rows}")
     assert count["broken"] >= series.COUNT / 2, rows
     assert count["called healthy"] == 0, rows
     assert count["named"] >= 0.9 * count["broken"], rows
