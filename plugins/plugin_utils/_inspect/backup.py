@@ -164,7 +164,7 @@ class Index:
     proof: Proof
     machines: tuple[Machine, ...] = ()
     images: tuple[Blob, ...] = ()
-    # The versions of kuberevive, kubernetes and etcd.
+    # The versions of Kubernetes and etcd.
     versions: dict[str, str] = field(default_factory=dict)
     # The prefix of Kubernetes' keys in etcd.
     prefix: str = "/registry"

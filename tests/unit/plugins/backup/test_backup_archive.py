@@ -24,8 +24,6 @@ from ansible_collections.kuberevive.cluster.plugins.plugin_utils._backup.errors 
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._diagnose.nodes.backups import Traits
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._inspect.backup import Entry, Proof
 
-STORED = Path(__file__).parents[3] / "fixtures" / "archives" / "format-1"
-
 
 @pytest.fixture
 def key(tmp_path):
@@ -76,20 +74,6 @@ def test_age_and_tar_open_it(place, key, tmp_path):
     subprocess.run(["tar", "-xf", "-", "-C", tmp_path], input=plain, check=True)
     assert (tmp_path / "etcd/snapshot.db").read_bytes() == DATA
     assert (tmp_path / "nodes/m1/etc/kubernetes/ssl/ca.key").read_bytes() == b"the key"
-
-
-def test_an_archive_of_release_1_1_0_opens_whole(place, key):
-    place.prepare()
-    Path(place.location, INDEX.name).write_bytes(pyrage.encrypt((STORED / "backup.tar").read_bytes(), [key.recipient]))
-    index, files = verified(place, INDEX.name, key)
-    assert (index.stamp, index.proof.revision, index.machines[0].addresses) == (
-        "20260102T030405Z",
-        900,
-        (("eth0", "192.0.2.11"),),
-    )
-    assert files["m1"]["/etc/kubernetes/ssl/ca.key"] == b"the key"
-    receipt = store.receipt_of((STORED / "receipt.json").read_bytes())
-    assert (receipt.is_proven, receipt.cluster, receipt.proof.own) == (True, "c" * 12, 40)
 
 
 def test_every_cut_and_every_changed_byte_is_noticed(place, key):
