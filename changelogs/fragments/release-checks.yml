@@ -1,9 +1,10 @@
 ---
 security_fixes:
-  - secrets - kubeadm-config and generated manifests leave a node encrypted, and a change of kubeadm-config shows in no process list.
+  - >-
+    secrets - ``kubeadm-config``, the manifests from which it is reconstructed, and generated manifests leave a node encrypted. That needs
+    ``openssl``. A change of ``kubeadm-config`` shows in no process list.
 bugfixes:
   - backup - a manifest is not restored from the backup of another patch release, nor with ``--force-new-cluster``.
-  - addons - an IPv6 address of the API server in kube-proxy's kubeconfig is tried.
   - runtime - a containerd without its CRI plugin is also found if the kubelet has kept running.
   - etcd - a whole snapshot is preferred to a damaged database whose salvage ends before that snapshot.
   - verify - a run waits for a kube-proxy or network agent that is still starting, also if all functions work already.
