@@ -13,7 +13,7 @@ from ..model import Cluster
 __all__ = ["is_known", "read_addons"]
 
 # The host, the names of sections, and their arguments -> each section, or why there is none.
-_Ask = Callable[[str, Sequence[str], dict[str, str]], dict[str, "Section | str"]]
+_Ask = Callable[[str, Sequence[str], dict[str, str]], dict[str, Section | str]]
 
 
 def _is_reader(cluster: Cluster, host: str) -> bool:

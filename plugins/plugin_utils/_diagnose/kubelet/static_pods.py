@@ -89,7 +89,7 @@ def _has_never_run(node: Node, newer: dict[str, tuple[str, str]]) -> bool:
     own = own_manifests(node)
     if {name for name in own if _lacks_image(node, name)} != set(newer):
         return False
-    return not any(_is_unlisted(node, name, old) for name, (old, _) in newer.items())
+    return not any(_is_unlisted(node, name, old) for name, (old, __) in newer.items())
 
 
 def _is_unlisted(node: Node, component: str, tag: str) -> bool:

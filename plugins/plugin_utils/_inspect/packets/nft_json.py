@@ -83,7 +83,8 @@ def _members(value: Any, sets: _Sets) -> list[Any]:
 
 
 def _steps(statements: list[Any], sets: _Sets) -> Iterator[Match | Act]:
-    for kind, value in (next(iter(dict(each).items())) for each in statements):
+    for statement in statements:
+        (kind, value), *__ = dict(statement).items()
         if kind == "match":
             yield from _conditions(value["op"], value["left"], _members(value["right"], sets))
         elif kind in ("accept", "drop", "reject", "return", "notrack"):

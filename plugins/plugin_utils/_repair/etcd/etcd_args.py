@@ -58,7 +58,7 @@ class OwnArgs(_ApiArgs, Conditions):
     readd: str
 
 
-class MemberArgs(OwnArgs, PeerArgs):
+class MemberArgs(OwnArgs, PeerArgs):  # pylint: disable=duplicate-bases  # pylint misreads the bases of a TypedDict
     """A change of the member list."""
 
     # The ID with which the member was listed.

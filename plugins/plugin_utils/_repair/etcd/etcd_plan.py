@@ -33,12 +33,12 @@ _SNAPSHOTS = "/var/lib/kuberevive"
 _ROOM = 64 * 1024  # bytes for a directory, a note and a renamed file
 
 
-class HoldArgs(OwnArgs):
+class HoldArgs(OwnArgs):  # pylint: disable=duplicate-bases  # pylint misreads the bases of a TypedDict
     why: str
     do: str
 
 
-class ReplaceMemberArgs(MemberArgs):
+class ReplaceMemberArgs(MemberArgs):  # pylint: disable=duplicate-bases  # pylint misreads the bases of a TypedDict
     peers: list[str]
     cannot_join: str
 
