@@ -10,7 +10,7 @@ from pathlib import Path
 import pyrage
 
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._backup.archive import packing
-from ansible_collections.kuberevive.cluster.plugins.plugin_utils._backup.store import Store, put_receipt
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._backup.store import Store, opened, put_receipt
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._inspect.backup import (
     SNAPSHOT,
     Backup,
@@ -22,7 +22,7 @@ from ansible_collections.kuberevive.cluster.plugins.plugin_utils._inspect.backup
 )
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils.model import Cluster
 
-__all__ = ["CONTENTS", "DATA", "INDEX", "Key", "entry", "stored", "with_backup"]
+__all__ = ["CONTENTS", "DATA", "INDEX", "Key", "entry", "stored", "verified", "with_backup"]
 
 DATA = bytes(range(256)) * 1024  # several blocks of age
 CONTENTS = {"m1": {"/etc/kubernetes/ssl/ca.key": b"the key", "/etc/kubernetes/a name, with 'quotes'": b""}}
@@ -62,6 +62,14 @@ def stored(store: Store, key: Key, index: Index = INDEX, data: bytes = DATA) -> 
     with store.writing(index.name) as sink, packing(sink, [key.recipient], index, CONTENTS) as packer:
         packer.add(index.snapshot, [data])
     return put_receipt(store, index).name
+
+
+def verified(store, name, key):
+    """Read an archive to its end. Return its index, and the files of m1 under that host's name."""
+    with opened(store, name, key.path) as unpacker:
+        files = unpacker.files(["m1"])
+        unpacker.verify()
+        return unpacker.index, files
 
 
 def with_backup(cluster: Cluster, *machines: Machine, revision: int = 900, allow: tuple[str, ...] = ()) -> Cluster:

@@ -8,9 +8,8 @@ from pathlib import Path
 
 import pyrage
 import pytest
-from builders.backups import INDEX, Key
+from builders.backups import INDEX, Key, verified
 
-from ansible_collections.kuberevive.cluster.plugins.plugin_utils._backup import store
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._backup.directory import Directory
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._backup.index import as_json, receipt_of
 
@@ -31,10 +30,8 @@ def opened(release, directory):
     key = Key(directory / "key")
     plain = (ARCHIVES / release / "backup.tar").read_bytes()
     (directory / INDEX.name).write_bytes(pyrage.encrypt(plain, [key.recipient]))
-    with store.opened(Directory(str(directory)), INDEX.name, key.path) as unpacker:
-        files = unpacker.files(["m1"])
-        unpacker.verify()
-        return unpacker.index, files["m1"]
+    index, files = verified(Directory(str(directory)), INDEX.name, key)
+    return index, files["m1"]
 
 
 def receipt(release):

@@ -14,7 +14,7 @@ from pathlib import Path
 
 import pyrage
 import pytest
-from builders.backups import CONTENTS, DATA, INDEX, Key, entry, stored
+from builders.backups import CONTENTS, DATA, INDEX, Key, entry, stored, verified
 
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._backup import keys, store
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._backup.archive import packing
@@ -33,13 +33,6 @@ def key(tmp_path):
 @pytest.fixture
 def place(tmp_path):
     return Directory(str(tmp_path / "my backups"))
-
-
-def verified(place, name, key):
-    with store.opened(place, name, key.path) as unpacker:
-        files = unpacker.files(["m1"])
-        unpacker.verify()
-        return unpacker.index, files
 
 
 def repacked(place, key, change):
