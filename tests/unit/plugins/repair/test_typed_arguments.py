@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import ast
 import importlib
 import re
 from pathlib import Path
@@ -23,8 +24,14 @@ def test_a_step_is_applied_with_the_type_with_which_it_was_planned(kind):
 
 
 def test_an_optional_argument_is_declared():
-    classes = re.findall(r"^class \w+\(.*(?:TypedDict|Args|Conditions).*\):\n((?:    .*\n|\n)*)", SOURCE, re.MULTILINE)
-    fields = set(re.findall(r"^    (\w+):", "".join(classes), re.MULTILINE))
+    fields = {
+        ast.unparse(field.target)
+        for node in ast.parse(SOURCE).body
+        if isinstance(node, ast.ClassDef)
+        and any(re.search("TypedDict|Args|Conditions", ast.unparse(base)) for base in node.bases)
+        for field in node.body
+        if isinstance(field, ast.AnnAssign)
+    }
     assert set(re.findall(r"""\b(?:args|of)\.get\(["'](\w+)""", SOURCE)) - fields == set()
 
 
