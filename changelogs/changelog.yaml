@@ -348,3 +348,272 @@ releases:
           name: hosts
           namespace: null
     release_date: '2027-01-01'
+  1.2.0:
+    changes:
+      bugfixes:
+        - addons - an IPv6 server in the kubeconfig of kube-proxy is tried, and replaced
+          whole.
+        - apiserver - a webhook whose pods could not be read is no longer said to
+          have no ready pod.
+        - apiserver - after a dead webhook is ignored, the rejected pods are created
+          at once, not up to 17 minutes later.
+        - apiserver - an aggregated API that does not answer is a consequence of a
+          broken pod network or add-on, not a second root cause.
+        - apiserver - the probes of a hardened API server are also repaired if the
+          kubelet restarts it just then.
+        - backup - S3 uploads have the checksums that Object Lock needs, and parts
+          of equal size.
+        - backup - ``kuberevive list-backups`` needs no inventory.
+        - backup - a manifest is not restored from the backup of another patch release,
+          nor with ``--force-new-cluster``.
+        - backup - a restore drill or a clone in the same location does not remove
+          or replace the backups of the original. Backups of 1.1.0 do not record their
+          machines, so they stay until you delete them.
+        - backup - a restore starts Kubespray's etcd for events again, empty. The
+          proof names any other etcd of ``--etcd-servers-overrides``, and each file
+          of settings that was left out.
+        - backup - an archive has all settings of the container runtime, keepalived,
+          haproxy and nginx, and the files that they name, such as ``cri-base.json``,
+          ``certs.d`` and check scripts. Make a new backup, because those of 1.1.0
+          lack them.
+        - backup - the trial of a snapshot above 2 GiB no longer exceeds the default
+          quota of etcd.
+        - canary - DNS is tested correctly on nodes with uutils.
+        - canary - a network policy excuses a failure only if one applies to the pod.
+          The name of the network plugin is no excuse.
+        - certificate report - a host of an external etcd that has no kubelet is no
+          longer reported as unknown.
+        - command - on a terminal, it asks for a consent even if no other repair is
+          due.
+        - config_revert - a change to a running component is taken back if its findings
+          stay.
+        - diagnose - the pods of a node are also judged if the name of the API server
+          has several addresses.
+        - encryption - Kubespray's configuration file, with mode 0640 and the group
+          ``kube-cert``, is no longer reported as exposed.
+        - encryption - a record that is rewritten directly in etcd keeps its lease.
+        - etcd - a database that could not be read to its end stays a source of a
+          restore, and is read again.
+        - etcd - a salvage also keeps encrypted volumes and workloads from being deleted
+          (aescbc, aesgcm, secretbox, KMS).
+        - etcd - a salvage replaces a value that does not parse with its copy in the
+          log, or lists it as a loss.
+        - etcd - a salvage reports the losses behind the end of a write-ahead log
+          that is cut off.
+        - etcd - a snapshot of a database file that lacks its last pages fails with
+          that reason, instead of filling the node's memory.
+        - etcd - a snapshot without a checksum is examined for damage before it replaces
+          the data of a running cluster.
+        - etcd - a whole snapshot is preferred to a damaged database whose salvage
+          ends before that snapshot.
+        - etcd - backups and restores work if ``/var`` or the disk of etcd is mounted
+          with ``noexec``.
+        - etcd - if the write-ahead log of the last member ends before its database,
+          the quorum is restored from that database.
+        - etcd - on nodes with uutils, copies to other nodes and the data for a salvage
+          are complete, and the revision of a large database is read in time.
+        - etcd - the zeros in the bitmap of Service addresses no longer make a whole
+          database or snapshot look damaged.
+        - host - ``host.bridge_unfiltered`` is critical if the node's pods use a bridge
+          and kube-proxy runs, because Services then fail.
+        - host - a log that causes DiskPressure is found also after the kubelet has
+          deleted images.
+        - host - a unit that systemd calls disabled although ``multi-user.target``
+          starts it, as on Flatcar, is neither reported nor enabled.
+        - host - swap with ``noauto``, with a masked unit or with a masked ``swap.target``
+          does not count as on at boot.
+        - image_copy - an image that no other node has no longer keeps the other images
+          from being copied.
+        - image_copy - on containerd, images are found if a pod names them with both
+          a tag and a digest, or without a registry or a tag.
+        - keys - nodes encrypt keys for the transfer with RSA-OAEP, which OpenSSL
+          also allows in FIPS mode.
+        - kubelet - Kubespray's ``kubelet-config.yaml`` is not compared with the ConfigMap
+          ``kubelet-config``, which lacks Kubespray's settings.
+        - kubelet - a repair also restarts a kubelet that has reached systemd's start
+          limit.
+        - kubelet - its version is also known while no API server answers, so a lost
+          manifest comes from the backup, not from kubeadm's defaults.
+        - kubelet - masked drop-ins, flags with underscores and relative paths are
+          read as systemd and the kubelet read them.
+        - modules - ``phases`` of ``judge`` and ``also`` of ``run_undo`` accept text
+          such as ``a,b``.
+        - modules - the text ``false`` is no longer true for ``pack`` of ``evidence``
+          and ``wait`` of ``encryption_proof``.
+        - network - an error in an additional network of Multus counts as the pod's
+          own.
+        - network - if containerd looks for CNI programs in another directory than
+          they are in, as Debian's does, the finding says so.
+        - network - the way from the control plane to the kubelets is also tested
+          with Kubespray's order of address types.
+        - node_rebuild - a virtual IP on ``lo``, on a VRRP interface or beside a node's
+          own /32 is not replaced with the address of the new node.
+        - pki - a cluster with kube-vip no longer stays down after its expired certificates
+          were renewed. The new finding ``pki.virtual_ip_lost`` names the cause, and
+          a kube-vip that holds no address is restarted without consent.
+        - pods - all repairs evict pods one by one, within their disruption budgets.
+          Storage drivers and pods with local data are only named, also in kube-system
+          and by ``network_pod``.
+        - rbac - a malformed ``--service-cluster-ip-range`` on one API server no longer
+          keeps ``kubeadm_config`` from being planned.
+        - recover - on nodes with uutils, saving or restoring a link leaves the mode
+          of its target alone, and saved files keep their mode.
+        - repairs - a configuration, unit or manifest of another node is not used
+          if it names a file that this node lacks.
+        - repairs - a running kubelet, container runtime, etcd or control plane component
+          is not restarted while it lacks something to start.
+        - report - "still starting" is only said while something makes progress; a
+          young failure is "not proven yet".
+        - report - a wrapped error is shown by its innermost cause, and no manifest
+          is blamed for a runtime without runc.
+        - report - if a repair lacks a backup, the next step is the command that restores
+          it.
+        - runtime - a containerd without its CRI plugin is also found if the kubelet
+          has kept running.
+        - 'settings - booleans and numbers are read in every spelling that YAML and
+          Go flags allow. Swap stays on a node with Kubespray''s ``failSwapOn: False``.'
+        - verify - a run waits for a kube-proxy or network agent that is still starting,
+          also if all functions work already.
+      major_changes:
+        - diagnose - tests the pod network, a Service, DNS and logs from running pods,
+          with questions that only read. A failure is critical.
+        - recover - always ends with canaries, which also prove volumes and garbage
+          collection, and repairs what they reveal.
+        - report - a table says whether each function of the cluster works, fails
+          or was not tested (``functions`` in report.json).
+      minor_changes:
+        - addons - if DNS, kube-proxy, the network plugin, a storage driver, a virtual
+          IP or metrics fail, the finding names the line of a ConfigMap, the field
+          of a workload or Service, or the last words of a pod. ``object_change``
+          corrects the object with the consent ``object.change=OBJECT``.
+        - address_move - the report names the ConfigMaps and workloads that still
+          have the old address, such as those of Cilium and Calico.
+        - apiserver - an APIService whose Service is gone is deleted with consent.
+        - backup - on a terminal, ``kuberevive backup`` offers to make the key.
+        - backup - the question before a restore names other plausible backups, such
+          as the last one before a mass deletion.
+        - diagnose - ``kuberevive_checks`` in the inventory adds your own checks,
+          each a command or a pattern for a log. Their findings begin with ``site.``,
+          and count in the reports, the exit code and the metrics.
+        - etcd - a restore after which Kubernetes may delete objects, for example
+          because their key is missing, needs the further consent ``etcd.objects_unprotected``.
+        - etcd - if a salvage loses any change, all volumes get the reclaim policy
+          ``Retain``. The label ``kuberevive-reclaim-policy`` has the earlier policy
+          of those whose claim is not lost.
+        - etcd - the consent ``etcd.start_empty`` includes CoreDNS and kube-proxy.
+        - host - ``free-disk-space.yml`` and ``repair-host.yml`` also make the repairs
+          of controllers, so that pods start again at once.
+        - host - a control plane node whose ``/etc/kubernetes`` was deleted is one
+          finding, ``host.directory_lost``, with the repair ``directory_restore``.
+        - inspection - if sudo demands a terminal (``requiretty``), the report names
+          the line for sudoers.
+        - modules - Ansible's validator checks the types of options, and that required
+          ones are given, before anything is done.
+        - modules - the examples use the results.
+        - network - ``firewall_open`` also opens the UDP port of the network plugin's
+          VXLAN or Geneve tunnel.
+        - network - a CNI file that shadows the right one, has a wrong subnet or belongs
+          to a removed plugin is named. ``network_revert`` corrects it with the consent
+          ``config.revert``.
+        - network - a VXLAN tunnel that sends from an earlier address of its node
+          is found, and repaired with the consent ``network.open_path``.
+        - network - a failed connection is followed through the interfaces, routes,
+          sysctls, tunnels and firewall rules of both nodes (``network.packets_lost``,
+          ``network.service_rules_missing``). The repair ``packet_path`` opens the
+          path with the consent ``network.open_path``.
+        - network - a failing connection is followed the way that its client goes.
+          The report names the proxy variable, line of ``/etc/hosts``, balancer backend
+          or ``clusterDNS`` at which it ends, and draws the path. The consent ``config.connection``
+          corrects that setting.
+        - nodes - Pending and evicted pods are shown by their reason, as are denied
+          pods and stuck namespaces.
+        - nodes - any pod of a DaemonSet that stays down is a warning, and a CSI driver
+          that is not registered is a finding.
+        - nodes - cordons and taints that leave pods no node are critical, and are
+          removed with consent for each node.
+        - pki - the new repair ``static_pod_restart`` restarts static pods that mount
+          a renewed certificate, one node at a time, with the new consent ``pki.loaded_before_renewal``.
+        - pods - the consents for a new CA or new keys only replace the pods of kube-proxy
+          and CoreDNS. The report then lists the other pods, which need the new consent
+          ``addon.replace_pods``.
+        - report - what a run keeps on a node is called saved files. Only the encrypted
+          archive is called a backup; keys and consents keep their names.
+        - roles - each README lists all repairs of the role.
+        - ssh - a run warns if the SSH plugin of ansible-core does not allow streaming.
+      release_summary: A cluster is healthy only if its pods start, reach each other
+        and resolve names. Kuberevive finds and repairs faults of the pod network,
+        of add-ons and of scheduling, and runs your own checks. It is tested with
+        Cilium, flannel's VXLAN, a CSI driver, and Debian 13 with uutils. After the
+        upgrade, make a new backup, because those of 1.1.0 lack some settings. A diagnosis
+        may now end with exit code 2 on a cluster that 1.1.0 called healthy, if a
+        function fails or no pod can be asked. Replacing pods other than those of
+        kube-proxy and CoreDNS after a new CA or new keys needs the new consent ``addon.replace_pods``.
+      security_fixes:
+        - config_revert - a guess only changes settings that are known to be harmless,
+          so it cannot weaken authentication, authorization, admission, audit or TLS.
+          An older backup or another node no longer takes back a hardening that the
+          component does not complain about.
+        - pki - no file is written into a directory. A ``super-admin.conf`` that is
+          one gets no key, and the finding names the pod that mounts it.
+        - repairs - the errors of other tools in a failed or refused step are redacted.
+        - report - diffs, quoted log lines and incident logs pass through one redactor.
+          It also hides passwords with any character in URLs, paths and queries of
+          URLs, arguments of unknown programs, and secret settings that are numbers,
+          lists or maps.
+        - runtime - a configuration with a secret in a URL, a header or a setting
+          that is commented out stays on its node.
+        - secrets - ``kubeadm-config``, the manifests from which it is reconstructed,
+          and generated manifests leave a node encrypted. That needs ``openssl``.
+          A change of ``kubeadm-config`` shows in no process list.
+    fragments:
+      - 1.2.0.yml
+      - addons.yml
+      - backup-store.yml
+      - connections.yml
+      - functions.yml
+      - guesses.yml
+      - kubespray-forms.yml
+      - never-worse.yml
+      - node-scripts.yml
+      - packets.yml
+      - pods.yml
+      - real-clusters.yml
+      - redactor.yml
+      - release-checks.yml
+      - roles.yml
+      - salvage.yml
+      - scheduling.yml
+      - settings-as-read.yml
+      - site-checks.yml
+      - typed-arguments.yml
+      - uutils.yml
+      - whole-archive.yml
+    modules:
+      - description: Correct the setting at which a connection fails
+        name: connection_setting
+        namespace: ''
+      - description: Give a control plane node whose /etc/kubernetes was deleted its
+          manifests again
+        name: directory_restore
+        namespace: ''
+      - description: Correct the CNI file that the container runtime uses, or move
+          it away so that the next one is used
+        name: network_revert
+        namespace: ''
+      - description: Change the field or line of an API object that a finding names,
+          or create or delete that object
+        name: object_change
+        namespace: ''
+      - description: Change the interface, route, sysctl or rule that loses the cluster's
+          packets
+        name: packet_path
+        namespace: ''
+      - description: Replace the pods that keep a DNS address or domain that does
+          not work
+        name: pod_resolver
+        namespace: ''
+      - description: Restart additional static pods, such as kube\-vip, that mount
+          a renewed certificate
+        name: static_pod_restart
+        namespace: ''
+    release_date: '2027-01-04'
