@@ -5,6 +5,7 @@
 # client certificate rotation fails); replace the failed etcd member (etcd, "Runtime reconfiguration" and
 # Kubernetes, "Operating etcd").
 # Usage: by_the_book.sh SSH_CONFIG   (the same hosts and faults as oracle.sh)
+# Some builds of etcd put spaces into their JSON, so sed removes all spaces from the member list.
 set -euo pipefail
 CONFIG=$1
 on() { ssh -F "$CONFIG" "$1" sh -s; }
@@ -61,7 +62,7 @@ on m1 <<'PEER'
 cd /etc/kubernetes/pki/etcd
 ask() { curl -sf -m 5 --cacert ca.crt --cert server.crt --key server.key "https://127.0.0.1:2379/v3/$1" -d "$2"; }
 until ask kv/range '{"key":"AA=="}' >/dev/null; do sleep 1; done
-list=$(ask cluster/member/list '{}' | sed 's/{"ID"/\n&/g')
+list=$(ask cluster/member/list '{}' | sed 's/ //g; s/{"ID"/\n&/g')
 id=$(printf '%s\n' "$list" | sed -n 's/.*"ID":"\([0-9]*\)","name":"m2".*/\1/p')
 ip=$(printf '%s\n' "$list" | sed -n 's/.*"name":"m2","peerURLs":\["\([^"]*\)".*/\1/p')
 ask cluster/member/remove "{\"ID\":\"$id\"}" >/dev/null
@@ -70,7 +71,7 @@ PEER
 members=$(on m1 <<'PEER'
 cd /etc/kubernetes/pki/etcd
 curl -sf -m 5 --cacert ca.crt --cert server.crt --key server.key https://127.0.0.1:2379/v3/cluster/member/list -d '{}' |
-  sed 's/{"ID"/\n&/g' | sed -n -e 's/.*"name":"\(m[0-9]\)","peerURLs":\["\([^"]*\)".*/\1=\2/p' \
+  sed 's/ //g; s/{"ID"/\n&/g' | sed -n -e 's/.*"name":"\(m[0-9]\)","peerURLs":\["\([^"]*\)".*/\1=\2/p' \
     -e '/"name"/!s/.*"ID".*"peerURLs":\["\([^"]*\)".*/m2=\1/p' | paste -sd,
 PEER
 )

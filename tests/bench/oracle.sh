@@ -2,6 +2,7 @@
 # The yardstick: recovers incident.power_loss knowing every fault beforehand, in the fastest order that was proven.
 # It looks at nothing, keeps no backup, proves nothing on the way and would destroy a cluster with other faults.
 # Usage: oracle.sh SSH_CONFIG   (hosts m1 m2 m3 w1; m2 has lost its etcd data, m3 has swap on, w1's kubelet is disabled)
+# Some builds of etcd put spaces into their JSON, so sed removes all spaces from the member list.
 set -euo pipefail
 on() { ssh -F "$CONFIG" "$1" sh -s; }
 CONFIG=$1
@@ -45,15 +46,16 @@ set -e
 cd /etc/kubernetes/pki/etcd
 ask() { curl -sf -m 5 --cacert ca.crt --cert server.crt --key server.key "https://127.0.0.1:2379/v3/$1" -d "$2"; }
 until ask kv/range '{"key":"AA=="}' >/dev/null; do sleep 0.5; done
-id=$(ask cluster/member/list '{}' | sed 's/{"ID"/\n&/g' | sed -n 's/.*"ID":"\([0-9]*\)","name":"m2".*/\1/p')
-ip=$(ask cluster/member/list '{}' | sed 's/{"ID"/\n&/g' | sed -n 's/.*"name":"m2","peerURLs":\["\([^"]*\)".*/\1/p')
+id=$(ask cluster/member/list '{}' | sed 's/ //g; s/{"ID"/\n&/g' | sed -n 's/.*"ID":"\([0-9]*\)","name":"m2".*/\1/p')
+ip=$(ask cluster/member/list '{}' | sed 's/ //g; s/{"ID"/\n&/g' |
+    sed -n 's/.*"name":"m2","peerURLs":\["\([^"]*\)".*/\1/p')
 ask cluster/member/remove "{\"ID\":\"$id\"}" >/dev/null
 until ask cluster/member/add "{\"peerURLs\":[\"$ip\"],\"isLearner\":true}" >/dev/null; do sleep 0.5; done
 PEER
 members=$(on m1 <<'PEER'
 cd /etc/kubernetes/pki/etcd
 curl -sf -m 5 --cacert ca.crt --cert server.crt --key server.key https://127.0.0.1:2379/v3/cluster/member/list -d '{}' |
-  sed 's/{"ID"/\n&/g' | sed -n -e 's/.*"name":"\(m[0-9]\)","peerURLs":\["\([^"]*\)".*/\1=\2/p' \
+  sed 's/ //g; s/{"ID"/\n&/g' | sed -n -e 's/.*"name":"\(m[0-9]\)","peerURLs":\["\([^"]*\)".*/\1=\2/p' \
     -e '/"name"/!s/.*"ID".*"peerURLs":\["\([^"]*\)".*/m2=\1/p' | paste -sd,
 PEER
 )
@@ -68,7 +70,8 @@ on m1 <<'PEER'
 cd /etc/kubernetes/pki/etcd
 ask() { curl -sf -m 5 --cacert ca.crt --cert server.crt --key server.key "https://127.0.0.1:2379/v3/$1" -d "$2"; }
 while :; do
-  id=$(ask cluster/member/list '{}' | sed 's/{"ID"/\n&/g' | sed -n 's/.*"ID":"\([0-9]*\)".*"isLearner":true.*/\1/p')
+  id=$(ask cluster/member/list '{}' | sed 's/ //g; s/{"ID"/\n&/g' |
+    sed -n 's/.*"ID":"\([0-9]*\)".*"isLearner":true.*/\1/p')
   [ -z "$id" ] && break
   ask cluster/member/promote "{\"ID\":\"$id\"}" >/dev/null && break
   sleep 0.5

@@ -2,6 +2,7 @@
 # The yardstick of `run.py quorum`: restores etcd from the database of one member that it was told, and adds the others.
 # It looks at nothing, keeps no backup, proves nothing on the way and would destroy a cluster with other faults.
 # Usage: oracle_quorum.sh SSH_CONFIG SOURCE OTHER…   (masters of the lab, profile current)
+# Some builds of etcd put spaces into their JSON, so sed removes all spaces from the member list.
 set -euo pipefail
 CONFIG=$1 SOURCE=$2
 shift 2
@@ -40,7 +41,7 @@ wait
 # shellcheck disable=SC2016 # the node expands it
 ask='cd /etc/kubernetes/pki/etcd
 ask() { curl -sf -m 5 --cacert ca.crt --cert server.crt --key server.key "https://127.0.0.1:2379/v3/$1" -d "$2"; }
-list() { ask cluster/member/list "{}" | sed "s/{\"ID\"/\n&/g"; }'
+list() { ask cluster/member/list "{}" | sed "s/ //g; s/{\"ID\"/\n&/g"; }'
 for node in "$@"; do
   url=$(on "$node" <<<"sed -n 's/^ *- --initial-advertise-peer-urls=//p' /etc/kubernetes/aside/etcd.yaml")
   members=$(on "$SOURCE" <<PEER
