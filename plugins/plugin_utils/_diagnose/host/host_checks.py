@@ -8,7 +8,7 @@ from dataclasses import replace
 from datetime import datetime, timezone
 
 from ..._inspect.excerpt import excerpt
-from ..._inspect.host.host import Disk, Freeable, HostFacts, MissingMount
+from ..._inspect.host.host import Disk, HostFacts, MissingMount
 from ..._inspect.text.flags import flag_values
 from ...model import Cluster, Node, facts_of, once
 from ..addons.addons import system_workloads
@@ -21,6 +21,19 @@ from .file_systems import FSCK, stopped_by_corruption
 from .units import TIME_UNITS, unit_problems
 
 __all__: list[str] = []
+
+# What each cleanup level of reclaimable.sh frees.
+_FREEABLE = {
+    "rotated": "{size} of rotated logs",
+    "journal": "{size} of archived journal files",
+    "package": "{size} of cached packages",
+    "coredump": "{size} of core dumps",
+    "container": "{size} of container logs",
+    "recent": "{size} of logs that were rotated in the last 24 hours",
+    "system": "{size} of overgrown logs",
+    "mail": "the inodes of {files} undelivered mails",
+    "unfinished": "unknown, because the search took too long",
+}
 
 
 def _merge_verdicts(verdicts: Iterable[Verdict]) -> Verdict:
@@ -376,17 +389,12 @@ def _used(disk: Disk) -> str:
 def _space_evidence(host: HostFacts, disk: Disk) -> tuple[str, ...]:
     """Return evidence about what can be freed on the disk, and about its largest files."""
     lines = [
-        f"can be freed: {f.files} files of kind {f.rung}, {human(f.size)}"
-        if f.rung != "unfinished"
-        else "can be freed: unknown, because the search took too long"
-        for f in _freeable(host, disk)
+        "can be freed: " + _FREEABLE.get(each.rung, "{size}").format(size=human(each.size), files=each.files)
+        for each in host.freeable
+        if each.mount == disk.mount
     ]
     # Another file system below this one would be named with its own disk.
     below = [d.mount for d in host.disks if d.mount != disk.mount and d.mount.startswith(disk.mount)]
     big = [e for e in host.large_files if e.path.startswith(disk.mount) and not e.path.startswith(tuple(below))]
     lines += [f"{human(e.size)} in {e.path}" for e in big[:8]]
     return tuple(lines)
-
-
-def _freeable(host: HostFacts, disk: Disk) -> list[Freeable]:
-    return [f for f in host.freeable if f.mount == disk.mount]

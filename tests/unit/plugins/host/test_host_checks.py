@@ -3,8 +3,10 @@
 from __future__ import annotations
 
 import base64
+import re
 from dataclasses import replace
 from datetime import datetime, timezone
+from pathlib import Path
 from typing import Any
 
 import pytest
@@ -184,6 +186,23 @@ def test_disk_step_says_what_it_frees_and_its_effect_is_seen() -> None:
     assert refusals == ()
     after = registry.KINDS["disk_space"].after(node(full), steps[0].args)
     assert found(after) == []
+
+
+def test_the_finding_says_in_words_what_each_cleanup_level_frees() -> None:
+    script = Path(facts.__file__).parents[2] / "_sh" / "reclaimable.sh"
+    rungs = sorted(set(re.findall(r'"(\d) ([a-z]+)', script.read_text(encoding="utf-8"))))
+    full = replace(disk(free=0), freeable=tuple(Freeable("/", name, 20_000, GIB) for _, name in rungs))
+    assert [line.removeprefix("can be freed: ") for line in found(node(full))[0].evidence[1:]] == [
+        "1.0 GiB of rotated logs",
+        "1.0 GiB of archived journal files",
+        "1.0 GiB of cached packages",
+        "1.0 GiB of core dumps",
+        "1.0 GiB of container logs",
+        "1.0 GiB of logs that were rotated in the last 24 hours",
+        "1.0 GiB of overgrown logs",
+        "the inodes of 20000 undelivered mails",
+        "unknown, because the search took too long",
+    ]
 
 
 def test_nothing_that_may_go_is_a_refusal_with_names() -> None:
