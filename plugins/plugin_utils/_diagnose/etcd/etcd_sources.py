@@ -15,7 +15,7 @@ from typing import Literal
 
 from ..._inspect.etcd.etcd import EtcdFacts
 from ..._inspect.etcd.salvage import Salvage
-from ...model import Cluster, Finding, Node, facts_of
+from ...model import Cluster, Finding, Node, facts_of, once
 from ..edits.failure_rules import matching
 from ..nodes.backups import restore_consent
 from ..pki.certificates import age
@@ -209,8 +209,7 @@ def _ahead(source: Source, cluster: Cluster) -> str:
     """
     facts = facts_of(source.node, EtcdFacts)
     own = max(facts.status.raft_index if facts.status else 0, facts.wal_end.commit if facts.wal_end else 0)
-    others = (n for n in cluster.etcd_hosts if n.etcd and not _is_abandoned(n, condition(n, cluster).state, cluster))
-    commit, name = max(((n.etcd.wal_end.commit, n.name) for n in others if n.etcd and n.etcd.wal_end), default=(0, ""))
+    commit, name = _highest_commit(cluster)
     if source.salvage is not None and source.salvage.has_log_end and commit <= own:
         return ""
     if source.kind != "member":
@@ -225,6 +224,13 @@ def _ahead(source: Source, cluster: Cluster) -> str:
         if unsure > 0
         else ""
     )
+
+
+@once
+def _highest_commit(cluster: Cluster) -> tuple[int, str]:
+    """Return the highest committed index in a write-ahead log that is still in use, and the node that has it."""
+    in_use = (n for n in cluster.etcd_hosts if n.etcd and not _is_abandoned(n, condition(n, cluster).state, cluster))
+    return max(((n.etcd.wal_end.commit, n.name) for n in in_use if n.etcd and n.etcd.wal_end), default=(0, ""))
 
 
 def _known(cluster: Cluster) -> Iterator[int]:
