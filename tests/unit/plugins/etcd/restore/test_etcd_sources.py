@@ -5,10 +5,12 @@ from __future__ import annotations
 from dataclasses import replace
 from types import SimpleNamespace
 from typing import Any
+from unittest.mock import patch
 
 import pytest
 from builders.etcd_nodes import EMPTY, ETCD_HELD, SILENT, cluster, decide, facts, members, status
 
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._diagnose.etcd import etcd_sources
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._diagnose.etcd.etcd_membership import condition
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._diagnose.etcd.etcd_sources import sources, to_examine
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._inspect.etcd.etcd_content import position
@@ -254,3 +256,13 @@ def test_a_salvage_that_lost_its_end_does_not_disown_a_later_snapshot(gaps, allo
     torn = facts(1, **TORN, data_mtime=200, log_mtime=200, snapshots=(night,))
     salvages = {("m1", f"{torn.data_dir}/member/snap/db"): replace(PARTIAL, gaps=gaps)}
     assert sources(replace(cluster(torn, allow=allow), salvages=salvages))[0].kind == first
+
+
+def test_three_times_as_many_members_are_judged_three_times_as_often() -> None:
+    def judgements(count: int) -> int:
+        seen = cluster(*(facts(number, members=members(count)) for number in range(1, count + 1)))
+        with patch.object(etcd_sources, "condition", wraps=condition) as judged:
+            assert len(sources(seen)) == count
+        return judged.call_count
+
+    assert judgements(9) == 3 * judgements(3)
