@@ -5,7 +5,7 @@ Prints a Markdown table; run.py calls it.
 PYTHONPATH=collections:tests .venv/bin/python tests/bench/repairs.py RUNS PROFILE recovery|incident|renewal
 
 A recovery has two finish lines (wait_well.sh). Leases: nodes and leaders renew them; Kuberevive runs without canary
-pods. DNS: CoreDNS answers, too; Kuberevive runs as it does by default, with canary pods, which wait for that.
+pods. DNS: CoreDNS answers, too; Kuberevive runs as it does by default, with canary pods. Either run waits for CoreDNS.
 """
 
 from __future__ import annotations
