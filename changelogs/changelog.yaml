@@ -387,6 +387,8 @@ releases:
           due.
         - config_revert - a change to a running component is taken back if its findings
           stay.
+        - diagnose - the reason why systemd cannot start a program is also found if
+          journald has not assigned that message to the unit.
         - diagnose - the pods of a node are also judged if the name of the API server
           has several addresses.
         - encryption - Kubespray's configuration file, with mode 0640 and the group

@@ -4,12 +4,16 @@
 
 # kr_log_end SECONDS UNIT LINES SINCE [bare]: print the unit's last lines, without those before the epoch second SINCE.
 # Each line has its time, host and process, unless "bare" is given.
+# "journalctl -u" would at times miss why systemd could not start a program: the process that logs the reason can be
+# gone before journald looks up its unit. So root's messages that name the unit are selected, too.
 kr_log_end() {
   kr_have journalctl || return 0
   (
     TZ=UTC0
     export TZ
-    kr_limit "$1" journalctl -u "$2" -n "$3" -o short-iso --no-pager 2>/dev/null </dev/null |
+    case $2 in *.service | *.socket | *.target) kr_of=$2 ;; *) kr_of=$2.service ;; esac
+    kr_limit "$1" journalctl -n "$3" -o short-iso --no-pager "_SYSTEMD_UNIT=$kr_of" + _UID=0 "UNIT=$kr_of" \
+      + _UID=0 "COREDUMP_UNIT=$kr_of" 2>/dev/null </dev/null |
       awk -v since="$(date -d "@${4:-0}" +%Y-%m-%dT%H:%M:%S 2>/dev/null)" -v bare="${5:-}" '
         /^-- / { next }
         /^[0-9][0-9][0-9][0-9]-[0-9][0-9]-[0-9][0-9]T[0-9:]*[+-]00:?00 / {

@@ -17,6 +17,25 @@ echo '-- Logs begin at Thu 2026-01-01 00:00:00 UTC. --'
 if [ -n "$since" ]; then head -n "$lines" "$0.log"; else tail -n "$lines" "$0.log"; fi
 """
 
+# Selects entries as journalctl does. Each line of its file has the fields of an entry, a tab, and the text.
+MATCHING_JOURNALCTL = """
+terms=''
+while [ $# -gt 0 ]; do
+  case $1 in
+    -u) terms="_SYSTEMD_UNIT=${2%.service}.service + _PID=1 UNIT=${2%.service}.service" ;;
+    + | *=*) terms="$terms $1" ;;
+  esac
+  shift
+done
+awk -F '\\t' -v terms="$terms" '{
+  for (i = split(terms, any, "[+]"); i; i--) {
+    fits = 1
+    for (j = split(any[i], all, " "); j; j--) if (!index(" " $1 " ", " " all[j] " ")) fits = 0
+    if (fits) { print $2; next }
+  }
+}' "$0.log"
+"""
+
 
 def journal(place, *entries, zone="+0000"):
     tools = tool(place / "bin", "journalctl", OLD_JOURNALCTL)
@@ -39,6 +58,29 @@ def test_older_lines_are_dropped_with_their_further_lines(shell, tmp_path, zone)
     tools = journal(tmp_path, *entries, zone=zone)
     said = probe_output(shell, "kr_log_end 3 etcd 10 1000 bare", tools, TZ="XXX-8")
     assert said == "panic: new\n  of the new\n"
+
+
+@pytest.mark.parametrize(
+    ("asked", "unit"),
+    [
+        ("kubelet", "kubelet.service"),
+        ("kubelet.service", "kubelet.service"),
+        ("snap.etcd.daemon", "snap.etcd.daemon.service"),
+        ("docker.socket", "docker.socket"),
+    ],
+)
+def test_the_reason_of_a_failed_start_is_read_although_its_process_was_gone(shell, tmp_path, asked, unit):
+    entries = {
+        f"_UID=998 _PID=7 _SYSTEMD_UNIT={unit}": "own line",
+        f"_UID=0 _PID=8 UNIT={unit}": "Failed at step EXEC",
+        f"_UID=0 _PID=1 UNIT={unit}": "Main process exited",
+        f"_UID=1000 _PID=9 UNIT={unit}": "written by any user",
+        "_UID=0 _PID=1 UNIT=other.service": "about another unit",
+    }
+    tools = tool(tmp_path / "bin", "journalctl", MATCHING_JOURNALCTL)
+    (tools / "journalctl.log").write_text("".join(f"{fields}\t{text}\n" for fields, text in entries.items()))
+    said = probe_output(shell, f"kr_log_end 3 {asked} 10 0", tools)
+    assert said.splitlines() == ["own line", "Failed at step EXEC", "Main process exited"]
 
 
 def test_no_script_counts_lines_from_a_time():
