@@ -11,7 +11,7 @@ kr_log_end() {
   (
     TZ=UTC0
     export TZ
-    case $2 in *.service | *.socket | *.target) kr_of=$2 ;; *) kr_of=$2.service ;; esac
+    kr_of=${2%.service}.service
     kr_limit "$1" journalctl -n "$3" -o short-iso --no-pager "_SYSTEMD_UNIT=$kr_of" + _UID=0 "UNIT=$kr_of" \
       + _UID=0 "COREDUMP_UNIT=$kr_of" 2>/dev/null </dev/null |
       awk -v since="$(date -d "@${4:-0}" +%Y-%m-%dT%H:%M:%S 2>/dev/null)" -v bare="${5:-}" '

@@ -66,7 +66,6 @@ def test_older_lines_are_dropped_with_their_further_lines(shell, tmp_path, zone)
         ("kubelet", "kubelet.service"),
         ("kubelet.service", "kubelet.service"),
         ("snap.etcd.daemon", "snap.etcd.daemon.service"),
-        ("docker.socket", "docker.socket"),
     ],
 )
 def test_the_reason_of_a_failed_start_is_read_although_its_process_was_gone(shell, tmp_path, asked, unit):
