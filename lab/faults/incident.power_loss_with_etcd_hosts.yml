@@ -17,3 +17,6 @@ steps:
   - fault: host.service_disabled
     nodes: [w1]
   - power: "on"
+  # A little space can come free after the boot, and etcd then starts on its empty directory. Let that happen first.
+  - sh: timeout 90 sh -c 'until [ -d /var/lib/etcd/member/wal ]; do sleep 1; done' || true
+    nodes: [e2]
