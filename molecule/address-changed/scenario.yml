@@ -12,7 +12,9 @@ finds:
 follows: ["apiserver.*", "controllers.*", "node.*", "*.crash_loop_backoff", etcd.member_unreachable, kubelet.endpoint_unreachable]
 steps:
   host_address: [m3]
-also: [kubelet_backoff_reset, controller_backoff_reset, controller_restart, component_restart]
+also:
+  kubelet_backoff_reset: [m3]
+  controller_backoff_reset: [m3]
 prove:
   - at: m3
     sh: |

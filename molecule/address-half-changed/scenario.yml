@@ -13,7 +13,11 @@ steps:
   address_follow: [w1]
   address_members: [m1]
   addon_follow: [m1]
-also: [kubelet_backoff_reset, controller_backoff_reset, controller_restart, component_restart]
+also:
+  kubelet_backoff_reset: [m1]
+  controller_backoff_reset: [m1]
+  controller_restart: [m1]
+  component_restart: [m1]
 prove:
   - at: m1
     sh: |

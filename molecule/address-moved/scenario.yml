@@ -13,7 +13,11 @@ finds:
 follows: ["apiserver.*", "controllers.*", "node.*", "*.crash_loop_backoff", etcd.member_unreachable, kubelet.endpoint_unreachable]
 steps:
   address_move: [m3]
-also: [kubelet_backoff_reset, controller_backoff_reset, controller_restart, component_restart]
+also:
+  kubelet_backoff_reset: [m3]
+  controller_backoff_reset: [m3]
+  controller_restart: [m3]
+  component_restart: [m3]
 prove:
   - at: m3
     sh: |

@@ -12,6 +12,10 @@ steps:
   address_move: [m1, m2, m3, w1]
   address_members: [m1]
   addon_follow: [m1]
-also: [kubelet_backoff_reset, controller_backoff_reset, controller_restart, component_restart]
+also:
+  kubelet_backoff_reset: [m1, m2, m3]
+  controller_backoff_reset: [m1, m2, m3]
+  controller_restart: [m1, m2, m3]
+  component_restart: [m1, m2, m3]
 prove:
   - {at: m2, sh: '[ -z "$(find /var/lib/kuberevive -name member)" ] && ! iptables -t nat -S OUTPUT | grep 2380'}

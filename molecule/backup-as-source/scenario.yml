@@ -18,6 +18,12 @@ follows: ["host.service_disabled", "kubelet.*", "etcd.*", "pki.*", "apiserver.*"
 steps:
   keys_restore: [m1]
   manifest_restore: [m1]
-also: [encryption_config_sync, kubelet_start, kubelet_backoff_reset, controller_backoff_reset, controller_restart, component_restart]
+also:
+  encryption_config_sync: [m1]
+  kubelet_start: [m1, w1]
+  kubelet_backoff_reset: [m1]
+  controller_backoff_reset: [m1]
+  controller_restart: [m1]
+  component_restart: [m1]
 prove:
   - {at: m1, sh: "[ $(kubectl get nodes -l example.test/rack=7 -o name | wc -l) = 2 ]"} # set after the backup

@@ -14,7 +14,10 @@ finds:
 follows: ["apiserver.*", "controllers.*", "node.*", "addon.*", kubelet.down, runtime.down, host.service_disabled]
 steps:
   config_revert: [m1, w1]
-also: [kubelet_start, kubelet_backoff_reset, controller_backoff_reset, controller_restart, component_restart]
+also:
+  kubelet_start: [m1, w1]
+  kubelet_backoff_reset: [m1]
+  controller_backoff_reset: [m1]
 prove:
   - {at: w1, sh: "[ $(grep -c config_path /etc/containerd/config.toml) = 1 ] && grep -q /etc/containerd/certs.d /etc/containerd/config.toml"}
   - {at: m1, sh: "[ $(grep -c /etc/kubernetes/tokens.csv /etc/kubernetes/manifests/kube-apiserver.yaml) = 3 ]"}

@@ -11,8 +11,15 @@ follows: ["apiserver.*", "controllers.*", "node.*", "etcd.*", "kubelet.*"]
 steps:
   ca_renew: [m1]
   ca_update: [m1, w1]
-also: [kubelet_backoff_reset, controller_backoff_reset, controller_restart, component_restart, kubelet_reload, etcd_restart,
-       auth_config_reset, addon_follow] # --check cannot know that the API server returns
+also: # --check cannot know that the API server returns
+  kubelet_backoff_reset: [m1]
+  controller_backoff_reset: [m1]
+  controller_restart: [m1]
+  component_restart: [m1]
+  kubelet_reload: [m1, w1]
+  etcd_restart: [m1]
+  auth_config_reset: [m1]
+  addon_follow: [m1]
 changes: ["ConfigMap/*/kube-root-ca.crt"]
 prove:
   - at: m1

@@ -14,3 +14,8 @@ steps:
   component_restart: [m1]
 served: false
 changes: ["ConfigMap/*/kube-root-ca.crt", "Secret/*/default-token-*"]
+also:
+  kubelet_backoff_reset: [m1]
+  controller_backoff_reset: [m1]
+  auth_config_reset: [m1]
+  controller_restart: [m1]

@@ -14,7 +14,11 @@ steps:
   kubelet_reload: [m1, m2, m3, w1]
   etcd_restart: [m1, m2, m3]
   component_restart: [m1, m2, m3]
-also: [kubelet_backoff_reset, controller_backoff_reset, auth_config_reset, controller_restart] # a leader exits by itself when its etcd restarts
+also: # a leader exits by itself when its etcd restarts
+  kubelet_backoff_reset: [m1, m2, m3]
+  controller_backoff_reset: [m1, m2, m3]
+  auth_config_reset: [one]
+  controller_restart: [m1, m2, m3]
 changes: ["ConfigMap/*/kube-root-ca.crt"]
 served: true
 prove:

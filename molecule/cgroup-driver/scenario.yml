@@ -11,6 +11,5 @@ follows: ["node.*", kubelet.down]
 steps:
   kubelet_cgroup: [w1]
   kubelet_start: [w1]
-also: [kubelet_backoff_reset, controller_backoff_reset, controller_restart, component_restart]
 prove:
   - {at: w1, sh: "grep -qx 'cgroupDriver: cgroupfs' /var/lib/kubelet/config.yaml"}

@@ -24,7 +24,12 @@ steps:
   kubelet_start: [m1, m2, m3, w1]
   etcd_member_replace: [m2]
 # Docker gives up on the full disk when it is started often enough before anybody looks.
-also: [runtime_start, kubelet_backoff_reset, controller_backoff_reset, controller_restart, component_restart]
+also:
+  runtime_start: [m2]
+  kubelet_backoff_reset: [m1, m2, m3]
+  controller_backoff_reset: [m1, m2, m3]
+  controller_restart: [m1, m2, m3]
+  component_restart: [m1, m2, m3]
 prove:
   - {at: m2, sh: "[ $(df -P / | awk 'NR == 2 { print $5 + 0 }') -lt 90 ]"}
   - {at: m3, sh: "[ -z \"$(swapon --show)\" ] && ! grep -q '^/swap.img' /etc/fstab"}

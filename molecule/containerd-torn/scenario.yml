@@ -11,6 +11,9 @@ follows: ["apiserver.*", "controllers.*", "node.*", "addon.*", runtime.down, kub
 steps:
   runtime_database: [m2]
   kubelet_start: [m2]
-also: [runtime_start, kubelet_backoff_reset, controller_backoff_reset, controller_restart, component_restart]
+also:
+  runtime_start: [m2]
+  kubelet_backoff_reset: [m1, m2]
+  controller_backoff_reset: [m1, m2]
 prove:
   - {at: m2, sh: "ls -d /var/lib/containerd/kuberevive-*/io.containerd.metadata.v1.bolt/meta.db"}

@@ -19,7 +19,12 @@ steps:
   kubelet_flags_file: [m2]
   kubelet_start: [m2]
 # The kubelet restarts an etcd that fails its probes, sooner or later than the run.
-also: [kubelet_backoff_reset, controller_backoff_reset, kubelet_start, service_start, etcd_restart]
+also:
+  kubelet_backoff_reset: [m1, m2]
+  controller_backoff_reset: [m1, m2]
+  kubelet_start: [m2, w1]
+  service_start: [m2, w1]
+  etcd_restart: [m1, m2]
 prove:
   - at: m2
     sh: |

@@ -13,5 +13,10 @@ follows: ["etcd.*", "apiserver.*", "controllers.*", "node.*"]
 steps:
   etcd_hold: [m1]
   etcd_quorum_restore: [m1]
-also: [kubelet_start, kubelet_backoff_reset, controller_backoff_reset, controller_restart, component_restart, kubelet_relist]
+also:
+  kubelet_start: [m1]
+  kubelet_backoff_reset: [m1]
+  controller_backoff_reset: [m1]
+  controller_restart: [m1]
+  kubelet_relist: [m1, w1]
 shows: ["[0-9]+ objects are saved"]

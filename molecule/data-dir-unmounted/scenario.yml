@@ -14,7 +14,13 @@ evidence:
 follows: [etcd.cluster_empty, "node.*"]
 steps:
   etcd_volume: [m1]
-also: [kubelet_start, kubelet_backoff_reset, controller_backoff_reset, controller_restart, component_restart, kubelet_relist, etcd_release]
+also:
+  kubelet_start: [m1]
+  kubelet_backoff_reset: [m1]
+  controller_backoff_reset: [m1]
+  controller_restart: [m1]
+  kubelet_relist: [m1, w1]
+  etcd_release: [m1]
 prove:
   - {at: m1, sh: "[ -s /var/lib/etcd-restored/member/snap/db ]"}
   - {at: w1, sh: "pgrep -x web"}

@@ -12,9 +12,23 @@ finds:
 follows: ["kubelet.*", "apiserver.*"]
 steps:
   directory_restore: [m1]
-also: [keys_new, ca_update, certs_renew, kubeconfig_refresh, kubelet_kubeconfig, kubelet_credential, kubelet_start, kubelet_reload,
-       kubelet_backoff_reset, controller_backoff_reset, controller_restart, component_restart, etcd_restart, pod_tokens,
-       auth_config_reset, addon_follow] # --check cannot know what the manifests name
+also: # --check cannot know what the manifests name
+  keys_new: [m1]
+  ca_update: [m1, w1]
+  certs_renew: [m1]
+  kubeconfig_refresh: [m1]
+  kubelet_kubeconfig: [m1, w1]
+  kubelet_credential: [m1, w1]
+  kubelet_start: [m1, w1]
+  kubelet_reload: [m1, w1]
+  kubelet_backoff_reset: [m1]
+  controller_backoff_reset: [m1]
+  controller_restart: [m1]
+  component_restart: [m1]
+  etcd_restart: [m1]
+  pod_tokens: [m1, w1]
+  auth_config_reset: [m1]
+  addon_follow: [m1]
 changes: ["ConfigMap/*/kube-root-ca.crt"]
 prove:
   - {at: m1, sh: "[ $(stat -c %a /etc/kubernetes/scheduler.conf) = 600 ]"} # the kubelet has made it first, empty and open

@@ -2,7 +2,7 @@ like: directory-deleted
 says: /etc/kubernetes of the only master was deleted. Without a backup or a consent, nothing is changed, and the kubelet keeps running.
 allow: []
 steps: {}
-also: []
+also: {}
 changes: []
 refuses:
   host.directory_lost: should come from a backup

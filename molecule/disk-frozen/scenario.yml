@@ -13,7 +13,10 @@ finds:
 follows: ["node.*", kubelet.down]
 steps:
   kubelet_config: [m2, w1]
-also: [kubelet_start, kubelet_backoff_reset, controller_backoff_reset, controller_restart, component_restart]
+also:
+  kubelet_start: [m2, w1]
+  kubelet_backoff_reset: [m2]
+  controller_backoff_reset: [m2]
 fails:
   kubelet_config: [w1]
   kubelet_start: [w1] # it is tried, for the step before it might have stopped the kubelet

@@ -13,7 +13,10 @@ finds:
 follows: ["apiserver.*", "controllers.*", "node.*", etcd.member_unreachable, kubelet.down, runtime.down]
 steps:
   disk_space: [m2, w1]
-also: [kubelet_backoff_reset, controller_backoff_reset, controller_restart, component_restart, kubelet_relist]
+also:
+  kubelet_backoff_reset: [m2]
+  controller_backoff_reset: [m2]
+  kubelet_relist: [m2, w1]
 prove:
   - {at: m2, sh: "[ $(df -P / | awk 'NR == 2 { print $5 + 0 }') -lt 90 ] && echo x >/var/tmp/one-byte-more && rm /var/tmp/one-byte-more"}
   - {at: m2, sh: "cd /var/log && sha256sum --quiet -c /root/data-below-logs && [ $(wc -l </root/data-below-logs) = 4 ]"}

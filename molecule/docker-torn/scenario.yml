@@ -11,7 +11,9 @@ follows: ["apiserver.*", "controllers.*", "node.*", "addon.*", runtime.down, "ku
 steps:
   runtime_database: [m1, w1]
   kubelet_start: [m1, w1]
-also: [kubelet_backoff_reset, controller_backoff_reset, controller_restart, component_restart]
+also:
+  kubelet_backoff_reset: [m1]
+  controller_backoff_reset: [m1]
 prove:
   - {at: m1, sh: "ls /var/lib/containerd/kuberevive-*/io.containerd.metadata.v1.bolt/meta.db /var/lib/docker/kuberevive-*/network"}
   - {at: w1, sh: "ls /var/lib/docker/kuberevive-*/network/files/local-kv.db && ! ls -d /var/lib/containerd/kuberevive-*"}

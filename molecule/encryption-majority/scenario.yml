@@ -12,4 +12,6 @@ finds:
 follows: ["apiserver.*", "controllers.*", "node.*", "*.crash_loop_backoff"]
 steps:
   encryption_config_sync: [m1, m2]
-also: [kubelet_backoff_reset, controller_backoff_reset, controller_restart, component_restart]
+also:
+  kubelet_backoff_reset: [m1, m2, m3]
+  controller_backoff_reset: [m1, m2, m3]

@@ -16,7 +16,9 @@ finds:
 follows: ["apiserver.*", "controllers.*", "node.*", "*.crash_loop_backoff"]
 steps:
   encryption_rewrite: [m1]
-also: [kubelet_backoff_reset, controller_backoff_reset, controller_restart, component_restart]
+also:
+  kubelet_backoff_reset: [m1, m2]
+  controller_backoff_reset: [m1, m2]
 interrupt:
   # The first line of a union says what it is.
   - {at: m1, when: head -n 1 /data/kubernetes/secrets.conf | grep -q '^# kuberevive'}

@@ -11,7 +11,9 @@ follows: ["apiserver.*", "controllers.*", "node.*", etcd.start_unsafe]
 steps:
   etcd_hold: [m2]
   etcd_member_replace: [m2]
-also: [kubelet_backoff_reset, controller_backoff_reset]
+also:
+  kubelet_backoff_reset: [m1, m2, m3]
+  controller_backoff_reset: [m1, m2, m3]
 ends: refused
 prove:
   - {at: m1, sh: "kubectl -n shop get configmap order-20 2>&1 | grep NotFound"}

@@ -11,4 +11,6 @@ follows: ["apiserver.*", "controllers.*", "node.*", etcd.start_unsafe, etcd.memb
 steps:
   etcd_hold: [m1]
   etcd_member_replace: [m1]
-also: [kubelet_backoff_reset, controller_backoff_reset, controller_restart, component_restart]
+also:
+  kubelet_backoff_reset: [m1]
+  controller_backoff_reset: [m1]

@@ -11,6 +11,8 @@ finds:
 follows: ["apiserver.*", "controllers.*", "node.*", "etcd.*"]
 steps:
   manifest_restore: [m1]
-also: [kubelet_backoff_reset, controller_backoff_reset]
+also:
+  kubelet_backoff_reset: [m1]
+  controller_backoff_reset: [m1]
 prove:
   - {at: m1, sh: "diff -r /root/manifests /etc/kubernetes/manifests"}

@@ -9,5 +9,7 @@ finds:
 follows: ["host.service_disabled", "kubelet.*", "etcd.*", "pki.*", "apiserver.*", "controllers.*", "node.*", "runtime.*"]
 steps:
   node_rebuild: [e2]
-also: [kubelet_start, service_start, etcd_hold, etcd_member_replace, etcd_quorum_restore, kubelet_backoff_reset, controller_backoff_reset,
-       controller_restart, component_restart, kubelet_relist]
+also:
+  service_start: [e2]
+  etcd_hold: [e2]
+  etcd_member_replace: [e2]

@@ -14,5 +14,7 @@ steps:
   etcd_hold: [m2]
   etcd_stale_remove: [m1]
   etcd_member_replace: [m2]
-also: [kubelet_backoff_reset, controller_backoff_reset, controller_restart, component_restart]
+also:
+  kubelet_backoff_reset: [m1, m2, m3]
+  controller_backoff_reset: [m1, m2, m3]
 traceless: true

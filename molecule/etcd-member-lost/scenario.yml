@@ -14,6 +14,8 @@ follows: ["apiserver.*", "controllers.*", "node.*", etcd.start_unsafe, etcd.memb
 steps:
   etcd_hold: [m2]
   etcd_member_replace: [m2]
-also: [kubelet_backoff_reset, controller_backoff_reset, controller_restart, component_restart]
+also:
+  kubelet_backoff_reset: [m2]
+  controller_backoff_reset: [m2]
 prove:
   - {at: m2, sh: '[ "$(readlink /var/lib/etcd)" = /data/etcd ] && [ -s /data/etcd/member/snap/db ]'}

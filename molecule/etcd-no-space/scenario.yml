@@ -8,4 +8,6 @@ finds:
 follows: ["apiserver.*", "controllers.*", "node.*"]
 steps:
   etcd_defragment: [m1]
-also: [kubelet_backoff_reset, controller_backoff_reset, controller_restart, component_restart]
+also:
+  kubelet_backoff_reset: [m1, m2, m3]
+  controller_backoff_reset: [m1, m2, m3]

@@ -10,7 +10,9 @@ finds:
 follows: ["apiserver.*", "controllers.*", "node.*", etcd.member_unreachable]
 steps:
   etcd_data_owner: [m2]
-also: [kubelet_backoff_reset, controller_backoff_reset, controller_restart, component_restart]
+also:
+  kubelet_backoff_reset: [m2]
+  controller_backoff_reset: [m2]
 prove:
   - {at: m2, sh: '[ "$(stat -c "%u %a" /var/lib/etcd/member/snap/db)" = "1500 600" ]'}
 traceless: true

@@ -11,6 +11,8 @@ finds:
 follows: ["apiserver.*", "controllers.*", "node.*"]
 steps:
   etcd_defragment: [m1]
-also: [kubelet_backoff_reset, controller_backoff_reset, controller_restart, component_restart]
+also:
+  kubelet_backoff_reset: [m1, m2, m3]
+  controller_backoff_reset: [m1, m2, m3]
 prove:
   - {at: m3, sh: "grep -q -e --quota-backend-bytes=2147483648 /etc/kubernetes/manifests/etcd.yaml"}

@@ -10,3 +10,6 @@ prove:
   - {at: m1, sh: '[ "$(pgrep -x etcd)" = "$(cat /run/etcd-before)" ]'}
   - {at: m1, sh: "[ $(stat -c %s /var/lib/etcd/member/snap/db) -lt 400000000 ]"}
 traceless: false
+also:
+  kubelet_backoff_reset: [m1]
+  controller_backoff_reset: [m1]

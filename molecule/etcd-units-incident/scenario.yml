@@ -25,7 +25,12 @@ steps:
   kubelet_credential: [m1, w1]
   kubelet_start: [m1, w1]
   etcd_member_replace: [e2]
-also: [kubelet_backoff_reset, controller_backoff_reset, controller_restart, component_restart, etcd_restart]
+also:
+  kubelet_backoff_reset: [m1]
+  controller_backoff_reset: [m1]
+  controller_restart: [m1]
+  component_restart: [m1]
+  etcd_restart: [e1, e2, e3]
 prove:
   - {at: m1, sh: &keyless '[ ! -e "${ETCD_CA%.crt}.key" ] && ! ls /var/lib/kuberevive/*/requested.*'}
   - {at: e2, sh: *keyless}

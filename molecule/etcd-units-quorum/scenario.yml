@@ -12,4 +12,8 @@ steps:
   etcd_hold: [e2, e3]
   etcd_quorum_restore: [e1]
   etcd_member_replace: [e2, e3]
-also: [kubelet_backoff_reset, controller_backoff_reset, controller_restart, component_restart, kubelet_relist]
+also:
+  kubelet_backoff_reset: [m1]
+  controller_backoff_reset: [m1]
+  controller_restart: [m1]
+  kubelet_relist: [m1, w1]

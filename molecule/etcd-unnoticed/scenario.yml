@@ -10,7 +10,10 @@ follows: [etcd.member_data_lost, etcd.start_unsafe]
 steps:
   etcd_hold: [m2]
   etcd_member_replace: [m2]
-also: [kubelet_start, kubelet_backoff_reset, controller_backoff_reset, controller_restart, component_restart]
+also:
+  kubelet_start: [m1, m2]
+  kubelet_backoff_reset: [m1, m2, m3]
+  controller_backoff_reset: [m1, m2, m3]
 prove:
   - {at: m2, sh: "find /var/lib/kuberevive -path '*/var/lib/etcd/member/snap/db' | xargs grep -q kubeadm-c0nfig"}
 traceless: true

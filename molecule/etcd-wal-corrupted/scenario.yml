@@ -9,7 +9,11 @@ finds:
 follows: ["apiserver.*", "controllers.*", "node.*", etcd.start_unsafe, etcd.start_overdue, etcd.member_unreachable]
 steps:
   etcd_member_replace: [m2]
-also: [etcd_hold, kubelet_start, kubelet_backoff_reset, controller_backoff_reset, controller_restart, component_restart]
+also:
+  etcd_hold: [m2]
+  kubelet_start: [m2]
+  kubelet_backoff_reset: [m2]
+  controller_backoff_reset: [m2]
 prove:
   - {at: m2, sh: "find /var/lib/kuberevive -name '*.wal' | grep -q ."}
 traceless: true

@@ -12,4 +12,9 @@ evidence:
 follows: ["etcd.*", "apiserver.*", "controllers.*", "node.*"]
 steps:
   etcd_quorum_restore: [m1]
-also: [kubelet_start, kubelet_backoff_reset, controller_backoff_reset, controller_restart, component_restart, kubelet_relist]
+also:
+  kubelet_start: [m1]
+  kubelet_backoff_reset: [m1]
+  controller_backoff_reset: [m1]
+  controller_restart: [m1]
+  kubelet_relist: [m1, w1]

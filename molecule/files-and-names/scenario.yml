@@ -19,7 +19,9 @@ steps:
   key_mode: [m1]
   kubelet_config: [w1]
   kubelet_start: [w1]
-also: [component_restart, kubelet_backoff_reset]
+also:
+  component_restart: [m1, m2, m3]
+  kubelet_backoff_reset: [m1, m2, m3]
 prove:
   - {at: m1, sh: "[ \"$(stat -c %a /etc/kubernetes/pki/ca.key)\" = 600 ]"}
   - {at: m2, sh: "openssl x509 -in /etc/kubernetes/pki/apiserver.crt -noout -text | grep -q DNS:api.lab.internal"}

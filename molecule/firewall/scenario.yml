@@ -12,7 +12,10 @@ follows: ["apiserver.*", "controllers.*", "node.*", etcd.member_unreachable, net
 steps:
   firewall_open: [m1, m2, m3]
 # --check cannot predict packet_path: no pod can be listed while no API server works.
-also: [packet_path, kubelet_backoff_reset, controller_backoff_reset, controller_restart, component_restart]
+also:
+  packet_path: [m1, m2, m3, w1]
+  kubelet_backoff_reset: [m1, m2, m3]
+  controller_backoff_reset: [m1, m2, m3]
 shows: ['/etc/iptables/rules\.v4:\d']
 prove:
   - at: m2

@@ -12,6 +12,9 @@ steps:
   etcd_hold: [m2]
   etcd_member_replace: [m2]
 # --check lists the copy as a step of its own; in the run, it is part of the replacement.
-also: [image_copy, kubelet_backoff_reset, controller_backoff_reset, controller_restart, component_restart]
+also:
+  image_copy: [m2]
+  kubelet_backoff_reset: [m2]
+  controller_backoff_reset: [m2]
 prove:
   - {at: m2, sh: '[ -z "$(docker ps -aq -f label=kuberevive.held)$(docker ps -aq -f name=kuberevive)" ]'}

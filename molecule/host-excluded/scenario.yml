@@ -13,7 +13,9 @@ evidence:
 follows: [host.filesystem_corrupted, "apiserver.*", "controllers.*", "node.*", "kubelet.*", "runtime.*", "etcd.*"]
 steps:
   etcd_hold: [m2]
-also: [kubelet_backoff_reset, controller_backoff_reset, controller_restart, component_restart]
+also:
+  kubelet_backoff_reset: [m2]
+  controller_backoff_reset: [m2]
 refuses:
   etcd.member_data_lost: is not mounted
 ends: refused

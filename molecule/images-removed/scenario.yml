@@ -14,6 +14,9 @@ evidence:
 follows: ["apiserver.*", "controllers.*", "node.*", "addon.*"]
 steps:
   image_copy: [m2]
-also: [kubelet_start, kubelet_backoff_reset, controller_backoff_reset, controller_restart, component_restart]
+also:
+  kubelet_start: [m2]
+  kubelet_backoff_reset: [m1, m2]
+  controller_backoff_reset: [m1, m2]
 prove:
   - {at: m2, sh: "ls /var/lib/containerd/kuberevive-*/snapshots-*/*/fs/x"}

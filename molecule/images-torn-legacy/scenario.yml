@@ -11,6 +11,8 @@ finds:
 follows: ["controllers.*", "node.*", "addon.*", kubelet.pods_stuck]
 steps:
   image_copy: [m1, w1]
-also: [kubelet_backoff_reset, controller_backoff_reset, controller_restart]
+also:
+  kubelet_backoff_reset: [m1]
+  controller_backoff_reset: [m1]
 prove:
   - {at: w1, sh: "pgrep -x pause"}

@@ -15,7 +15,10 @@ steps:
   keys_restore: [m2, m3]
   component_restart: [m2, m3]
   pod_tokens: [m2, m3]
-also: [kubelet_backoff_reset, controller_backoff_reset, controller_restart] # a leader exits by itself while its API server restarts
+also: # a leader exits by itself while its API server restarts
+  kubelet_backoff_reset: [m1, m2, m3]
+  controller_backoff_reset: [m1, m2, m3]
+  controller_restart: [m1, m2, m3]
 prove:
   - at: m2
     sh: &loaded |

@@ -21,7 +21,9 @@ steps:
   kubelet_credential: [m1, m2, m3, w1]
   kubelet_start: [m1, m2, m3, w1]
   etcd_member_replace: [m2]
-also: [controller_restart, component_restart]
+also:
+  controller_restart: [m1, m2, m3]
+  component_restart: [m1, m2, m3]
 prove:
   - {at: m2, sh: "openssl x509 -noout -checkend $((9 * 365 * 86400)) -in $API_CERT && [ ! -e /etc/kubernetes/admin.conf ]"}
   - at: w1

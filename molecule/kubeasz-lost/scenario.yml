@@ -11,5 +11,14 @@ finds:
 follows: ["host.service_disabled", "kubelet.*", "etcd.*", "pki.*", "apiserver.*", "controllers.*", "node.*", "runtime.*"]
 steps:
   node_rebuild: [m1, m2, m3]
-also: [kubelet_start, service_start, etcd_hold, etcd_member_replace, etcd_quorum_restore, kubelet_backoff_reset, controller_backoff_reset,
-       controller_restart, component_restart, kubelet_relist]
+also:
+  kubelet_start: [m1, m2, m3]
+  service_start: [m1, m2, m3]
+  etcd_hold: [m1, m2, m3]
+  etcd_member_replace: [m1, m2, m3]
+  etcd_quorum_restore: [one]
+  kubelet_backoff_reset: [m1, m2, m3]
+  controller_backoff_reset: [m1, m2, m3]
+  controller_restart: [m1, m2, m3]
+  component_restart: [m1, m2, m3]
+  kubelet_relist: [m1, m2, m3, w1]

@@ -14,6 +14,5 @@ follows: ["controllers.*", "node.*", kubelet.endpoint_unreachable]
 steps:
   service_start: [w1]
   rbac_bootstrap: [one]
-also: [controller_restart, component_restart]
 prove:
   - {at: w1, sh: "pgrep -x kube-proxy && systemctl is-active kube-lb"}

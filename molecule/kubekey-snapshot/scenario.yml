@@ -14,6 +14,12 @@ steps:
   etcd_hold: [m1, m2, m3]
   etcd_quorum_restore: [m1]
   etcd_member_replace: [m2, m3]
-also: [kubelet_start, service_start, kubelet_backoff_reset, controller_backoff_reset, controller_restart, component_restart, kubelet_relist]
+also:
+  kubelet_start: [m1, m2, m3]
+  service_start: [m1, m2, m3]
+  kubelet_backoff_reset: [m1, m2, m3]
+  controller_backoff_reset: [m1, m2, m3]
+  controller_restart: [m1, m2, m3]
+  kubelet_relist: [m1, m2, m3, w1]
 prove:
   - {at: m2, sh: "grep -q -e \"--node-ip=$(hostname -i) --hostname-override=m2\" /etc/systemd/system/kubelet.service.d/10-kubeadm.conf"}

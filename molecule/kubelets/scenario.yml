@@ -21,5 +21,7 @@ steps:
   kubelet_credential: [m3]
   kubelet_kubeconfig: [m1]
   kubelet_start: [m1, m2, m3]
-also: [kubelet_backoff_reset, controller_backoff_reset, controller_restart, component_restart]
+also:
+  kubelet_backoff_reset: [m1, m2, m3]
+  controller_backoff_reset: [m1, m2, m3]
 traceless: true

@@ -10,4 +10,3 @@ finds:
 follows: ["apiserver.*", "controllers.*", "node.*"]
 steps:
   encryption_config_sync: [m3]
-also: [controller_restart, component_restart]

@@ -10,7 +10,14 @@ finds:
 follows: ["host.service_disabled", "kubelet.*", "etcd.*", "pki.*", "apiserver.*", "controllers.*", "node.*", "runtime.*"]
 steps:
   node_rebuild: [m3]
-also: [kubelet_start, service_start, etcd_hold, etcd_member_replace, etcd_quorum_restore, kubelet_backoff_reset, controller_backoff_reset,
-       controller_restart, component_restart, kubelet_relist]
+also:
+  kubelet_start: [m3]
+  service_start: [m3]
+  etcd_hold: [m3]
+  etcd_member_replace: [m3]
+  kubelet_backoff_reset: [m3]
+  controller_backoff_reset: [m3]
+  controller_restart: [m3]
+  component_restart: [m3]
 prove:
   - {at: m3, sh: "grep -qx ETCD_NAME=etcd3 /etc/etcd.env && grep -q member-m3.pem /etc/etcd.env"}

@@ -11,6 +11,7 @@ finds:
 steps:
   certs_renew: [m1, m2, m3]
   controller_restart: [m1, m2, m3]
-also: [component_restart]
+also:
+  component_restart: [m1, m2, m3]
 prove:
   - {at: m3, sh: "openssl x509 -noout -checkend $((3648 * 86400)) -in $ETCD_CERT"}

@@ -10,4 +10,8 @@ finds:
 follows: ["host.service_disabled", "etcd.*", "apiserver.*", "controllers.*"]
 steps:
   unit_restore: [m2]
-also: [etcd_release, service_start, kubelet_backoff_reset, controller_backoff_reset, controller_restart, component_restart]
+also:
+  etcd_release: [m2]
+  service_start: [m2]
+  kubelet_backoff_reset: [m2]
+  controller_backoff_reset: [m2]

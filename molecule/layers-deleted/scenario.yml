@@ -14,6 +14,7 @@ evidence:
 follows: [kubelet.pods_stuck, "node.*", "addon.*"]
 steps:
   runtime_database: [w1]
-also: [kubelet_start]
+also:
+  kubelet_start: [w1]
 prove:
   - {at: w1, sh: "pgrep -x kube-proxy && pgrep -x web && ! ls /var/lib/kuberevive/*/image-*.tar"}

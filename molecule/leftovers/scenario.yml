@@ -22,7 +22,11 @@ steps:
   kubelet_credential: [w1]
   kubelet_start: [w1]
   controller_restart: [m1]
-also: [kubelet_backoff_reset, controller_backoff_reset, controller_restart, component_restart]
+also:
+  kubelet_backoff_reset: [m1, m2, m3]
+  controller_backoff_reset: [m1, m2, m3]
+  controller_restart: [m2, m3]
+  component_restart: [m1, m2, m3]
 prove:
   - {at: w1, sh: "! grep -E 'client-(key|certificate)-data' /etc/kubernetes/kubelet.conf"}
   - {at: w1, sh: "for f in /var/lib/kubelet/pki/*.pem; do openssl x509 -noout -subject -in $f | grep kubernetes-admin && exit 1; done; exit 0"}

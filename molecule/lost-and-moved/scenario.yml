@@ -14,6 +14,17 @@ finds:
 steps:
   node_rebuild: [m1]
   address_move: [w1]
-also: [kubelet_backoff_reset, controller_backoff_reset, controller_restart, component_restart, kubelet_start, service_start,
-       etcd_hold, etcd_quorum_restore, kubelet_relist, address_move, address_members, addon_follow]
+also:
+  kubelet_backoff_reset: [m1]
+  controller_backoff_reset: [m1]
+  controller_restart: [m1]
+  component_restart: [m1]
+  kubelet_start: [m1, w1]
+  service_start: [m1, w1]
+  etcd_hold: [m1]
+  etcd_quorum_restore: [m1]
+  kubelet_relist: [m1, w1]
+  address_move: [m1]
+  address_members: [m1]
+  addon_follow: [m1]
 shows: ["restored [^ ]*kuberevive-[0-9a-f]{12}-"]

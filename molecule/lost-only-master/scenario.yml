@@ -14,7 +14,18 @@ finds:
 follows: ["host.service_disabled", "kubelet.*", "etcd.*", "pki.*", "apiserver.*", "controllers.*", "node.*", "runtime.*"]
 steps:
   node_rebuild: [m1]
-also: [kubelet_start, service_start, etcd_hold, etcd_member_replace, etcd_quorum_restore, kubelet_backoff_reset, controller_backoff_reset,
-       controller_restart, component_restart, kubelet_relist, certs_renew, kubeconfig_refresh, kubelet_credential]
+also:
+  kubelet_start: [m1]
+  service_start: [m1]
+  etcd_hold: [m1]
+  etcd_quorum_restore: [m1]
+  kubelet_backoff_reset: [m1]
+  controller_backoff_reset: [m1]
+  controller_restart: [m1]
+  component_restart: [m1]
+  kubelet_relist: [m1, w1]
+  certs_renew: [m1]
+  kubeconfig_refresh: [m1]
+  kubelet_credential: [m1]
 shows: ["apiserver: valid until", "copied [^ ]*etcd:[^ ]* from the backup", "restored [^ ]*kuberevive-[0-9a-f]{12}-"]
 everyday: true

@@ -13,7 +13,9 @@ follows: [runtime.image_missing, "apiserver.*", "controllers.*", "node.*"]
 steps:
   manifest_copy_remove: [m2]
   upgrade_undo: [m3]
-also: [kubelet_backoff_reset, controller_backoff_reset]
+also:
+  kubelet_backoff_reset: [m1, m2, m3]
+  controller_backoff_reset: [m1, m2, m3]
 prove:
   - {at: m2, sh: "pgrep -ax etcd | grep -q heartbeat-interval=150 && pgrep -ax kube-scheduler | grep -q profiling=false"}
   - {at: m3, sh: "cd /etc/kubernetes && cmp manifests/kube-apiserver.yaml tmp/kubeadm-backup-manifests-*/kube-apiserver.yaml"}

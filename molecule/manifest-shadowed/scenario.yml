@@ -8,7 +8,9 @@ finds:
 follows: ["apiserver.*", "controllers.*", "node.*"]
 steps:
   manifest_copy_remove: [m1]
-also: [kubelet_backoff_reset, controller_backoff_reset]
+also:
+  kubelet_backoff_reset: [m1]
+  controller_backoff_reset: [m1]
 prove:
   - {at: m1, sh: "grep -q priviliged /var/lib/kuberevive/*/files/etc/kubernetes/manifests/kube-apiserver.yaml.bak"}
 traceless: true

@@ -13,7 +13,10 @@ finds:
 follows: ["apiserver.*", "controllers.*", "node.*", "addon.*", etcd.member_unreachable, etcd.quorum_lost]
 steps:
   manifest_restore: [m2]
-also: [kubelet_start, kubelet_backoff_reset, controller_backoff_reset, controller_restart, component_restart]
+also:
+  kubelet_start: [m2]
+  kubelet_backoff_reset: [m1, m2]
+  controller_backoff_reset: [m1, m2]
 prove:
   - at: m2
     sh: |

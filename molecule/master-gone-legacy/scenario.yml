@@ -17,7 +17,9 @@ steps:
   etcd_stale_remove: [m1]
   apiserver_etcd_servers: [m1]
   node_delete: [one]
-also: [kubelet_backoff_reset, controller_backoff_reset]
+also:
+  kubelet_backoff_reset: [m1, m2]
+  controller_backoff_reset: [m1, m2]
 prove:
   - {at: m1, sh: "grep -z -e '--etcd-servers=.*11:2379,.*12:2379$' /proc/$(pgrep -nx kube-apiserver)/cmdline"}
   - at: m1

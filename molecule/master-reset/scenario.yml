@@ -10,7 +10,9 @@ finds:
   kubelet.node_reset: [m2]
   host.mount_missing: [w1]
 follows: ["host.service_disabled", "kubelet.*", "etcd.*", "pki.*", "apiserver.*", "controllers.*", "node.*"]
-also: [kubelet_backoff_reset, controller_backoff_reset, controller_restart, component_restart]
+also:
+  kubelet_backoff_reset: [m2]
+  controller_backoff_reset: [m2]
 leaves:
   kubelet.node_reset: [m2]
   host.mount_missing: [w1]

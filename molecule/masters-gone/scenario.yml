@@ -14,5 +14,11 @@ steps:
   etcd_quorum_restore: [m1]
   service_start: [w1]
   kubelet_start: [w1]
-also: [kubelet_start, kubelet_backoff_reset, controller_backoff_reset, controller_restart, component_restart, node_delete, kubelet_relist]
+also:
+  kubelet_start: [m1, w1]
+  kubelet_backoff_reset: [m1]
+  controller_backoff_reset: [m1]
+  controller_restart: [m1]
+  node_delete: [one]
+  kubelet_relist: [m1, w1]
 ends: partly

@@ -15,7 +15,9 @@ steps:
   kubelet_checkpoint: [m2]
   kubelet_start: [m2]
   node_register: [w1]
-also: [kubelet_backoff_reset, controller_backoff_reset, controller_restart, component_restart]
+also:
+  kubelet_backoff_reset: [m1, m2, m3]
+  controller_backoff_reset: [m1, m2, m3]
 leaves:
   pki.user_kubeconfig_stale: [m1]
 refuses:

@@ -12,8 +12,15 @@ finds:
 follows: ["host.service_disabled", "kubelet.*", "etcd.*", "pki.*", "apiserver.*", "controllers.*", "node.*", "runtime.*"]
 steps:
   node_rebuild: [m1, w1]
-also: [kubelet_start, service_start, etcd_hold, etcd_member_replace, etcd_quorum_restore, kubelet_backoff_reset, controller_backoff_reset,
-       controller_restart, component_restart, kubelet_relist]
+also:
+  kubelet_start: [m1, w1]
+  service_start: [m1, w1]
+  etcd_hold: [m1]
+  etcd_member_replace: [m1]
+  kubelet_backoff_reset: [m1]
+  controller_backoff_reset: [m1]
+  controller_restart: [m1]
+  component_restart: [m1]
 prove:
   - {at: m1, sh: "[ $(kubectl get nodes -l example.test/rack=7 -o yaml | grep -c 'key: example.test/slow') = 4 ]"}
   - {at: m1, sh: "openssl x509 -noout -text -in $ETCD_CERT | grep -F -e 'DNS:m1' | grep -vq 'm[23]'"}

@@ -25,6 +25,10 @@ steps:
   kubeadm_config: [m1]
   addon_restore: [m1]
   node_register: [w1]
-also: [kubelet_start, kubelet_backoff_reset, controller_backoff_reset, controller_restart]
+also:
+  kubelet_start: [m1, w1]
+  kubelet_backoff_reset: [m1]
+  controller_backoff_reset: [m1]
+  controller_restart: [m1]
 prove:
   - {at: m1, sh: "kubectl -n kube-system get configmap/kubeadm-config daemonset/kube-proxy deployment/coredns"}

@@ -22,5 +22,9 @@ steps:
   kubelet_credential: [m1, m2, w1]
   service_start: [w1]
   kubelet_start: [m1, m2, w1]
-also: [kubelet_backoff_reset, controller_backoff_reset, controller_restart, component_restart]
+also:
+  kubelet_backoff_reset: [m1, m2]
+  controller_backoff_reset: [m1, m2]
+  controller_restart: [m1, m2]
+  component_restart: [m1, m2]
 ends: partly

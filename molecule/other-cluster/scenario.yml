@@ -16,7 +16,13 @@ steps:
   certs_renew: [m3]
   controller_restart: [m3]
 # On a slow machine, the kubelet restarts etcd first: its startup probe fails after four minutes.
-also: [etcd_restart, kubelet_backoff_reset, controller_backoff_reset, component_restart, kubelet_reload, auth_config_reset]
+also:
+  etcd_restart: [m3]
+  kubelet_backoff_reset: [m3]
+  controller_backoff_reset: [m3]
+  component_restart: [m3]
+  kubelet_reload: [m3]
+  auth_config_reset: [one]
 debug: true
 prove:
   - at: m1 # every API server accepts the token of a pod

@@ -11,7 +11,12 @@ follows: ["etcd.*", "apiserver.*", "controllers.*", "node.*"]
 steps:
   etcd_hold: [m1]
   etcd_quorum_restore: [m1]
-also: [kubelet_start, kubelet_backoff_reset, controller_backoff_reset, controller_restart, component_restart, kubelet_relist]
+also:
+  kubelet_start: [m1]
+  kubelet_backoff_reset: [m1]
+  controller_backoff_reset: [m1]
+  controller_restart: [m1]
+  kubelet_relist: [m1, w1]
 shows: ["Deployment default/doomed", "policy Retain"]
 prove:
   - {at: m1, sh: "! kubectl -n default get deployment doomed && kubectl -n default get pods -l app=doomed | grep -q Running"}

@@ -10,6 +10,11 @@ finds:
 follows: [pki.names_missing, pki.served_cert_stale, etcd.member_unreachable, etcd.quorum_lost, "apiserver.*", "controllers.*", "node.*"]
 steps:
   certs_renew: [m2, m3]
-also: [etcd_restart, kubelet_backoff_reset, controller_backoff_reset, controller_restart, component_restart]
+also:
+  etcd_restart: [m1, m2, m3]
+  kubelet_backoff_reset: [m1, m2, m3]
+  controller_backoff_reset: [m1, m2, m3]
+  controller_restart: [m1, m2, m3]
+  component_restart: [m1, m2, m3]
 prove:
   - {at: m2, sh: "openssl x509 -in /etc/kubernetes/pki/etcd/peer.crt -noout -checkip $(hostname -i) | grep -q 'does match'"}

@@ -11,8 +11,19 @@ finds:
 follows: ["node.*", "pki.*", "kubelet.*", "addon.*", "etcd.*", "apiserver.*", "controllers.*"]
 steps:
   keys_new: [m1]
-also: [kubelet_backoff_reset, controller_backoff_reset, controller_restart, component_restart, kubelet_reload, kubelet_start, pod_tokens,
-       auth_config_reset, ca_update, certs_renew, kubelet_credential, addon_follow] # --check cannot know keys that are not made yet
+also: # --check cannot know keys that are not made yet
+  kubelet_backoff_reset: [m1]
+  controller_backoff_reset: [m1]
+  controller_restart: [m1]
+  component_restart: [m1]
+  kubelet_reload: [m1, w1]
+  kubelet_start: [m1, w1]
+  pod_tokens: [m1, w1]
+  auth_config_reset: [m1]
+  ca_update: [m1, w1]
+  certs_renew: [m1]
+  kubelet_credential: [m1, w1]
+  addon_follow: [m1]
 changes: ["ConfigMap/*/kube-root-ca.crt", "Secret/*/default-token-*"]
 prove:
   - at: w1 # the API server accepts the token of a pod, which trusts it

@@ -14,7 +14,15 @@ steps:
   certs_renew: [m1]
   kubelet_credential: [m1]
   addon_follow: [m1]
-also: [kubelet_backoff_reset, controller_backoff_reset, controller_restart, component_restart, kubelet_reload, kubelet_start, pod_tokens, auth_config_reset]
+also:
+  kubelet_backoff_reset: [m1]
+  controller_backoff_reset: [m1]
+  controller_restart: [m1]
+  component_restart: [m1]
+  kubelet_reload: [m1, w1]
+  kubelet_start: [m1, w1]
+  pod_tokens: [m1, w1]
+  auth_config_reset: [m1]
 prove:
   - {at: m1, sh: "cd /etc/kubernetes/pki && for file in ca.crt ca.key sa.key; do cmp $file /root/k8s-old/pki/$file || exit 1; done"}
   - at: w1 # the API server accepts the token of a pod, which trusts it

@@ -17,7 +17,10 @@ steps:
   named_file: [m2]
   network_plugin: [w1]
   kubelet_resolver: [w1]
-also: [kubelet_start, kubelet_backoff_reset, controller_backoff_reset, controller_restart, component_restart]
+also:
+  kubelet_start: [m2, w1]
+  kubelet_backoff_reset: [m1, m2]
+  controller_backoff_reset: [m1, m2]
 prove:
   - {at: m2, sh: "grep -q 'kind: Policy' /etc/kubernetes/audit/policy.yaml && grep -q audit-policy-file /etc/kubernetes/manifests/kube-apiserver.yaml"}
   - {at: w1, sh: "[ -x /opt/cni/bin/bridge ] && grep -qx 'resolvConf: /etc/resolv.conf' /var/lib/kubelet/config.yaml"}

@@ -13,7 +13,9 @@ finds:
 follows: ["apiserver.*", "controllers.*", "node.*"]
 steps:
   apiserver_probes: [m1, m2]
-also: [kubelet_backoff_reset, controller_backoff_reset]
+also:
+  kubelet_backoff_reset: [m1, m2, m3]
+  controller_backoff_reset: [m1, m2, m3]
 prove:
   - at: m1
     sh: |

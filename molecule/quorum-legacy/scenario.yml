@@ -11,5 +11,9 @@ steps:
   etcd_hold: [m1, m3]
   etcd_quorum_restore: [m2]
   etcd_member_replace: [m1, m3]
-also: [kubelet_backoff_reset, controller_backoff_reset, controller_restart, component_restart, kubelet_relist]
+also:
+  kubelet_backoff_reset: [m1, m2, m3]
+  controller_backoff_reset: [m1, m2, m3]
+  controller_restart: [m1, m2, m3]
+  kubelet_relist: [m1, m2, m3, w1]
 known_to: m2

@@ -11,5 +11,9 @@ steps:
   etcd_hold: [m1, m3, m4]
   etcd_quorum_restore: [m2]
   etcd_member_replace: [m1, m3, m4, m5]
-also: [kubelet_relist, kubelet_backoff_reset, controller_backoff_reset, controller_restart, component_restart]
+also:
+  kubelet_relist: [m1, m2, m3, m4, m5]
+  kubelet_backoff_reset: [m1, m2, m3, m4, m5]
+  controller_backoff_reset: [m1, m2, m3, m4, m5]
+  controller_restart: [m1, m2, m3, m4, m5]
 known_to: m2

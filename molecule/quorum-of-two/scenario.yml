@@ -16,7 +16,11 @@ steps:
   etcd_hold: [m2]
   etcd_quorum_restore: [m1]
   etcd_member_replace: [m2]
-also: [kubelet_relist, kubelet_backoff_reset, controller_backoff_reset, controller_restart, component_restart]
+also:
+  kubelet_relist: [m1, m2]
+  kubelet_backoff_reset: [m1, m2]
+  controller_backoff_reset: [m1, m2]
+  controller_restart: [m1, m2]
 prove:
   - {at: m1, sh: "cd /var/lib/kuberevive/*/etcd-copy/m2-* && sha256sum -c SHA256SUMS && grep 'commit index [0-9]' README"}
   - {at: m1, sh: "cd /var/lib/kuberevive/*/etcd-copy/m1-* && sha256sum -c SHA256SUMS && grep 'revision [0-9]' README"}

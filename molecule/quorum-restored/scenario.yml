@@ -16,7 +16,11 @@ steps:
   kubelet_start: [m1, m2, m3]
   etcd_quorum_restore: [m1]
   etcd_member_replace: [m2, m3]
-also: [kubelet_backoff_reset, controller_backoff_reset, controller_restart, component_restart, kubelet_relist]
+also:
+  kubelet_backoff_reset: [m1, m2, m3]
+  controller_backoff_reset: [m1, m2, m3]
+  controller_restart: [m1, m2, m3]
+  kubelet_relist: [m1, m2, m3, w1]
 prove:
   # What was there before is kept.
   - {at: m1, sh: "find /var/lib/kuberevive -path '*/var/lib/etcd/member/snap/db' | grep -q ."}

@@ -15,6 +15,13 @@ steps:
   etcd_quorum_restore: [m2]
   etcd_member_replace: [m1, m3]
 # etcd_release: the killed run has stopped m1, which only tells its revision when it runs.
-also: [etcd_hold, etcd_release, kubelet_start, kubelet_backoff_reset, controller_backoff_reset, controller_restart, component_restart, kubelet_relist]
+also:
+  etcd_hold: [m1, m2, m3]
+  etcd_release: [m1, m2, m3]
+  kubelet_start: [m1, m2, m3, w1]
+  kubelet_backoff_reset: [m1, m2, m3]
+  controller_backoff_reset: [m1, m2, m3]
+  controller_restart: [m1, m2, m3]
+  kubelet_relist: [m1, m2, m3, w1]
 prove:
   - {at: m1, sh: "kubectl -n shop get configmap order-1 order-20"}

@@ -14,7 +14,12 @@ steps:
   etcd_hold: [m1, m2]
   etcd_quorum_restore: [m1]
   etcd_member_replace: [m2]
-also: [kubelet_start, kubelet_backoff_reset, controller_backoff_reset, controller_restart, component_restart, kubelet_relist]
+also:
+  kubelet_start: [m1, m2]
+  kubelet_backoff_reset: [m1, m2]
+  controller_backoff_reset: [m1, m2]
+  controller_restart: [m1, m2]
+  kubelet_relist: [m1, m2]
 shows: [its write-ahead log ends at entry]
 prove:
   - {at: m2, sh: "kubectl --kubeconfig /etc/kubernetes/admin.conf -n default get configmap late-100"} # it was only in the database

@@ -12,7 +12,9 @@ steps:
   etcd_hold: [m2, m3]
   service_start: [m1, m2, m3]
   kubelet_start: [m1, m2, m3]
-also: [kubelet_backoff_reset, controller_backoff_reset]
+also:
+  kubelet_backoff_reset: [m1, m2, m3]
+  controller_backoff_reset: [m1, m2, m3]
 refuses:
   etcd.quorum_lost: bytes in use
   etcd.member_data_lost: the other etcd members have no quorum

@@ -26,7 +26,8 @@ steps:
   rbac_objects: [m1]
   kubeadm_config: [m1]
   auth_config_reset: [m1]
-also: [controller_backoff_reset]
+also:
+  controller_backoff_reset: [m1, m2, m3]
 prove:
   - at: m1
     sh: |

@@ -16,5 +16,6 @@ follows: [controllers.lease_stale, controllers.crash_loop_backoff, controllers.d
 steps:
   rbac_bootstrap: [one]
   kubeadm_config: [m1]
-also: [controller_backoff_reset]
+also:
+  controller_backoff_reset: [m1, m2, m3]
 # Not traceless: the ClusterStatus that kubeadm creates again has only m1.

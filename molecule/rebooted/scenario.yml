@@ -24,7 +24,9 @@ steps:
   host_name: [w1]
   kubelet_start: [m1, w1]
   network_config: [w1]
-also: [kubelet_backoff_reset, controller_backoff_reset, controller_restart, component_restart]
+also:
+  kubelet_backoff_reset: [m1]
+  controller_backoff_reset: [m1]
 prove:
   - {at: w1, sh: "grep -qF 10.244.1.0/24 /etc/cni/net.d/10-lab.conflist"}
   - {at: w1, sh: '[ "$(hostname)" = w1 ] && grep -qx w1 /etc/hostname && grep -qx 1 /proc/sys/net/bridge/bridge-nf-call-iptables'}

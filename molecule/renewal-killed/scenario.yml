@@ -4,5 +4,11 @@ says: >-
 profile: current
 playbook: renew-certificates
 kills: 6
-also: [certs_renew, kubeconfig_refresh, component_restart, controller_restart, kubelet_credential, kubelet_start]
+also:
+  certs_renew: [m1, m2, m3]
+  kubeconfig_refresh: [m1, m2, m3]
+  component_restart: [m1, m2, m3]
+  controller_restart: [m1, m2, m3]
+  kubelet_credential: [m1, m2, m3, w1]
+  kubelet_start: [m1, m2, m3, w1]
 traceless: true

@@ -12,6 +12,7 @@ finds:
   pki.cert_near_expiry: [m1, m2, m3]
 steps:
   certs_renew: [m1, m2, m3]
-also: [controller_restart] # where the certificates are new
+also: # where the certificates are new
+  controller_restart: [m1, m2, m3]
 fails:
   certs_renew: [m2]

@@ -13,4 +13,9 @@ follows: ["apiserver.*", "controllers.*", "node.*", etcd.quorum_lost, etcd.start
 steps:
   etcd_quorum_restore: [m1]
   etcd_member_replace: [m2]
-also: [etcd_hold, kubelet_relist, kubelet_backoff_reset, controller_backoff_reset, controller_restart, component_restart]
+also:
+  etcd_hold: [m1, m2]
+  kubelet_relist: [m1, m2]
+  kubelet_backoff_reset: [m1, m2]
+  controller_backoff_reset: [m1, m2]
+  controller_restart: [m1, m2]

@@ -14,5 +14,7 @@ roles:
   - {role: rbac, fault: rbac.kubeadm_objects_deleted, at: m1, works: "kubectl -n kube-public get configmap cluster-info"}
   - {role: controllers, fault: addon.proxy_deleted, at: m1, works: "kubectl -n kube-system get daemonset kube-proxy"}
   - {role: apiserver, fault: apiserver.manifest_shadowed, at: m1, works: "kubectl --request-timeout=5s get --raw /readyz"}
-also: [kubelet_backoff_reset, controller_backoff_reset]
+also:
+  kubelet_backoff_reset: [m1]
+  controller_backoff_reset: [m1]
 everyday: true

@@ -10,5 +10,8 @@ follows: ["apiserver.*", "controllers.*", "node.*", kubelet.down, runtime.down, 
 steps:
   runtime_config: [m2]
   service_start: [w1]
-also: [kubelet_start, kubelet_backoff_reset, controller_backoff_reset, controller_restart, component_restart]
+also:
+  kubelet_start: [m2, w1]
+  kubelet_backoff_reset: [m2]
+  controller_backoff_reset: [m2]
 traceless: true

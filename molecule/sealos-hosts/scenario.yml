@@ -12,7 +12,10 @@ follows: ["controllers.*", "node.*", "kubelet.*"]
 steps:
   hosts_entry: [m2]
   service_start: [w1]
-also: [kubelet_start, kubelet_backoff_reset, controller_backoff_reset, controller_restart, component_restart]
+also:
+  kubelet_start: [m2, w1]
+  kubelet_backoff_reset: [m2]
+  controller_backoff_reset: [m2]
 prove:
   - {at: m2, sh: "[ \"$(getent hosts api.lab.internal | cut -d' ' -f1)\" = $(hostname -i) ]"}
   - {at: w1, sh: systemctl is-active image-cri-shim}

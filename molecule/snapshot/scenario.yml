@@ -13,4 +13,10 @@ finds:
 follows: ["controllers.*", "node.*"]
 steps:
   etcd_quorum_restore: [m1]
-also: [etcd_hold, kubelet_start, kubelet_backoff_reset, controller_backoff_reset, controller_restart, component_restart, kubelet_relist]
+also:
+  etcd_hold: [m1]
+  kubelet_start: [m1]
+  kubelet_backoff_reset: [m1]
+  controller_backoff_reset: [m1]
+  controller_restart: [m1]
+  kubelet_relist: [m1]

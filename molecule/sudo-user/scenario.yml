@@ -11,4 +11,8 @@ finds:
 follows: ["apiserver.*", "controllers.*", "node.*", etcd.member_unreachable]
 steps:
   certs_renew: [m1]
-also: [kubelet_backoff_reset, controller_backoff_reset, controller_restart, component_restart]
+also:
+  kubelet_backoff_reset: [m1]
+  controller_backoff_reset: [m1]
+  controller_restart: [m1]
+  component_restart: [m1]

@@ -12,6 +12,12 @@ evidence:
 steps:
   etcd_quorum_restore: [m2]
   etcd_member_replace: [m1, m3]
-also: [kubelet_start, kubelet_backoff_reset, controller_backoff_reset, controller_restart, component_restart, kubelet_relist, etcd_hold]
+also:
+  kubelet_start: [m1, m2, m3]
+  kubelet_backoff_reset: [m1, m2, m3]
+  controller_backoff_reset: [m1, m2, m3]
+  controller_restart: [m1, m2, m3]
+  kubelet_relist: [m1, m2, m3, w1]
+  etcd_hold: [m1, m2, m3]
 prove:
   - {at: m1, sh: "[ \"$(kubectl -n default get configmaps -o name | grep only-on)\" = configmap/only-on-m2 ]"}

@@ -12,7 +12,6 @@ follows: ["apiserver.*", "controllers.*", "node.*", etcd.start_unsafe, etcd.memb
 steps:
   etcd_hold: [m2]
   etcd_member_replace: [m2]
-also: [controller_restart, component_restart]
 prove:
   - {at: m2, sh: "find /var/lib/kuberevive -name '*.wal' | grep -q ."}
   - {at: m2, sh: "! ls /etc/systemd/system/*.d/90-kuberevive-hold.conf"}

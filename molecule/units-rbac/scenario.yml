@@ -14,4 +14,3 @@ finds:
 follows: ["apiserver.*", "controllers.*", "node.*", kubelet.down]
 steps:
   rbac_bootstrap: [one]
-also: [controller_restart, component_restart]

@@ -20,7 +20,10 @@ steps:
   kubelet_cgroup: [m1]
   kubelet_start: [m1]
 # systemd may start the kubelet of w1 before the run gets to it.
-also: [kubelet_start, kubelet_backoff_reset, controller_backoff_reset, controller_restart, component_restart]
+also:
+  kubelet_start: [m1, w1]
+  kubelet_backoff_reset: [m1]
+  controller_backoff_reset: [m1]
 prove:
   - {at: m1, sh: "grep -qx 'failCgroupV1: false' /var/lib/kubelet/config.yaml"}
   - {at: w1, sh: "[ $(ls /var/lib/cni/networks/lab | wc -l) -lt 50 ] && [ $(find /var/lib/kuberevive -path '*/cni/networks/*' | wc -l) -gt 200 ]"}

@@ -16,7 +16,11 @@ follows: [pki.virtual_ip_lost, kubelet.endpoint_unreachable, "apiserver.*", "con
 steps:
   certs_renew: [m1]
   static_pod_restart: [m1]
-also: [kubelet_backoff_reset, controller_backoff_reset, controller_restart, component_restart]
+also:
+  kubelet_backoff_reset: [m1]
+  controller_backoff_reset: [m1]
+  controller_restart: [m1]
+  component_restart: [m1]
 prove:
   - {at: m1, sh: "ip -o address show dev eth0 | grep -F .100/32"}
   - {at: w1, sh: "ss -Htnp state established | grep -F .100:6443 | grep kubelet"}

@@ -12,7 +12,13 @@ steps:
   address_move: [m1, w1]
   address_members: [m1]
 # --check cannot predict the first two while no API server runs. Without them, findings would be left.
-also: [addon_follow, packet_path, kubelet_backoff_reset, controller_backoff_reset, controller_restart, component_restart]
+also:
+  addon_follow: [m1]
+  packet_path: [m1, w1]
+  kubelet_backoff_reset: [m1]
+  controller_backoff_reset: [m1]
+  controller_restart: [m1]
+  component_restart: [m1]
 shows: [kube-flannel-ds]
 prove:
   - {at: m1, sh: 'curl -fsm 5 "http://$(kubectl --kubeconfig $ADMIN -n shop get service web -o jsonpath={.spec.clusterIP})/"'}

@@ -15,7 +15,8 @@ evidence:
 follows: [node.pod_network_broken]
 steps:
   connection_setting: [m1, w1]
-also: [pod_resolver]
+also:
+  pod_resolver: [m1, w1]
 shows: ['until\s+they\s+are\s+replaced:\s+shop/', 'evicted: \w+ shop/']
 prove:
   - at: w1

@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import os
+from collections import Counter
 from collections.abc import Iterable
 from dataclasses import dataclass, field
 from fnmatch import fnmatchcase
@@ -61,8 +62,8 @@ class Story:
     evidence: dict[str, str] = field(default_factory=dict)  # finding code -> words that its evidence has
     follows: tuple[str, ...] = ()  # patterns of codes that may be there too, each explained by a cause
     steps: frozenset[tuple[str, str]] = frozenset()
-    # kinds that may come in addition: whether they are needed only living services could tell
-    also: tuple[str, ...] = ()
+    # Steps that may come in addition, because a preview cannot know of them. Each mention of a host allows one step.
+    also: tuple[tuple[str, str], ...] = ()
     fails: frozenset[tuple[str, str]] = frozenset()  # steps that are begun, and end with all as it was before
     leaves: frozenset[tuple[str, str]] = frozenset()  # findings that are there at the end as well: a person's turn
     unknown: frozenset[tuple[str, str]] = frozenset()  # checks that must have no result at the end
@@ -171,6 +172,16 @@ class Story:
         alone = {word for word in loose if sum(each == word for each, _ in seen) == 1}
         return frozenset((word, "one" if word in alone else host) for word, host in seen)
 
+    def needless(self, steps: Iterable[tuple[str, str]]) -> list[tuple[str, str]]:
+        """Return the steps that are left after each entry of `steps` and `also` has allowed one of them."""
+        allowed, left = Counter((*self.steps, *self.also)), []
+        for kind, host in steps:
+            if entry := next((each for each in ((kind, host), (kind, "one")) if allowed[each]), None):
+                allowed[entry] -= 1
+            else:
+                left.append((kind, host))
+        return left
+
     def may_follow(self, code: str) -> bool:
         """Whether a finding of this code may be there as a consequence."""
         return any(fnmatchcase(code, pattern) for pattern in (*self.follows, *SYMPTOMS))
@@ -187,8 +198,11 @@ def read_story(path: Path) -> Story:
         raise ValueError(f"{path}: unknown {', '.join(sorted(unknown))}; known: {', '.join(sorted(known))}")
     for pairs in ("finds", "steps", "fails", "leaves", "unknown"):
         raw[pairs] = frozenset((word, host) for word, hosts in raw.get(pairs, {}).items() for host in hosts)
-    for parts in ("breaks", "off", "moved", "allow", "follows", "also", "beside", "changes", "shows", "roles"):
+    for parts in ("breaks", "off", "moved", "allow", "follows", "beside", "changes", "shows", "roles"):
         raw[parts] = tuple(raw.get(parts, ()))
+    if not isinstance(also := raw.get("also", {}), dict):
+        raise ValueError(f"{path}: also names the hosts of each kind, as in {{kubelet_start: [m1]}}")
+    raw["also"] = tuple((kind, host) for kind, hosts in also.items() for host in hosts)
     raw["backup"] = tuple(raw["backup"]) if "backup" in raw else None
     raw["prove"] = tuple((str(p["at"]), str(p["sh"])) for p in raw.get("prove", ()))
     raw["interrupt"] = tuple((str(p["at"]), str(p["when"])) for p in raw.get("interrupt", ()))

@@ -97,8 +97,9 @@ def test_diagnosis_changes_nothing(story: Story, broken: dict[str, list[str]], d
 def test_check_predicts_the_repairs(story: Story, check: Looked) -> None:
     print(check.run.text)
     assert check.run.report
-    would = story.placed(check.run.steps("would"))
-    assert frozenset(step for step in would if step in story.steps or step[0] not in story.also) == story.steps
+    would = check.run.steps("would")
+    assert story.steps - story.placed(would) == set()
+    assert story.needless(would) == []
 
 
 def test_exit_code_of_check(story: Story, check: Looked) -> None:

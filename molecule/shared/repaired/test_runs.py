@@ -22,7 +22,8 @@ def test_the_steps_are_those_that_were_predicted(story: Story) -> None:
     assert {(s["kind"], s["host"]) for s in failed} == story.fails, [(s["kind"], s["host"], s["msg"]) for s in failed]
     taken = story.placed((s["kind"], s["host"]) for s in done)
     assert story.steps - taken - of_killed_runs(story) == set()
-    assert {(kind, host) for kind, host in taken - story.steps if kind not in story.also} == set()
+    assert story.needless({(s["kind"], s["host"]) for s in done}) == []
+    assert story.needless((s["kind"], s["host"]) for s in done if s["lines"]) == [], "made too often"
 
 
 @pytest.mark.only.with_args(lambda story: story.fails)

@@ -59,3 +59,34 @@ def test_only_tests_that_wait_for_a_lab_start_one() -> None:
         for story, fixtures in ((STORIES[0], ["story"]), (STORIES[1], ["pool", "story"]))
     )
     assert selected([reads, plays, SimpleNamespace()]) == [STORIES[1]]
+
+
+@pytest.mark.parametrize("story", [story for story in STORIES if story.also], ids=lambda story: story.name)
+def test_further_steps_are_allowed_on_hosts_of_the_lab(story: Story) -> None:
+    assert {host for __, host in story.also} <= {*story.on, "one"}
+
+
+@pytest.mark.parametrize(
+    ("made", "needless"),
+    [
+        ("start@w1 reset@m1 reset@m2 reset@m2 renew@m3", ""),
+        ("start@w1 start@w1", "start@w1"),
+        ("reset@m3", "reset@m3"),
+        ("reset@m1 reset@m1", "reset@m1"),
+        ("reset@m2 reset@m2 reset@m2", "reset@m2"),
+        ("renew@m1 renew@m2", "renew@m2"),
+        ("restart@m1", "restart@m1"),
+    ],
+)
+def test_a_step_on_another_host_or_once_too_often_is_needless(tmp_path: Path, made: str, needless: str) -> None:
+    path = tmp_path / "scenario.yml"
+    path.write_text("says: x\nprofile: current\nsteps: {start: [w1]}\nalso: {reset: [m1, m2, m2], renew: [one]}\n")
+    left = read_story(path).needless(tuple(step.split("@")) for step in made.split())
+    assert ["@".join(step) for step in left] == needless.split()
+
+
+def test_further_steps_without_hosts_are_rejected(tmp_path: Path) -> None:
+    path = tmp_path / "scenario.yml"
+    path.write_text("says: x\nprofile: current\nalso: [kubelet_start]\n")
+    with pytest.raises(ValueError, match="also names the hosts"):
+        read_story(path)
