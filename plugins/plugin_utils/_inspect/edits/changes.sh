@@ -71,6 +71,7 @@ kr_config_unit() {
   kr_progress
 }
 
+# kr_unit_events UNIT: print only what systemd itself has logged, which goes back further than a busy unit's own lines.
 kr_unit_events() (
   TZ=UTC0
   export TZ

@@ -209,7 +209,7 @@ kr_runtime_refusals() {
 
 # kr_runtime_words START: print the refusals of containerd's first ten minutes. Its journal may go on for months.
 kr_runtime_words() {
-  kr_limit 3 journalctl -u containerd.service --since "@$1" --until "@$(($1 + 600))" -o cat --no-pager | kr_refusals
+  kr_log_of 3 containerd --since "@$1" --until "@$(($1 + 600))" -o cat | kr_refusals
 }
 
 # kr_refusals <LOG: print the first two lines about CRI plugins that failed to load.
@@ -228,8 +228,7 @@ kr_runtime_shim() {
   kr_have systemctl || return 0
   kr_out shim_unit kr_limit 3 systemctl show --no-pager -p Id -p LoadState -p ActiveState -p UnitFileState -p Result \
     -p NRestarts -p Restart "$KR_SHIM.service"
-  [ -n "$kr_shim_runs" ] ||
-    kr_out shim_log kr_redacted kr_limit 3 journalctl -u "$KR_SHIM.service" -n 15 --no-pager -o cat
+  [ -n "$kr_shim_runs" ] || kr_out shim_log kr_redacted kr_log_of 3 "$KR_SHIM" -n 15 -o cat
 }
 
 kr_section_runtime() {

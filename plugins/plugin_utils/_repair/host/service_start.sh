@@ -25,8 +25,7 @@ kr_service_start() {
   kr_unit_is "$1" ActiveState active && return 0
   kr_unit_start 90 "$1" start 2>/dev/null
   if ! kr_wait_unit 30 "$1 to be active" "$1" kr_unit_is "$1" ActiveState active; then
-    KR_WHY="$1 does not start: $(kr_limit 5 journalctl -u "$1" -n 3 --no-pager -o cat 2>/dev/null |
-      kr_redact | tr '\n' ' ')"
+    KR_WHY="$1 does not start: $(kr_log_reason "$1")"
     return 1
   fi
   kr_journal "start $1"

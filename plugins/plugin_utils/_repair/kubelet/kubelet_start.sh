@@ -73,8 +73,7 @@ kr_etcd_overdue() {
 }
 
 kr_last_log_lines() {
-  kr_limit 5 journalctl -u kubelet.service -o cat --no-pager -n 200 </dev/null 2>/dev/null |
-    grep -E '^[EF][0-9]{4} |^Error: |failed to run Kubelet|"command failed"' | tail -n 2 | kr_redact 400 | tr '\n' ' '
+  kr_log_reason kubelet '^[EF][0-9][0-9][0-9][0-9] |^Error: |failed to run Kubelet|"command failed"'
 }
 
 KR_ENABLED=$(kr_limit 10 systemctl is-enabled kubelet.service </dev/null 2>/dev/null) KR_OWED='' KR_DUE=''

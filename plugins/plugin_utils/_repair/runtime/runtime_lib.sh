@@ -13,19 +13,12 @@ kr_runtime_answers() {
 # kr_shims: succeed if containers of containerd are running. The kernel keeps 15 characters of a process name.
 kr_shims() { grep -qx containerd-shim /proc/[0-9]*/comm 2>/dev/null; }
 
-# kr_runtime_log: print the runtime's last two log lines, without systemd's lines about starts and left-over containers.
-kr_runtime_log() {
-  kr_limit 5 journalctl -u "$KR_ARG_UNIT" -n 2000 --no-pager -o cat 2>/dev/null |
-    grep -vE "^($KR_ARG_UNIT.service: |(Starting|Stopped|Failed to start) |This usually indicates unclean| *\$)" |
-    tail -n 2 | kr_redact 400 | tr '\n' ' '
-}
-
 # kr_runtime_up VERB: start or restart the runtime, and wait until it answers.
 kr_runtime_up() {
   kr_rt_before_start
   kr_unit_start 120 "$KR_ARG_UNIT" "$1" 2>/dev/null
   kr_wait_unit 60 "$KR_ARG_UNIT to answer" "$KR_ARG_UNIT" kr_runtime_answers ||
-    kr_fail "$KR_ARG_UNIT does not answer: $(kr_runtime_log)"
+    kr_fail "$KR_ARG_UNIT does not answer: $(kr_log_reason "$KR_ARG_UNIT")"
   kr_journal "$1 $KR_ARG_UNIT"
   kr_did "${1}ed $KR_ARG_UNIT; it answers"
 }

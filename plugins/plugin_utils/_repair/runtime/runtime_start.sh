@@ -42,8 +42,7 @@ kr_shim_start() {
   fi
   kr_limit 60 systemctl start "$KR_ARG_SHIM.service" 2>/dev/null
   if ! kr_wait_unit 30 "$KR_ARG_SHIM to serve $KR_ARG_SHIM_SOCKET" "$KR_ARG_SHIM" kr_shim_serves; then
-    kr_last=$(kr_limit 5 journalctl -u "$KR_ARG_SHIM" -n 4 --no-pager -o cat 2>/dev/null | kr_redact | tr '\n' ' ')
-    kr_fail "$KR_ARG_SHIM does not serve $KR_ARG_SHIM_SOCKET: $kr_last"
+    kr_fail "$KR_ARG_SHIM does not serve $KR_ARG_SHIM_SOCKET: $(kr_log_reason "$KR_ARG_SHIM")"
   fi
   kr_journal "start $KR_ARG_SHIM"
   kr_did "started $KR_ARG_SHIM; it serves $KR_ARG_SHIM_SOCKET"

@@ -87,5 +87,31 @@ def test_no_script_counts_lines_from_a_time():
     paths = [*OF_PROBE, *OF_STEPS]
     lines = [line for path in paths for line in path.read_text().splitlines() if not line.startswith("#")]
     (only,) = [line for line in lines if "--since" in line]
-    assert "journalctl" in only
+    assert "kr_log_of" in only
     assert " -n " not in only
+
+
+SPAWN = "etcd.service: Failed at step EXEC spawning /usr/bin/etcd: No such file or directory"
+ROUTINE = (
+    "etcd.service: Main process exited, code=exited, status=203/EXEC",
+    "etcd.service: Failed with result 'exit-code'.",
+    "Failed to start etcd.service - etcd.",
+)
+
+
+@pytest.mark.parametrize(
+    ("own", "of_a_gone_process", "pattern", "reason"),
+    [
+        ((), (SPAWN,), "", SPAWN),
+        (("I1 hello",), (SPAWN,), "^E1", SPAWN),
+        (("one", "two", "three"), (), "", "two three"),
+        (("E1 bad flag", "I1 bye"), (), "^E1", "E1 bad flag"),
+        ((), (), "", ROUTINE[0]),
+    ],
+)
+def test_a_step_quotes_the_reason_of_a_failed_start(shell, tmp_path, own, of_a_gone_process, pattern, reason):
+    fields = {"_SYSTEMD_UNIT=etcd.service": own, "_UID=0 _PID=8 UNIT=etcd.service": of_a_gone_process}
+    fields["_UID=0 _PID=1 UNIT=etcd.service"] = ROUTINE
+    tools = tool(tmp_path / "bin", "journalctl", MATCHING_JOURNALCTL)
+    (tools / "journalctl.log").write_text("".join(f"{key}\t{text}\n" for key in fields for text in fields[key]))
+    assert probe_output(shell, f"kr_log_reason etcd '{pattern}'", tools).strip() == reason

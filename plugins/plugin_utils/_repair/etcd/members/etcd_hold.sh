@@ -54,9 +54,6 @@ kr_end() {
   kr_did "stopped $2"
 }
 
-# kr_reason UNIT: print the last line of the unit's journal.
-kr_reason() { kr_limit 5 journalctl -u "$1" -n 1 -o cat --no-pager 2>/dev/null | kr_redact 300; }
-
 kr_kubelet_is_on() { case $(kr_unit_activity kubelet) in active | activating | reloading) ;; *) return 1 ;; esac; }
 
 # kr_kubelet_stop: stop a kubelet that is on, and set KR_WAS if it was.
@@ -71,7 +68,7 @@ kr_kubelet_stop() {
 # kr_ensure_kubelet: start the kubelet unless it is on, or fail the step.
 kr_ensure_kubelet() {
   ! kr_kubelet_is_on || return 0
-  kr_start_kubelet || kr_fail "the kubelet could not be started: $(kr_reason kubelet)"
+  kr_start_kubelet || kr_fail "the kubelet could not be started: $(kr_log_reason kubelet)"
   kr_did "started the kubelet"
 }
 

@@ -93,14 +93,14 @@ kr_start() {
   kr_wait 30 "the kubelet to start etcd" kr_some kr_etcd_pids && return 0
   kr_kubelet_anew ", because it had not started etcd within $((30 * KR_FACTOR)) s"
   kr_wait 90 "the kubelet to start etcd" kr_some kr_etcd_pids ||
-    kr_fail "the kubelet does not start etcd: $(kr_reason kubelet)"
+    kr_fail "the kubelet does not start etcd: $(kr_log_reason kubelet)"
 }
 
 kr_start_unit() {
   kr_rejoin_manifest "$KR_ARG_JOIN_FILE" "${KR_ARG_JOIN_FILE%/*}"
   kr_unit_release "$KR_UNIT"
   kr_wait 60 "systemd to start etcd" kr_some kr_etcd_pids ||
-    kr_fail "systemd does not start $KR_UNIT.service: $(kr_reason "$KR_UNIT")"
+    kr_fail "systemd does not start $KR_UNIT.service: $(kr_log_reason "$KR_UNIT")"
 }
 
 [ "$KR_ARG_DO" = room ] || kr_alone control_plane 300

@@ -20,9 +20,9 @@ KR_TRIAL_PID='' KR_STOPPED='' KR_TAKEN='' KR_MADE='' KR_DAMAGED='' KR_BUMPED=''
 # kr_take_program: copy the running etcd's binary, flags and variables, which are gone once its container stops.
 kr_take_program() {
   kr_some kr_etcd_pids || [ -n "$KR_UNIT" ] || [ "$(kr_unit_activity kubelet)" = active ] ||
-    kr_refuse not_running "neither etcd nor the kubelet runs on this node: $(kr_reason kubelet)"
+    kr_refuse not_running "neither etcd nor the kubelet runs on this node: $(kr_log_reason kubelet)"
   kr_wait 60 "etcd to run" kr_some kr_etcd_pids ||
-    kr_refuse not_running "etcd does not run on this node, and its program is needed: $(kr_reason kubelet)"
+    kr_refuse not_running "etcd does not run on this node, and its program is needed: $(kr_log_reason kubelet)"
   kr_pid=$(kr_etcd_pids | head -n 1)
   tr '\000' '\n' <"/proc/$kr_pid/cmdline" >"$KR_TRIAL/flags"
   # etcd does not start if a variable and a flag set the same, and these flags are given to the copy.
