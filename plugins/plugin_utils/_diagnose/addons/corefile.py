@@ -6,7 +6,7 @@ import re
 from collections.abc import Iterator, Sequence
 from typing import NamedTuple
 
-__all__ = ["Flaw", "block_end", "interceptor", "probe_flaw", "replaced", "unserved", "usual"]
+__all__ = ["Flaw", "block_end", "interceptor", "probe_flaw", "replaced", "unserved", "usual", "words_of"]
 
 
 class Flaw(NamedTuple):
@@ -15,7 +15,7 @@ class Flaw(NamedTuple):
     # From 1; 0 if a line is missing.
     number: int
     what: str
-    # The whole corrected text.
+    # The whole corrected text, or "" if a correction would lose what the site has configured.
     corrected: str
 
 
@@ -44,13 +44,14 @@ def replaced(text: str, start: int, end: int, *new: str) -> str:
     return "\n".join((*lines[:start], *new, *lines[end:]))
 
 
-def _words(text: str) -> list[list[str]]:
+def words_of(text: str) -> list[list[str]]:
+    """Return the words of each line, without its comment. A line without words has the word ""."""
     return [line.partition("#")[0].split() or [""] for line in text.split("\n")]
 
 
 def block_end(text: str, start: int) -> int:
     """Return the index after the line `start` and the block that it opens."""
-    depth, lines = 0, _words(text)
+    depth, lines = 0, words_of(text)
     for at in range(start, len(lines)):
         depth += lines[at].count("{") - lines[at].count("}")
         if depth <= 0:
@@ -59,7 +60,7 @@ def block_end(text: str, start: int) -> int:
 
 
 def _servers(text: str) -> Iterator[_Server]:
-    at, lines = 0, _words(text)
+    at, lines = 0, words_of(text)
     while at < len(lines):
         end = block_end(text, at)
         for word in lines[at][:-1] if lines[at][-1] == "{" else ():
@@ -80,7 +81,7 @@ def _serving(text: str, domain: str, ports: Sequence[int]) -> _Server | None:
 
 def unserved(text: str, domain: str, ports: Sequence[int]) -> Flaw | None:
     """Return why no plugin kubernetes gets the domain's questions on one of these ports, or None."""
-    words, lines = _words(text), text.split("\n")
+    words, lines = words_of(text), text.split("\n")
     plugins = [at for at, each in enumerate(words) if each[0] == "kubernetes"]
     home = next((each for each in _servers(text) if any(at in each.lines for at in plugins)), None)
     if "{$" in text or (home is None and any(each[0] == "import" for each in words)):
@@ -90,14 +91,16 @@ def unserved(text: str, domain: str, ports: Sequence[int]) -> Flaw | None:
         what = f"does not serve {domain} on port {ports[0]}"
         if home is None:
             return Flaw(0, what, f"{text}\n{usual(domain)}".lstrip())
-        return Flaw(home.lines[0] + 1, what, replaced(text, home.lines[0], home.lines[0] + 1, f".:{ports[0]} {{"))
+        first, (zone, *others) = home.lines[0], words[home.lines[0]]
+        # Only the port is wrong, or the block gets a further zone: the zones that it has are still served.
+        header = [f".:{ports[0]}", *([] if home.zone in ("", domain) else [zone]), *others]
+        return Flaw(first + 1, what, replaced(text, first, first + 1, " ".join(header)))
     first, own = server.lines[0], next((at for at in plugins if at in server.lines), None)
     if own is None:
+        added = replaced(text, first + 1, first + 1, *(f"    {line}" for line in _kubernetes(domain)))
         if home is not None and server.zone:
-            what = f"keeps the names of {domain} from the plugin kubernetes"
-            return Flaw(first + 1, what, replaced(text, first, server.lines.stop))
-        block = (f"    {line}" for line in _kubernetes(domain))
-        return Flaw(0, f"has no plugin kubernetes for {domain}", replaced(text, first + 1, first + 1, *block))
+            return Flaw(first + 1, f"keeps the names of {domain} from the plugin kubernetes", added)
+        return Flaw(0, f"has no plugin kubernetes for {domain}", added)
     zones = [word.strip(".").lower() for word in words[own][1:] if word != "{"] or [server.zone]
     if domain.lower() in zones:
         return None
@@ -107,7 +110,7 @@ def unserved(text: str, domain: str, ports: Sequence[int]) -> Flaw | None:
 
 def interceptor(text: str, domain: str, ports: Sequence[int]) -> Flaw | None:
     """Return a line that can keep the name of the API server's Service from being answered, or None."""
-    server, words, name = _serving(text, domain, ports), _words(text), f"kubernetes.default.svc.{domain}"
+    server, words, name = _serving(text, domain, ports), words_of(text), f"kubernetes.default.svc.{domain}"
     for at in server.lines[1:] if server else ():
         (plugin, *given), end = (word for word in words[at] if word != "{" or len(words[at]) == 1), block_end(text, at)
         is_final = not any(each[0] == "fallthrough" for each in words[at:end])
@@ -120,13 +123,28 @@ def interceptor(text: str, domain: str, ports: Sequence[int]) -> Flaw | None:
             "namespaces": "default" not in given,
         }
         if can.get(plugin, plugin in ("labels", "namespace_labels")):
-            return Flaw(at + 1, f"can keep names of {domain} from being answered", replaced(text, at, end))
+            return Flaw(at + 1, f"can keep names of {domain} from being answered", _passing_on(text, at, end))
     return None
+
+
+def _passing_on(text: str, start: int, end: int) -> str:
+    """Return the text in which the plugin in these lines lets other names pass, or "". Records and rules stay."""
+    lines, words = text.split("\n"), words_of(text)
+    plugin, margin = words[start][0], lines[start].partition(words[start][0])[0]
+    if plugin == "bind":  # no pod can reach the loopback address
+        return replaced(text, start, end)
+    # A template without `match` answers every name, also with fallthrough.
+    if plugin != "hosts" and (plugin != "template" or all(each[0] != "match" for each in words[start:end])):
+        return ""
+    if end - start > 1:
+        return replaced(text, end - 1, end - 1, f"{margin}   fallthrough")
+    block = (f"{margin}{' '.join(words[start])} {{", f"{margin}   fallthrough", f"{margin}}}")
+    return "" if "{" in words[start] else replaced(text, start, end, *block)
 
 
 def probe_flaw(text: str, path: object, port: object) -> Flaw | None:
     """Return why no plugin answers the kubelet's probe of this path and port, or None."""
-    plugin, words = str(path).strip("/"), _words(text)
+    plugin, words = str(path).strip("/"), words_of(text)
     default, server = {"health": 8080, "ready": 8181}.get(plugin), next(_servers(text), None)
     if not default or server is None or not isinstance(port, int) or "{$" in text or re.search(r"\bimport\b", text):
         return None

@@ -13,6 +13,7 @@ from ..._inspect.text.logs import Line
 from ..edits.failure_rules import cleaned, first_named, match, search
 from ..object_edits import Field
 from . import corefile
+from .corefile_errors import corrected
 from .suspects import Down
 from .workloads import Addon, Cause, Mounted, applied, changed_at
 
@@ -26,8 +27,6 @@ _KEY = re.compile(r'\s*"?([\w.-]*)')
 # The keys of a kubeconfig that logs in as the pod's service account -> the file that the kubelet mounts for it.
 _ACCOUNT = "/var/run/secrets/kubernetes.io/serviceaccount"
 _OF_ACCOUNT = {"tokenFile": f"{_ACCOUNT}/token", "certificate-authority": f"{_ACCOUNT}/ca.crt"}
-# Lines of its own that a Corefile may lose if it can only be replaced as a whole.
-_FEW = 3
 
 
 @dataclass(frozen=True)
@@ -109,7 +108,11 @@ def in_files(addon: Addon, crash: Crash, domain: str) -> Cause | None:
         changed = changed_at(file.whole)
         is_read = not (changed and crash.at and changed > crash.at)
         if is_read and (at := _line(file, crash)) is not None:
-            new = _as_applied(file, at, crash) or _as_usual(file, at, crash, domain, addon.facts.pod_network)
+            new = _as_applied(file, at, crash)
+            if file.key == "Corefile":
+                new = corrected(file.text, at, crash.said, corefile.usual(domain), new)
+            else:
+                new = new or _as_usual(file, at, crash, addon.facts.pod_network)
             return file.cause(addon, at + 1, f"makes it exit: {crash.said}", new)
     return None
 
@@ -161,11 +164,9 @@ def _as_applied(file: Mounted, at: int, crash: Crash) -> str:
     return earlier if earlier != file.text and search(crash.said, "addon_syntax", "syntax_wrong") else ""
 
 
-def _as_usual(file: Mounted, at: int, crash: Crash, domain: str, network: str) -> str:
+def _as_usual(file: Mounted, at: int, crash: Crash, network: str) -> str:
     """Return the text with the installer's default for that line, or "" if none is known."""
     line = file.text.split("\n")[at]
-    if file.key == "Corefile":
-        return _usual_corefile(file.text, at, crash, corefile.usual(domain))
     if (path := _OF_ACCOUNT.get(_key(line))) and path not in line and _ACCOUNT in file.text:
         return corefile.replaced(file.text, at, at + 1, f"{line.partition(':')[0]}: {path}")
     if network and (found := _POD_NETWORK.search(line)) and found[2] in crash.said:
@@ -175,26 +176,6 @@ def _as_usual(file: Mounted, at: int, crash: Crash, domain: str, network: str) -
     is_setting = "KubeProxyConfiguration" in file.text and is_optional
     # Another mode would leave the rules of the present one behind.
     return corefile.replaced(file.text, at, at + 1) if is_setting and not search(crash.said, "addon_proxy_mode") else ""
-
-
-def _usual_corefile(text: str, at: int, crash: Crash, usual: str) -> str:
-    """Return the Corefile with that line spelled right, set to kubeadm's value, or removed with its block."""
-    line, known = text.split("\n")[at], {_key(each): each.strip(" {") for each in usual.splitlines()}
-    if search(crash.said, "addon_syntax") or text.count("{") != text.count("}") or not _key(line):
-        own = {each.strip(" {") for each in text.splitlines()} - set(known.values())
-        return usual if len(own) <= _FEW else ""
-    if _key(line) in known and line.strip(" {") != known[_key(line)]:
-        return corefile.replaced(text, at, at + 1, line.replace(line.strip(" {"), known[_key(line)]))
-    absent = set(known) - set(map(_key, text.splitlines()))
-    # CoreDNS 1.5 has replaced the plugin proxy by forward.
-    if (
-        meant := ["forward"]
-        if _key(line) == "proxy"
-        else difflib.get_close_matches(_key(line), sorted(absent), 1, 0.75)
-    ):
-        return corefile.replaced(text, at, at + 1, line.replace(_key(line), meant[0], 1))
-    is_needed = _key(line) in ("kubernetes", "forward") or _key(line).startswith(".")
-    return "" if is_needed else corefile.replaced(text, at, corefile.block_end(text, at))
 
 
 def in_arguments(addon: Addon, crash: Crash) -> Cause | None:

@@ -26,6 +26,7 @@ from ansible_collections.kuberevive.cluster.plugins.plugin_utils._report.advice 
 
 USUAL = corefile.usual("cluster.local")
 UPSTREAM = USUAL.replace("insecure\n", "insecure\n       upstream\n")
+KUBERNETES = "kubernetes cluster.local in-addr.arpa ip6.arpa {"
 PARSING = "/etc/coredns/Corefile:{} - Error during parsing: {}".format
 UNKNOWN = "plugin/kubernetes: " + PARSING(9, "unknown property 'upstream'")
 healthy = cache(lambda: captured("current", "healthy"))
@@ -175,8 +176,8 @@ def test_a_corefile_at_which_coredns_exits_is_corrected(old, new, said):
         ("cluster.local", "corp.local", "error", "- line 7: kubernetes corp.local in-addr.arpa ip6.arpa {"),
         (".:53", ".:5353", "refused", "- line 1: .:5353 {"),
         (".:53", "example.org:53", "error", "- line 1: example.org:53 {"),
-        (".:53", "cluster.local {\n forward . 10.0.0.1\n}\n.:53", "timeout", "- line 1: cluster.local {"),
-        ("errors", "errors\n hosts {\n 10.0.0.1 a\n }", "error", "- line 3: hosts {"),
+        (".:53", "cluster.local {\n forward . 10.0.0.1\n}\n.:53", "timeout", f"+ line 2: {KUBERNETES}"),
+        ("errors", "errors\n hosts {\n 10.0.0.1 a\n }", "error", "+ line 5: fallthrough"),
         ("errors", "errors\n hosts {\n 10.0.0.1 a\n }", "timeout", None),
         ("errors", "errors\n hosts {\n 10.0.0.1 a\n fallthrough\n }", "error", None),
         ("errors", "errors\n rewrite name a.example.org a.b.svc.cluster.local", "error", None),
