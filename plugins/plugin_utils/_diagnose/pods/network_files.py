@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import difflib
 import json
 import re
 import shlex
@@ -10,7 +11,7 @@ from contextlib import suppress
 from dataclasses import dataclass
 from ipaddress import IPv4Interface
 
-from ..._inspect.addons.addon_facts import AddonFacts, dig
+from ..._inspect.addons.addon_facts import AddonFacts, ApiObject, dig
 from ..._inspect.records import FileFact
 from ...model import Cluster, Node, once
 from ..addons.workloads import DAEMONSETS
@@ -144,7 +145,15 @@ def file_fault(node: Node, cluster: Cluster) -> FileFault | None:
         is_wrong = has_failed or right != first.content or ((is_foreign or is_elsewhere) and text == own.cni_used)
         # The pod of a plugin puts its file first on purpose.
         is_stray = not _AGENTS.keys() & _values(first.content, "type") or (has_failed and len(_networks(cluster)) > 1)
-        if later and is_wrong and is_stray and _is_usable(later[0]) and _form(later[0].content) == _form(text):
+        chained = [] if is_foreign else _chained(first.content, text)
+        if (
+            later
+            and is_wrong
+            and is_stray
+            and not chained
+            and _is_usable(later[0])
+            and _form(later[0].content) == _form(text)
+        ):
             return FileFault(first.path, f"shadows {later[0].path}, the network of {source}", "move this file away")
         is_alike = not is_foreign or _values(first.content, "type") == _values(text, "type")
         if (
@@ -154,11 +163,48 @@ def file_fault(node: Node, cluster: Cluster) -> FileFault | None:
             and right == first.content
             and first.path.endswith(".conflist")
         ):
-            return _corrected(first, f"was changed, and differs from the configuration of {source}", text)
+            return _changed(first, source, text, node)
     if right == first.content:
         return None
     given, bridged = (", ".join(_values(each, "subnet")) for each in (first.content, right))
     return _corrected(first, f"hands out the subnet {given}, but the bridge of this node has {bridged}", right)
+
+
+def _changed(file: FileFact, source: str, text: str, node: Node) -> FileFault | None:
+    """Return the fault of a file that differs from a working text. A plugin that was added to its chain always stays.
+
+    Without that plugin, pods would start outside the mesh, or without their policies or limits.
+    """
+    chained = _chained(file.content, text)
+    if chained and not _plugins(file.content):
+        advice = f"correct its syntax, and keep the plugin {chained[0]}"
+        return FileFault(file.path, "is not valid JSON", advice, file.content, is_repairable=False)
+    if chained:
+        data, indent = json.loads(text), re.search(r"\n([ \t]+)", file.content)
+        data["plugins"] = [*_plugins(text), *(each for each in _plugins(file.content) if each["type"] in chained)]
+        text = json.dumps(data, indent=indent[1] if indent else None) + "\n"
+    if _form(text) != _form(file.content):
+        return _corrected(file, f"was changed, and differs from the configuration of {source}", text)
+    errors = node.kubelet.needs.stuck if node.kubelet else ()
+    for name, said in ((name, said) for name in chained for said in errors if name in said):
+        advice = f"repair {name} on this node; if it is not wanted, take it out of this file yourself"
+        return FileFault(file.path, f"chains the plugin {name}, which fails", advice, text, (said,), False)
+    return None
+
+
+def _chained(text: str, reference: str) -> list[str]:
+    """Return the plugins after the first that the reference lacks, except for misspellings of the reference's own."""
+    own = [each["type"] for each in _plugins(text)] or _values(text, "type")
+    known = set(_values(reference, "type")) if _plugins(reference) else set(own)
+    absent = known - set(_values(text, "type"))
+    return [each for each in own[1:] if each not in known and not difflib.get_close_matches(each, absent, 1, 0.75)]
+
+
+def _plugins(text: str) -> list[ApiObject]:
+    """Return the plugins of a configuration; none if it cannot be read."""
+    form = _form(text)
+    listed = form[2] if isinstance(form, tuple) and isinstance(form[2], list) else ()
+    return [each for each in listed if isinstance(each, dict) and isinstance(each.get("type"), str)]
 
 
 def _corrected(file: FileFact, what: str, text: str) -> FileFault:

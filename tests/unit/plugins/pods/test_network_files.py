@@ -111,3 +111,30 @@ def test_dead_storage_and_a_dead_balancer():
         ("critical", "driver.longhorn.io"),
         *(("warning", name) for name in ("n0/longhorn-csi-plugin", "n1/speaker", "n2/calico-typha")),
     ]
+
+
+def chained(text, *types):
+    data = json.loads(text)
+    return json.dumps({**data, "plugins": [*data["plugins"], *({"type": each} for each in types)]}, indent=1)
+
+
+@pytest.mark.parametrize("plugin", ["istio-cni", "linkerd-cni", "bandwidth", "cilium-cni"])
+def test_a_chained_plugin_is_never_removed(plugin):
+    for texts in ([chained(RIGHT, plugin)], [chained(RIGHT, plugin), RIGHT]):
+        assert network_fault(*looked(FAILS, texts)) is None
+        fault = network_fault(*looked(without_sandbox(f'plugin type="{plugin}" failed (add): no agent'), texts))
+        assert (fault.what, fault.is_repairable) == (f"chains the plugin {plugin}, which fails", False)
+    fault = network_fault(*looked(FAILS, [chained(config(type="brigde"), plugin)]))
+    assert json.loads(fault.content) == json.loads(chained(RIGHT, plugin))
+    assert fault.diff == ('- line 5: "type": "brigde",', '+ line 5: "type": "bridge",')
+
+
+def test_a_misspelt_chained_plugin_is_corrected():
+    right = chained(RIGHT, "portmap")
+    assert network_fault(*looked(FAILS, [chained(RIGHT, "protmap")], right)).content == right
+
+
+def test_a_file_that_does_not_parse_keeps_its_chained_plugin():
+    fault = network_fault(*looked(FAILS, [chained(RIGHT, "istio-cni").replace("},", "}", 1)]))
+    assert not fault.is_repairable
+    assert "istio-cni" in fault.advice
