@@ -9,6 +9,8 @@ from ..._inspect.controllers.controllers import NodeObject
 from ..._inspect.pods.scheduling import PendingPod, Placement, Taint
 from ...model import Cluster, Finding, Node, once
 from ..controllers.leases import heartbeats
+from ..node_gates import expected_down, is_gone
+from ..nodes.node_names import names_unseen
 from ..object_edits import Field, ObjectEdit
 from ..rbac.rbac import reporting_master
 
@@ -20,6 +22,9 @@ _OF_A_ROLE = re.compile(r"node-role\.kubernetes\.io/(control-plane|master|etcd)|
 _OF_A_CONDITION = re.compile(r"node\.kubernetes\.io/(\w+-pressure|network-unavailable)")
 # These follow the STATUS of a node, and outlast it by seconds.
 _OF_THE_STATUS = (_CORDON, "node.kubernetes.io/not-ready", "node.kubernetes.io/unreachable")
+_MASTER = re.compile("control-plane|master")
+# An operator sets this to have the volumes of a node detached, and must first make sure that the node has recovered.
+_OUT_OF_SERVICE = "node.kubernetes.io/out-of-service"
 _OF_A_CONTROLLER = re.compile(r"not-?ready|uninitialized|cloudprovider|autoscaler|karpenter|kured", re.IGNORECASE)
 
 
@@ -73,18 +78,49 @@ def _admissions(cluster: Cluster) -> tuple[Admission, ...]:
     beats = heartbeats(cluster)
     if beats is None or not beats.listed:
         return ()
-    hosts = {there.name: node for node in cluster.nodes if (there := beats.object(node))}
+    found = [each for each in _all_nodes(cluster) if beats.is_healthy(each.name)]
+    tolerated = {key for each in found for key in each.placement.tolerated or ()}
+    return tuple(_with_purpose(each, tolerated) for each in found)
+
+
+@once
+def _all_nodes(cluster: Cluster) -> tuple[Admission, ...]:
+    """Return what each Node would admit if it were Ready."""
+    beats = heartbeats(cluster)
+    hosts = {there.name: node for node in cluster.nodes if beats and (there := beats.object(node))}
 
     def of(there: NodeObject) -> Admission:
         host = hosts.get(there.name)
         if host is None or host.kubelet is None:
-            return Admission(there.name, there.is_cordoned, Placement(), 0, is_control_plane=False)
+            is_master = bool(_MASTER.search(there.roles)) if host is None else host.is_master
+            return Admission(there.name, there.is_cordoned, Placement(), 0, is_master)
         pods = host.kubelet.needs.pods
         return Admission(there.name, there.is_cordoned, pods.placement, pods.others, host.is_master)
 
-    found = [of(there) for there in beats.nodes.values() if beats.is_healthy(there.name)]
-    tolerated = {key for each in found for key in each.placement.tolerated or ()}
-    return tuple(_with_purpose(each, tolerated) for each in found)
+    return tuple(of(there) for there in (beats.nodes.values() if beats else ()))
+
+
+@once
+def _awaited(cluster: Cluster) -> dict[str, str]:
+    """Map each Node that is down, and may take ordinary pods once it is back, to its host; "" if it has none."""
+    beats, absent = heartbeats(cluster), expected_down(cluster.settings)
+    if beats is None:
+        return {}
+    hosts = {name: host for host, name in names_unseen(cluster).items()}
+    hosts |= {there.name: node.name for node in cluster.nodes if (there := beats.object(node))}
+    absent |= {node.name for node in cluster.nodes if is_gone(node, cluster)}
+
+    def may_be_open(node: Admission) -> bool:
+        is_unread_master = node.is_control_plane and node.placement.taints is None
+        return not (node.is_cordoned or is_unread_master or any(map(_is_lasting, node.barriers)))
+
+    down = (each.name for each in _all_nodes(cluster) if not beats.is_healthy(each.name) and may_be_open(each))
+    return {name: hosts.get(name, "") for name in down if absent.isdisjoint((name, hosts.get(name)))}
+
+
+def _is_lasting(taint: Taint) -> bool:
+    """Tell whether the taint stays when its node works again."""
+    return not (_OF_A_CONDITION.fullmatch(taint.key) or is_owned(taint))
 
 
 def _with_purpose(node: Admission, tolerated: set[str]) -> Admission:
@@ -124,6 +160,8 @@ def wrongly_closed(cluster: Cluster) -> tuple[Admission, ...]:
     closed = tuple(each for each in nodes if each.is_cordoned or each.stray)
     if _has_open_node(cluster) or (len(closed) < len(nodes) and all(each.is_reserved for each in closed)):
         return ()
+    if any(_awaited(cluster).values()):
+        return ()  # the nodes for ordinary pods are down, and have their own findings
     if all(each.is_control_plane for each in closed) and _has_workers(cluster):
         return ()  # some installers cordon the control plane; what is wrong with the workers has its own finding
     if not any(each.is_dedicated and not each.is_cordoned and not each.stray for each in nodes):
@@ -155,10 +193,15 @@ def closed_hosts(cluster: Cluster) -> list[str]:
 
 
 def opening_edits(finding: Finding, cluster: Cluster) -> list[ObjectEdit]:
-    """Return the edits that uncordon the closed nodes and remove their stray taints, workers first."""
+    """Return the edits that uncordon the closed nodes and remove their stray taints, workers first.
+
+    No node is opened in place of one that is down. An idle pool keeps its taint if there is another node to open.
+    """
+    closed = () if _awaited(cluster) else wrongly_closed(cluster)
+    ordinary = [each for each in closed if each.tenants or not _is_idle_pool(each)]
     edits = []
-    for node in sorted(wrongly_closed(cluster), key=lambda each: each.is_reserved):
-        if any(map(is_owned, node.stray)):
+    for node in sorted(ordinary if any(not n.is_reserved for n in ordinary) else closed, key=lambda n: n.is_reserved):
+        if any(is_owned(each) or each.key == _OUT_OF_SERVICE for each in node.stray):
             continue
         fields = [Field("/spec/unschedulable", old=True, new=None)] if node.is_cordoned else []
         if node.stray:
