@@ -3,14 +3,16 @@
 from __future__ import annotations
 
 from collections.abc import Callable, Iterable
+from contextlib import nullcontext
 from types import SimpleNamespace
 from typing import Any
 
-from ansible_collections.kuberevive.cluster.plugins.plugin_utils._actions.step_base import StepBase
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._actions.step_base import Cluster, Judgement, StepBase
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._repair import registry
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._sh.arguments import lacking
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._transport.answer import Answer
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils.model import Step
+from builders.captured import captured
 
 __all__ = ["Work", "planned"]
 
@@ -27,7 +29,9 @@ class Work(StepBase):
     def __init__(self, answers: Callable[[str, dict[str, Any], str], str], host: str = "m1") -> None:
         self.answers = answers
         self.host = host
-        self.store = SimpleNamespace(run_id="run1")  # type: ignore[assignment]  # a test double
+        self.store = SimpleNamespace(  # type: ignore[assignment]  # a test double
+            run_id="run1", note={}.get, locked=lambda name: nullcontext()
+        )
         self._vars = {}
         self.asked: list[tuple[str, str]] = []  # (script, host)
 
@@ -40,6 +44,10 @@ class Work(StepBase):
         self.asked.append((name, where))
         args = args if feed is None else {**args, "feed": b"".join(feed)}
         return Answer(0, self.answers(name, args, where) or "@done\n", "")
+
+    def judgement_now(self) -> tuple[Judgement, Cluster]:
+        """Nothing else is wrong, so a trial finds no partner."""
+        return Judgement((), (), (), ()), captured("current", "healthy")
 
     def streams(self, at: str) -> bool:
         """No: there is no connection."""

@@ -7,6 +7,7 @@ import shlex
 import time
 from collections.abc import Callable, Iterable, Iterator, Mapping
 from contextlib import contextmanager, suppress
+from copy import copy
 from dataclasses import replace
 from datetime import datetime, timezone
 from functools import partial
@@ -22,12 +23,13 @@ from .._inspect.edits.history import History
 from .._inspect.records import printable
 from .._repair.registry import KINDS
 from .._repair.step_report import Part, StepReport, StepState
-from .._repair.work import StepRefused, StepStopped
+from .._repair.trial_partners import was_partner
+from .._repair.work import OpenTrial, StepRefused, StepStopped
 from .._report.meter import Meter
 from .._report.progress import event, layer_of
 from .._run import run_lock
 from .._run.groups import control_plane, groups_of
-from .._run.judgement import cluster_of, findings_of, settings_of
+from .._run.judgement import cluster_of, findings_of, judged, settings_of
 from .._run.proving import failing_hosts
 from .._run.store import RunStore
 from .._sh.arguments import lacking
@@ -37,11 +39,11 @@ from .._transport.channel import ask, is_streaming
 from .._transport.reach import reach
 from .._transport.waiting import adopt_factor, scaled
 from ..codec import to_plain
-from ..model import Cluster, Finding, Step
+from ..model import Cluster, Finding, Judgement, Step
 from .functions.asking import ask_if_due
 from .functions.canary import renew_canary
 from .look import look
-from .second_look import history_of
+from .second_look import history_of, second_look
 
 __all__ = ["StepBase"]
 
@@ -68,6 +70,8 @@ class StepBase(ActionBase):
     KIND: str = ""
     # Seconds that one script may take on the node, since its last progress.
     LIMIT: int = 600
+    # The trials of which this step is a partner.
+    open_trials: tuple[OpenTrial, ...] = ()
     # Hosts on which a script is running.
     _busy: tuple[str, ...] = ()
     _meter: Meter | None = None
@@ -90,6 +94,8 @@ class StepBase(ActionBase):
     def do(self, step: Step, task_vars: dict[str, Any]) -> dict[str, Any]:
         """Apply a planned step. Returns the result of the task."""
         self.begin(step.host, task_vars)
+        if not self.open_trials and was_partner(self, step):
+            return {"changed": False, "lines": [], "backup": "", "msg": f"{step.title}: done with an earlier step"}
         began = datetime.now(timezone.utc)
         done, refused, more = Part(), "", dict[str, Any]()
         try:
@@ -176,6 +182,11 @@ class StepBase(ActionBase):
         """Return the control plane nodes of the inventory."""
         return groups_of(self._vars).get("masters", [])
 
+    @property
+    def has_tags(self) -> bool:
+        """Tell whether --tags or --skip-tags leave out a part of the playbook."""
+        return "all" not in self._vars.get("ansible_run_tags", ["all"]) or bool(self._vars.get("ansible_skip_tags"))
+
     def begin(self, host: str, task_vars: dict[str, Any]) -> None:
         """Set up the run store, variables and connections for a task on this host."""
         self.store = RunStore.of_this_run()
@@ -219,6 +230,23 @@ class StepBase(ActionBase):
     def findings_now(self) -> tuple[Finding, ...]:
         """Return the findings of cluster_now."""
         return findings_of(self.cluster_now())[0]
+
+    def judgement_now(self) -> tuple[Judgement, Cluster]:
+        """Inspect again, take the second look at what fails, and plan."""
+        cluster = self.cluster_now()
+        with self.store.locked("functions"):  # another trial's inspection would drop what the second look has read
+            second_look(self, self._vars, cluster, findings_of(cluster)[0])
+            cluster = self.cluster_known()
+        return judged(cluster), cluster
+
+    def apply_partner(self, step: Step, trials: tuple[OpenTrial, ...]) -> bool:
+        """Apply and report another step, of any host, as the partner of these trials. Return whether it succeeded."""
+        partner = copy(self)
+        partner.KIND, partner.LIMIT, partner.open_trials = step.kind, KINDS[step.kind].limit, trials
+        self.say(layer_of(self.KIND), f"that alone has not helped; also trying on {step.host}: {step.title}")
+        result = partner.do(step, self._vars)
+        partner.say(layer_of(step.kind), result["msg"])
+        return not result.get("failed")
 
     def proofs_known(self) -> tuple[Proof, ...]:
         """Return what was last known about the functions of the cluster."""
@@ -284,7 +312,9 @@ class StepBase(ActionBase):
     def _ask_lock(self, host: str, args: dict[str, str]) -> str:
         """Run run_lock.sh on the host and return the lock's other holder, or "". Raise NotStored on failure."""
         try:
-            answer = self.pipe(_LOCK, args, _LOCK_LIMIT, "" if self._there.get(host) is self else host)
+            answer = self.pipe(
+                _LOCK, args, _LOCK_LIMIT, "" if self._there.get(host) is self and not self.open_trials else host
+            )
         except AnsibleError as error:
             raise run_lock.NotStored(str(error).removeprefix(f"{host}: ")) from None
         if not answer.done:
@@ -341,6 +371,8 @@ class StepBase(ActionBase):
 
         A busy host gets a second connection, because the lock is renewed while a script runs.
         """
+        if self.open_trials and self._there.get(self.host) is not self:  # a partner on another host than the task's
+            at = at or self.host
         host, before = at or self.host, self._busy
         key = f"{host} {before.count(host)}" if host in before else at
         if key and key not in self._there:

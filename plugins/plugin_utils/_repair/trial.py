@@ -1,88 +1,137 @@
-"""Find out whether a change made on suspicion has helped, by rerunning the checks that found the problem."""
+"""The trial of a change that is made on suspicion: make it, test it, and take it back unless it has helped.
+
+Never for etcd's members, data or keys: an undo there can lose what was written meanwhile.
+"""
 
 from __future__ import annotations
 
-from collections.abc import Callable, Collection, Iterable, Iterator, Mapping
+from collections.abc import Callable, Iterable
+from dataclasses import dataclass, field, replace
+from typing import NamedTuple
 
-from .._diagnose.addons.roles import CODES, OF_FILES
-from .._diagnose.functions.functions import FUNCTIONS, Proof, broken_by
+from ansible.errors import AnsibleError
+
 from .._transport.waiting import wait
+from ..model import Step
 from .step_report import Part
-from .work import Work
+from .trial_partners import try_partner
+from .work import Criterion, OpenTrial, StepStopped, Work
 
-__all__ = ["has_helped", "on_trial"]
-
-# Seconds: longer than a kubelet needs to report, and a controller to take over a lease.
-_PATIENCE = 60
-# Seconds: a kubelet waits up to 122 before it tries a failed mount again, and then starts the pod.
-_MOUNT_BACKOFF = 150
+__all__ = ["Act", "Tried", "on_trial"]
 
 
-def has_helped(work: Work, suspected: Mapping[str, str]) -> bool:
-    """Return whether one of these findings of the host goes away. suspected: the cause of each, by its code.
+@dataclass(frozen=True)
+class Act:
+    """One piece of a change."""
 
-    A restart can hide a finding for a moment, so two inspections in a row must lack it.
+    # Raises StepStopped only if it has changed nothing, or has yielded that change before.
+    make: Callable[[], Iterable[Part]]
+    # None if nothing can be taken back. Its argument is False if make has failed before it reported a change, so that
+    # the change may or may not be in force.
+    take_back: Callable[[bool], Iterable[Part]] | None = None
+    # What is left if take_back fails, as a noun.
+    what: str = ""
+    # Take this back after all other acts, as for pods that must read the restored objects.
+    is_last: bool = False
+
+
+class Tried(NamedTuple):
+    """The result of a trial."""
+
+    part: Part
+    # The change was made, did not help, and was taken back completely.
+    was_in_vain: bool = False
+
+
+def on_trial(work: Work, step: Step, change: Iterable[Act], criterion: Criterion) -> Tried:
+    """Make the acts of a change in turn, and take them all back if one fails, or unless the criterion is then met.
+
+    Before that, a second correction of the same failure is tried with it (trial_partners.py). An error is only raised
+    if nothing was changed; otherwise the part's failure tells it, and names whatever could not be taken back.
     """
-    gone: list[set[str]] = [set()]
-
-    def attempt() -> str:
-        """Inspect again, and return "" once a suspected finding has been absent twice in a row."""
-        left = {f.code for f in work.findings_now() if f.host == work.host and f.cause in ("", suspected.get(f.code))}
-        gone.append(set(suspected) - left)
-        return "" if gone[-1] & gone[-2] else "the findings stay"
-
-    return not wait(_PATIENCE, attempt) or (bool(gone[-1]) and not attempt())
-
-
-def on_trial(
-    work: Work,
-    functions: Collection[str],
-    change: Callable[[], Iterable[Part]],
-    take_back: Callable[[], Iterable[Part]],
-    seconds: int = _PATIENCE,
-) -> Iterator[Part]:
-    """Make a change, and take it back unless one of these functions of the cluster fails less than before.
-
-    A change that breaks a working function is taken back, too. If nothing failed before, that is the only test.
-    """
-    # Only the second look finds these causes. A trial does not repeat that look, so their absence proves nothing.
-    before = [each for each in work.proofs_known() if each.finding not in (*CODES, *OF_FILES)]
-    done = Part()
-    for part in change():
-        done = done.then(part)
-        yield part
-    if done.failed or not done.changed:
-        return
-
+    trial, was_in_vain = _Trial(step.title), False
     try:
-        if "volumes" in functions:
-            wait(_MOUNT_BACKOFF, lambda: _unmounted(work))
-        problem = wait(seconds, lambda: _against(before, work.proofs_now(), functions))
-    except Exception:  # a change that cannot be tested must not stay
-        yield from take_back()
-        raise
-    if problem:
-        yield from take_back()
-        yield Part(failed=f"the change was taken back, because the cluster could not {problem} with it")
+        why = trial.make(change)
+        if not why and trial.done.changed and (problem := trial.test(work, OpenTrial(step, criterion))):
+            why, was_in_vain = f"it did not help: {problem}", True
+    except Exception as error:  # a change that cannot be finished or tested must not stay
+        if not trial.made and not trial.done.changed:
+            raise
+        why = _reason(error, step.title)
+        trial.consent = error.consent if isinstance(error, StepStopped) else ""
+    if not why:
+        return Tried(trial.done)
+    left = trial.take_back()
+    if left:
+        why = f"the change was NOT taken back, although {why}. Left: {'; '.join(left)}"
+    elif trial.made and trial.done.changed:
+        why = f"the change was taken back, because {why}"
+    part = replace(trial.done, changed=trial.done.changed or bool(left), consent=trial.consent)
+    return Tried(replace(part, failed=f"{step.title}: {why}"), was_in_vain and not left)
 
 
-def _unmounted(work: Work) -> str:
-    """Inspect again, and return the id of a finding about pods that wait for a volume, or "". A warning counts, too."""
-    return next((each.id for each in work.findings_now() if "volumes" in broken_by(each)), "")
+@dataclass
+class _Trial:
+    title: str
+    done: Part = field(default_factory=Part)
+    # The acts that have to be taken back, each with whether it has reported a change.
+    made: list[tuple[Act, bool]] = field(default_factory=list)
+    # The consent with which the trial would get further.
+    consent: str = ""
+
+    def make(self, change: Iterable[Act]) -> str:
+        """Make the acts until one fails. Return why it has failed, or ""."""
+        for act in change:
+            has_changed, is_known = False, False
+            try:
+                for part in act.make():
+                    has_changed |= part.changed
+                    if why := self._add(part):
+                        return why
+                is_known = True
+            except StepStopped:
+                is_known = True
+                raise
+            finally:  # an act that has lost its answer may have been made
+                if act.take_back is not None and (has_changed or not is_known):
+                    self.made.append((act, has_changed))
+        return ""
+
+    def test(self, work: Work, own: OpenTrial) -> str:
+        """Return the problem that is left, or "". A partner must also solve the problems of the trials around it."""
+        trials = (*work.open_trials, own)
+
+        def problem_left() -> str:
+            for each in trials:
+                each.criterion.prepare()
+            seconds = max(each.criterion.seconds for each in trials)
+            return wait(seconds, lambda: next(filter(None, (each.criterion.problem() for each in trials)), ""))
+
+        if not (problem := problem_left()):
+            return ""
+        partner = try_partner(work, trials)
+        self.done, self.consent = self.done.then(replace(partner, failed="")), partner.consent
+        return problem_left() if partner.changed else ". ".join(filter(None, (problem, partner.failed)))
+
+    def take_back(self) -> list[str]:
+        """Try to take back each act, the last one first. Return what is left, each with the reason."""
+        left = []
+        due = sorted(self.made, key=lambda each: not each[0].is_last)
+        for act, is_certain in reversed(due):
+            try:
+                whys = [self._add(part) for part in act.take_back(is_certain)] if act.take_back else []
+            except Exception as error:  # the other acts must still be taken back
+                whys = [_reason(error, self.title)]
+            if why := next(filter(None, whys), ""):
+                left.append(f"{'' if is_certain else 'perhaps '}{act.what} ({why})")
+        return left
+
+    def _add(self, part: Part) -> str:
+        """Note what a part has done, and return why it has failed, or ""."""
+        self.done = self.done.then(replace(part, failed=""))
+        return part.failed.removeprefix(f"{self.title}: ")
 
 
-def _against(before: Collection[Proof], now: Collection[Proof], functions: Collection[str]) -> str:
-    """Return what the cluster cannot do after a change, or "" if the change has helped and broken nothing.
-
-    A test that failed must succeed, not just be left out. Without such a test, a finding must be gone.
-    """
-
-    def keys(known: Collection[Proof], state: str) -> set[tuple[str, str, str, str]]:
-        return {(each.function, each.host, each.part, each.finding) for each in known if each.state == state}
-
-    failed = {key for key in keys(before, "fails") if key[0] in functions}
-    tested = {key for key in failed if not key[3]}
-    cured = (tested & keys(now, "works") if tested else failed) - keys(now, "fails")
-    harmed = keys(now, "fails") & (keys(before, "works") - keys(before, "fails"))
-    left = {key[0] for key in harmed or (() if cured else failed)}
-    return " or ".join(title for name, title in FUNCTIONS.items() if name in left)
+def _reason(error: Exception, title: str) -> str:
+    is_expected = isinstance(error, AnsibleError | StepStopped) and str(error)
+    return str(error).removeprefix(f"{title}: ") if is_expected else f"{type(error).__name__} was raised: {error}"

@@ -2,17 +2,19 @@
 
 from __future__ import annotations
 
-from collections.abc import Callable, Iterable, Iterator, Mapping
-from typing import Protocol
+from collections.abc import Callable, Collection, Iterable, Iterator, Mapping
+from contextlib import AbstractContextManager
+from dataclasses import dataclass
+from typing import Any, NamedTuple, Protocol
 
 from .._diagnose.functions.functions import Proof
 from .._inspect.backup import Backup
 from .._inspect.edits.history import History
 from .._transport.answer import Answer
-from ..model import Cluster, Finding, Node
+from ..model import Cluster, Finding, Judgement, Node, Step
 from .step_report import Part, StepReport
 
-__all__ = ["StepRefused", "StepStopped", "Work"]
+__all__ = ["Criterion", "OpenTrial", "StepRefused", "StepStopped", "Work"]
 
 
 class StepStopped(Exception):
@@ -29,6 +31,27 @@ class StepRefused(StepStopped):
     """The step must not be applied now; nothing was changed."""
 
 
+@dataclass(frozen=True)
+class Criterion:
+    """The test of a change on trial."""
+
+    # Tests once, and returns what still fails as a clause, or "".
+    problem: Callable[[], str]
+    # Returns the ids of the findings that can explain the last problem.
+    blamed: Callable[[Cluster, Collection[Finding]], set[str]] = lambda cluster, findings: set()
+    # How long the change may take to help: longer than a kubelet needs to report, and a controller to take a lease.
+    seconds: int = 60
+    # Waits before the first test.
+    prepare: Callable[[], None] = lambda: None
+
+
+class OpenTrial(NamedTuple):
+    """A step whose change is in force, and has not met its criterion yet."""
+
+    step: Step
+    criterion: Criterion
+
+
 class RunNotes(Protocol):
     """The part of RunStore that repairs use."""
 
@@ -41,7 +64,13 @@ class RunNotes(Protocol):
 
     def steps(self) -> Iterator[StepReport]: ...
 
+    def unfinished(self) -> Iterator[Step]: ...
+
     def put_note(self, name: str, value: object) -> None: ...
+
+    def note(self, name: str) -> Any: ...
+
+    def locked(self, name: str) -> AbstractContextManager[None]: ...
 
 
 class Work(Protocol):
@@ -49,6 +78,8 @@ class Work(Protocol):
 
     KIND: str
     host: str
+    # The trials of which this step is a partner.
+    open_trials: tuple[OpenTrial, ...]
 
     @property
     def store(self) -> RunNotes:
@@ -61,6 +92,10 @@ class Work(Protocol):
     @property
     def masters(self) -> list[str]:
         """Return the control plane nodes of the inventory."""
+
+    @property
+    def has_tags(self) -> bool:
+        """Tell whether --tags or --skip-tags leave out a part of the playbook."""
 
     def variable(self, name: str) -> str:
         """Return the operator's value of a variable as text, or an empty text."""
@@ -84,6 +119,12 @@ class Work(Protocol):
 
     def cluster_now(self) -> Cluster:
         """Inspect again, ask the pods again, and return the cluster."""
+
+    def judgement_now(self) -> tuple[Judgement, Cluster]:
+        """Inspect again, take the second look at what fails, and plan."""
+
+    def apply_partner(self, step: Step, trials: tuple[OpenTrial, ...]) -> bool:
+        """Apply and report another step, of any host, as the partner of these trials. Return whether it succeeded."""
 
     def proofs_known(self) -> tuple[Proof, ...]:
         """Return what was last known about the functions of the cluster."""

@@ -17,7 +17,7 @@ from ..functions.answers import failed_questions
 from .client_side import address_in, is_loopback
 from .connections import blocked, kubelets_tried
 
-__all__ = ["failed_connections", "left_behind", "onward", "to_ask", "working_peer", "works"]
+__all__ = ["failed_connections", "fails_no_more", "left_behind", "onward", "to_ask", "working_peer", "works"]
 
 _MOST = 40  # clients' nodes per judgement; the rest get their turn once these are repaired
 _RETRY = 30  # seconds within which every client tries again
@@ -44,8 +44,13 @@ def works(cluster: Cluster, host: str, client: str, server: str) -> bool:
     if client == "pod":
         questions = cluster.asked[host].questions if host in cluster.asked else ()
         return any(q.function == server and q.resolver != "own" and not q.has_failed for q in questions)
+    return is_serving(node, cluster) and fails_no_more(cluster, host, client, server)
+
+
+def fails_no_more(cluster: Cluster, host: str, client: str, server: str) -> bool:
+    """Tell whether the host was inspected and shows no such failure. The client may still need another repair."""
     failing = {(each.host, each.client, each.server) for each in failed_connections(cluster)}
-    return is_serving(node, cluster) and (host, client, server) not in failing
+    return cluster.node(host).reachable and (host, client, server) not in failing
 
 
 def working_peer(cluster: Cluster, connection: Connection) -> str:

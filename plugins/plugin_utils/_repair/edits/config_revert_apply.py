@@ -3,9 +3,8 @@
 from __future__ import annotations
 
 import hashlib
-from collections.abc import Callable, Iterator, Mapping, Sequence
-from dataclasses import replace
-from functools import partial
+from collections.abc import Iterator, Mapping, Sequence
+from dataclasses import dataclass, field, replace
 from typing import Any
 
 from ..._diagnose.edits.named import named_in
@@ -15,8 +14,9 @@ from ...model import Step
 from ..step_report import Part
 from ..transfer.named import missing_on
 from ..transfer.node_files import read_bytes
-from ..trial import has_helped
-from ..work import StepRefused, Work
+from ..trial import Act, on_trial
+from ..trial_criteria import findings_gone
+from ..work import Criterion, StepRefused, Work
 from .config_revert_plan import ComponentRevert, RevertArgs, RevertWay
 from .line_changes import NotApplicable, applied
 
@@ -30,34 +30,69 @@ _Texts = Mapping[str, str | None]
 def apply(work: Work, step: Step[RevertArgs]) -> Iterator[Part]:
     """Take back the edits of one component after the other."""
     for each in step.args["components"]:
-        yield change_files(work, step.title, each, partial(_findings_left, work, each["suspected"]))
+        # If the component worked before, its start proves nothing.
+        yield change_files(work, step, each, findings_gone(work, each["suspected"]))
 
 
-def _findings_left(work: Work, suspected: Mapping[str, str]) -> str:
-    """Name the suspected findings if they stay. If the component worked before, its start proves nothing."""
-    return "" if not suspected or has_helped(work, suspected) else " and ".join(suspected)
-
-
-def change_files(work: Work, title: str, of: ComponentRevert, problem_left: Callable[[], str]) -> Part:
-    """Apply the first way after which problem_left returns "". Take the other ways back."""
+def change_files(work: Work, step: Step, of: ComponentRevert, criterion: Criterion) -> Part:
+    """Put one way after the other on trial, until one meets the criterion."""
     texts = {path: _as_inspected(work, path, checksum) for path, checksum in of["sums"].items()}
-    ways, lines = _possible(work, of["ways"], texts), list[str]()
+    files, lines = _Files(work, step.title, of, texts, _possible(work, of["ways"], texts)), tuple[str, ...]()
     while True:
-        answer = work.pipe(_SCRIPTS, _args(of, texts, ways))
-        part = replace(work.outcome(answer, title), lines=(*lines, *answer.lines))
+        act = Act(files.change, files.restore, f"the change of {' and '.join(texts)}")
+        part, was_in_vain = on_trial(work, step, [act], criterion)
+        lines = (*lines, *part.lines)
+        # The next way is no answer to a question about a second fault.
+        if not was_in_vain or not files.ways or part.consent:
+            return replace(part, changed=part.changed and not was_in_vain, lines=lines)
+
+
+@dataclass
+class _Files:
+    """The files of one component."""
+
+    work: Work
+    title: str
+    of: ComponentRevert
+    # As they were inspected.
+    texts: dict[str, str]
+    # The ways that are left to try.
+    ways: list[tuple[RevertWay, dict[str, str | None]]]
+    # The way that the files have now.
+    chosen: tuple[RevertWay, _Texts] = field(init=False)
+
+    def change(self) -> Iterator[Part]:
+        """Apply the first of the ways with which the component stays up. Without one, the script restores the files."""
+        answer = self.work.pipe(_SCRIPTS, _args(self.of, self.texts, self.ways))
+        part = self.work.outcome(answer, self.title)
         if "way" not in answer.values:
-            return part
-        (way, new), *ways = ways[int(answer.values["way"]) - 1 :]
-        part = replace(part, diff=tuple(way["diff"]))
-        if not (problem := problem_left()):
-            return part
-        why = f"that did not help against {problem}"
-        back = work.pipe(_SCRIPTS, _args(of, new, [({**way, "title": "take the change back", "port": ""}, texts)]))
-        if "way" not in back.values:
-            return replace(part, failed=f"{title}: {why}, and could not be taken back: {back.why}")
-        lines.append(f"{way['title']}: taken back")
-        if not ways:
-            return Part(False, tuple(lines), part.backup, f"{title}: {why}, so the files are as they were")
+            yield replace(part, changed=False)
+            return
+        self.chosen, *self.ways = self.ways[int(answer.values["way"]) - 1 :]
+        yield replace(part, changed=True, diff=tuple(self.chosen[0]["diff"]))
+
+    def restore(self, is_certain: bool) -> Iterator[Part]:
+        """Give the files their earlier texts. If the component does not stay up with these, the change stays."""
+        way, now = self.chosen if is_certain else (self.ways[0][0], self._present())
+        if now == self.texts:
+            return
+        back: RevertWay = {**way, "title": "take the change back", "port": ""}
+        answer = self.work.pipe(_SCRIPTS, _args(self.of, now, [(back, self.texts)]))
+        if "way" in answer.values:
+            yield Part(changed=True, lines=(f"{way['title']}: taken back",))
+        else:
+            yield Part(failed=answer.why.removesuffix(", so its files are as they were"))
+
+    def _present(self) -> _Texts:
+        """Read which of the known texts each file has now. Refuse if somebody else has written one."""
+        found = {}
+        for path, own in self.texts.items():
+            data = read_bytes(self.work, path, "", secret=True)
+            known = [text for text in (own, *(new[path] for __, new in self.ways)) if _bytes(text or "") == data]
+            if not known:
+                raise StepRefused("changed", f"{path} was changed by somebody else, or could not be read")
+            found[path] = known[0]
+        return found
 
 
 def _args(of: ComponentRevert, texts: _Texts, ways: Sequence[tuple[RevertWay, _Texts]]) -> dict[str, Any]:

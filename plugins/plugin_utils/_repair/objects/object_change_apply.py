@@ -4,8 +4,7 @@ from __future__ import annotations
 
 from collections.abc import Iterator
 from dataclasses import dataclass, field, replace
-
-from ansible.errors import AnsibleError
+from functools import partial
 
 from ..._diagnose.pods.pod_choice import Scope, choose, is_of_workload
 from ..._inspect.pods.listed_pods import ListedPod
@@ -13,7 +12,8 @@ from ..._transport.waiting import wait
 from ...model import Step
 from ..pods.pod_replacement import Replacer
 from ..step_report import Part
-from ..trial import on_trial
+from ..trial import Act, on_trial
+from ..trial_criteria import functions_work
 from ..work import StepRefused, Work
 from .object_change_plan import ChangeArgs, Request
 
@@ -27,7 +27,7 @@ _READY = 180
 def apply(work: Work, step: Step[ChangeArgs]) -> Iterator[Part]:
     """Change the objects on trial."""
     change = _Change(work, step, Replacer(work, {**step.args, "requests": ""}, step.args["master"]))
-    yield from on_trial(work, step.args["functions"], change.make, change.take_back)
+    yield on_trial(work, step, change.acts(), functions_work(work, step.args["functions"])).part
 
 
 @dataclass
@@ -35,57 +35,64 @@ class _Change:
     work: Work
     step: Step[ChangeArgs]
     replacer: Replacer
-    sent: list[Request] = field(default_factory=list)
     # A workload whose ready pods were replaced -> the UIDs of its pods before that.
     rolled: dict[str, set[str]] = field(default_factory=dict)
 
-    def make(self) -> Iterator[Part]:
-        """Send all requests, and then let the pods follow. Take all back if one of these parts fails."""
+    def acts(self) -> Iterator[Act]:
+        """Yield the acts that send the requests, and then those that let the pods follow."""
         requests = self.step.args["requests"]
         ready = {name: sum(self._readiness(name)) for each in requests if (name := each["restarts"] or each["awaits"])}
+        for each in requests:
+            yield Act(partial(self._forth, each), partial(self._back, each), f"the change of {each['diff'][0]}")
+        for name, before in ready.items():
+            restarts = any(each["restarts"] == name for each in requests)
+            if restarts:
+                left = f"pods of {name} that have read the change"
+                yield Act(partial(self._replace_pods, name), partial(self._replace_again, name), left, is_last=True)
+            yield Act(partial(self._await_pods, name, before, restarts=restarts))
+
+    def _forth(self, request: Request) -> Iterator[Part]:
+        part = self._send(request, *request["forth"])
+        yield part if part.failed else replace(part, diff=tuple(request["diff"]))
+        if request["private"]:
+            yield Part(lines=("the object may hold a secret, so rollback.yml has no record of it",))
+
+    def _back(self, request: Request, is_certain: bool) -> Iterator[Part]:
+        """Send the opposite of a request. The API server rejects that if the request has not arrived."""
         try:
-            for each in requests:
-                part = self._send(each, *each["forth"])
-                if part.failed:
-                    raise AnsibleError(part.failed.removeprefix(f"{self.step.title}: "))
-                self.sent.append(each)
-                yield replace(part, diff=tuple(each["diff"]))
-                if each["private"]:
-                    yield Part(lines=("the object may hold a secret, so rollback.yml has no record of it",))
-            for name, before in ready.items():
-                yield from self._follow(name, before, restarts=any(each["restarts"] == name for each in requests))
-        except (AnsibleError, StepRefused) as error:
-            if not self.sent:
+            yield self._send(request, *request["back"])
+        except StepRefused as refusal:
+            if is_certain or refusal.code != "changed":
                 raise
-            yield from self.take_back()
-            yield Part(failed=f"the change was taken back: {error}")
 
-    def take_back(self) -> Iterator[Part]:
-        """Send the opposite of each request that was accepted, the last one first."""
-        for each in reversed(self.sent):
-            yield self._send(each, *each["back"])
-            if each["restarts"] and each["restarts"] not in self.rolled:
-                yield Part(lines=(f"new pods of {each['restarts']} may keep the change until they start again",))
-        for workload, earlier in self.rolled.items():
-            new = [pod for pod in self._pods(workload) if pod.uid not in earlier]
-            yield from self.replacer.replace(choose(new, Scope("given")))
+    def _replace_pods(self, workload: str) -> Iterator[Part]:
+        """Evict the workload's broken pods, or all its pods if none is broken."""
+        pods = self._pods(workload)
+        broken = [pod for pod in pods if not pod.is_ready and pod.node_reports]
+        if not broken:
+            self.rolled[workload] = {pod.uid for pod in pods}
+        yield from self.replacer.replace(choose(broken or pods, Scope("given")))
 
-    def _follow(self, workload: str, before: int, *, restarts: bool) -> Iterator[Part]:
-        """Wait until all pods of the workload are ready, or more than before. Raise AnsibleError otherwise."""
-        if restarts:
-            pods = self._pods(workload)
-            broken = [pod for pod in pods if not pod.is_ready and pod.node_reports]
-            if not broken:
-                self.rolled[workload] = {pod.uid for pod in pods}
-            yield from self.replacer.replace(choose(broken or pods, Scope("given")))
+    def _replace_again(self, workload: str, is_certain: bool) -> Iterator[Part]:
+        """Evict the pods that took the place of ready ones. The successors of broken pods are left running."""
+        if workload in self.rolled:
+            new = [pod for pod in self._pods(workload) if pod.uid not in self.rolled[workload]]
+            choice = choose(new, Scope("given"))
+            yield from self.replacer.replace(choice)
+            if choice.postponed:
+                yield Part(failed=next(iter(choice.postponed.values())))
+        else:
+            yield Part(lines=(f"new pods of {workload} may keep the change until they start again",))
+
+    def _await_pods(self, workload: str, before: int, *, restarts: bool) -> Iterator[Part]:
+        """Wait until all pods of the workload are ready, or more than before."""
 
         def attempt() -> str:
             states = self._readiness(workload)
             return "" if sum(states) > before or (states and all(states)) else f"no pod of {workload} became ready"
 
         # A pod that may not be replaced reads the change after the kubelet's longest back-off.
-        if problem := wait(_READY * (2 if restarts else 1), attempt):
-            raise AnsibleError(problem)
+        yield Part(failed=wait(_READY * (2 if restarts else 1), attempt))
 
     def _readiness(self, workload: str) -> list[bool]:
         return [pod.is_ready for pod in self._pods(workload)]

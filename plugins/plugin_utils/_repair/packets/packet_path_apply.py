@@ -6,16 +6,15 @@ import zlib
 from collections import Counter
 from collections.abc import Iterator
 from dataclasses import replace
+from functools import partial
 
-from ansible.errors import AnsibleError
-
-from ..._diagnose.network.failed import failed_connections
-from ..._transport.waiting import wait
+from ..._diagnose.network.failed import fails_no_more
 from ...model import Step
 from ..pods.pod_replacement import Replacer
 from ..step_report import Part
-from ..trial import on_trial
-from ..work import StepStopped, Work
+from ..trial import Act, on_trial
+from ..trial_criteria import connections_work, functions_work
+from ..work import Work
 from .packet_path_plan import KernelChange, PacketPathArgs
 
 __all__ = ["apply", "rows"]
@@ -27,35 +26,28 @@ _PATIENCE = 75
 
 def apply(work: Work, step: Step[PacketPathArgs]) -> Iterator[Part]:
     """Change the kernels, replace the pods that own what is left, and prove the result."""
-    args, made = step.args, list[tuple[str, str]]()
-
-    def take_back() -> Iterator[Part]:
-        while made:
-            host, row = made.pop()
-            yield work.outcome(work.pipe(_SCRIPT, {"make": "", "take_back": row}, at=host), step.title)
-
-    def change() -> Iterator[Part]:
-        for host, row, back in rows(work.store.run_id, args["changes"]):
-            part = work.outcome(work.pipe(_SCRIPT, {"make": row, "take_back": ""}, at=host), step.title)
-            made.extend([(host, back)] * part.changed)  # the step of another node may have made the change
-            yield from take_back() if part.failed else ()
-            yield part if host == work.host else replace(part, lines=tuple(f"{host}: {line}" for line in part.lines))
-        for each in args["restarts"]:
-            yield from Replacer(work, each, each["master"]).replace_all(each["replaces"])
-
-    try:
-        if not args["connections"]:
-            yield from on_trial(work, args["functions"], change, take_back, _PATIENCE)
-        else:
-            yield from change()
-            if problem := wait(_PATIENCE, lambda: _still_failing(work, args["connections"])):
-                yield from take_back()
-                yield Part(failed=f"the change was taken back, because {problem}")
-    except (AnsibleError, StepStopped):
-        yield from take_back()
-        raise
-    if made:
+    args = step.args
+    acts = [_in_kernel(work, step.title, *each) for each in rows(work.store.run_id, args["changes"])]
+    acts += [
+        Act(partial(Replacer(work, each, each["master"]).replace_all, each["replaces"])) for each in args["restarts"]
+    ]
+    ends = args["connections"]
+    criterion = connections_work(work, ends, fails_no_more) if ends else functions_work(work, args["functions"])
+    part = on_trial(work, step, acts, replace(criterion, seconds=_PATIENCE)).part
+    yield part
+    if part.changed and args["changes"] and not part.failed:
         yield Part(lines=tuple(args["notes"]), diff=tuple(args["diff"]))
+
+
+def _in_kernel(work: Work, title: str, host: str, row: str, back: str) -> Act:
+    """Return the act of one change. The script changes nothing if the step of another node has made that change."""
+
+    def run(make: str, take_back: str) -> Iterator[Part]:
+        part = work.outcome(work.pipe(_SCRIPT, {"make": make, "take_back": take_back}, at=host), title)
+        yield part if host == work.host else replace(part, lines=tuple(f"{host}: {line}" for line in part.lines))
+
+    command = row.partition(" ")[2].partition("\t")[0].replace("\x1f", " ")
+    return Act(lambda: run(row, ""), lambda is_certain: run("", back), f"`{command}` on {host}")
 
 
 def rows(run: str, changes: list[KernelChange]) -> Iterator[tuple[str, str, str]]:
@@ -66,12 +58,3 @@ def rows(run: str, changes: list[KernelChange]) -> Iterator[tuple[str, str, str]
         seen[each["host"], undo] += 1  # a chain may have the same rule twice
         name = f"{run}-{zlib.crc32(undo.encode()):08x}-{seen[each['host'], undo]}"
         yield each["host"], f"{name} {do}\t{undo}", f"{name} {undo}"
-
-
-def _still_failing(work: Work, connections: list[list[str]]) -> str:
-    """Inspect the cluster again. Return "" if one of the connections no longer fails."""
-    cluster = work.cluster_now()
-    failing = [[each.host, each.client, each.server] for each in failed_connections(cluster)]
-    if any(each not in failing and cluster.node(each[0]).reachable for each in connections):
-        return ""
-    return "the connection from {1} on {0} to {2} still fails".format(*connections[0])

@@ -3,12 +3,12 @@
 from __future__ import annotations
 
 from collections.abc import Iterator
-from functools import partial
 
 from ..._diagnose.node_gates import briefly
 from ...model import Step
 from ..step_report import Part
-from ..trial import on_trial
+from ..trial import Act, on_trial
+from ..trial_criteria import functions_work
 from ..work import Work
 from .network_revert_plan import RevertArgs
 from .pod_replacement import Replacer
@@ -22,7 +22,11 @@ def apply(work: Work, step: Step[RevertArgs]) -> Iterator[Part]:
     def run(*, back: bool) -> Iterator[Part]:
         yield work.outcome(work.pipe("network_revert.sh", {**step.args, "back": back}, 60), step.title)
 
-    yield from on_trial(work, ("start_pod", "pod_address"), partial(run, back=False), partial(run, back=True))
+    act = Act(lambda: run(back=False), lambda is_certain: run(back=True), f"the change of {step.args['path']}")
+    part = on_trial(work, step, [act], functions_work(work, ("start_pod", "pod_address"))).part
+    yield part
+    if part.failed:
+        return
     if "replaces" in step.args:
         yield from Replacer(work, step.args, step.args["master"]).replace_all(step.args["replaces"])
     elif pods := step.args["pods"]:

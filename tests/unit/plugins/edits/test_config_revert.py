@@ -71,9 +71,9 @@ def test_the_real_file_keeps_its_setting_and_its_secret():
         written(step, real + "# more\n")
 
 
-@pytest.mark.parametrize(("looks", "stays"), [("x--", True), ("xxx--", False), ("-x-x", False), ("xx--", True)])
+@pytest.mark.parametrize(("looks", "stays"), [("x--", True), ("xxx--", False), ("-x-x-x", False), ("xx--", True)])
 def test_a_change_on_a_suspicion_stays_only_if_its_finding_goes(monkeypatch, looks, stays):
-    """looks: x for each inspection that has the finding. The time is over after the third."""
+    """looks: x for each inspection that has the finding. The time is over after the third test."""
     files = [whole() + FIRST + SECOND]
     (step,) = judgement(files[0], "config.revert").steps
     assert step.args["components"][0]["suspected"] == {}, "its start proves the repair of a runtime that was down"

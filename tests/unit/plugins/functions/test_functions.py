@@ -12,7 +12,6 @@ from ansible_collections.kuberevive.cluster.plugins.plugin_utils._diagnose.cause
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._diagnose.engine import causes
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._diagnose.functions import ring
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._diagnose.functions.functions import Proof
-from ansible_collections.kuberevive.cluster.plugins.plugin_utils._diagnose.functions.policies import forbidding
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._diagnose.functions.table import table
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._inspect.apiserver.webhooks import Blocked
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._inspect.controllers.controllers import Workload
@@ -28,8 +27,7 @@ from ansible_collections.kuberevive.cluster.plugins.plugin_utils._inspect.functi
     Services,
 )
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._inspect.pods.canary import PodCanary
-from ansible_collections.kuberevive.cluster.plugins.plugin_utils._repair.step_report import Part
-from ansible_collections.kuberevive.cluster.plugins.plugin_utils._repair.trial import on_trial
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._repair.trial_criteria import functions_work
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._report.page.page import as_html, as_markdown, page_of
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._report.report import end
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._report.report_text import as_text
@@ -174,14 +172,6 @@ def test_a_warning_on_every_node_starts_a_bounded_number_of_canaries():
     assert (len(hosts), hosts[-1]) == (105, "w499")
 
 
-def test_a_change_that_cannot_be_tested_is_taken_back():
-    work, back = SimpleNamespace(proofs_known=tuple, proofs_now={}.popitem), Part(lines=("taken back",))
-    parts = on_trial(work, ["dns"], lambda: [Part(changed=True)], lambda: [back])
-    assert [next(parts), next(parts)][1] == back
-    with pytest.raises(KeyError):
-        next(parts)
-
-
 def test_every_report_has_the_table():
     judgement = judged(cluster := asked(BAD, log="i/o timeout", forward_policy="DROP"))
     assert {each.code for each in judgement.critical} == {"node.pod_network_broken", "node.logs_unavailable"}
@@ -237,58 +227,6 @@ def test_the_range_of_a_node_counts_only_if_the_plugin_keeps_to_it(others, is_st
     assert bool(ring.stray({"w1": place}, "w1")) is is_stray
 
 
-PLAIN, CALICO, CILIUM = "networking.k8s.io/v1", "crd.projectcalico.org/v1", "cilium.io/v2"
-EGRESS = {"policyTypes": ["Egress"]}
-
-
-@pytest.mark.parametrize(
-    ("version", "namespace", "spec", "excuses"),
-    [
-        (PLAIN, "shop", EGRESS, True),
-        (PLAIN, "bank", EGRESS, False),
-        (PLAIN, "shop", {"policyTypes": ["Ingress"]}, False),
-        (PLAIN, "kube-system", {"policyTypes": ["Ingress"]}, True),
-        (PLAIN, "shop", {**EGRESS, "podSelector": {"matchLabels": {"app": "db"}}}, False),
-        (PLAIN, "shop", {**EGRESS, "egress": [{"ports": [{"protocol": "UDP", "port": 53}]}]}, False),
-        (PLAIN, "shop", {**EGRESS, "egress": [{"ports": [{"protocol": "TCP", "port": 53}]}]}, True),
-        (CALICO, "", {"types": ["Egress"], "selector": "all()"}, True),
-        (CALICO, "", {"types": ["Egress"], "selector": "has(app) && app == 'db'"}, False),
-        (CALICO, "", {"types": ["Egress"], "selector": "app == 'db' || app == 'web'"}, True),
-        (CILIUM, "shop", {"endpointSelector": {"matchLabels": {"k8s:app": "web"}}, "egressDeny": [{}]}, True),
-        (CILIUM, "shop", {"endpointSelector": {}, "ingress": [{}]}, False),
-        (CILIUM, "", {"nodeSelector": {}, "egress": [{}]}, False),
-    ],
-)
-def test_only_a_policy_that_applies_is_an_excuse(version, namespace, spec, excuses):
-    about = {"name": "p", **({"namespace": namespace} if namespace else {})}
-    policy = {"apiVersion": version, "kind": "Policy", "metadata": about, "spec": spec}
-    assert bool(forbidding([policy], BAD, WEB, RunningPod("kube-system/dns", "", ""))) is excuses
-    assert not forbidding([policy], replace(BAD, outcome="error", said="SERVFAIL"), WEB, None)
-
-
-SYSTEM = {"namespaceSelector": {"matchLabels": {"kubernetes.io/metadata.name": "kube-system"}}}
-OF_DNS = {"podSelector": {"matchLabels": {"k8s-app": "kube-dns"}}}
-
-
-@pytest.mark.parametrize(
-    ("peer", "excuses"),
-    [
-        (SYSTEM, False),
-        (SYSTEM | OF_DNS, False),
-        ({"namespaceSelector": {}} | OF_DNS, False),
-        (OF_DNS, True),
-        (SYSTEM | {"podSelector": {"matchLabels": {"app": "other"}}}, True),
-        ({"namespaceSelector": {"matchExpressions": [{"key": "unknown", "operator": "DoesNotExist"}]}}, True),
-        ({"ipBlock": {"cidr": "10.0.0.0/8"}}, True),
-    ],
-)
-def test_a_default_deny_that_admits_dns_does_not_excuse_its_failure(peer, excuses):
-    spec = {**EGRESS, "egress": [{"to": [peer], "ports": [{"protocol": "UDP", "port": 53}]}]}
-    policy = {"apiVersion": PLAIN, "kind": "Policy", "metadata": {"name": "p", "namespace": "shop"}, "spec": spec}
-    (question,) = ring.confirmed([BAD], Listing(SERVICES, {"w1": Place("Ready", (WEB,))}, (policy,)))
-    assert bool(question.policy) is excuses
-
-
 def test_after_the_canaries_only_the_causes_of_failed_functions_are_repaired_and_only_once():
     findings = (
         Finding("node.canary_failed", "w1", "critical", "", cause="host.disk_full@w1"),
@@ -340,9 +278,7 @@ def test_a_change_stays_only_if_the_function_works_and_no_other_breaks(dns, serv
         proofs_known=lambda: (Proof("dns", "w1", "fails", ""), Proof("service", "w1", "works", "")),
         proofs_now=lambda: (Proof("dns", "w1", dns, ""), Proof("service", "w1", service, "")),
     )
-    back = Part(lines=("taken back",))
-    parts = list(on_trial(work, ["dns"], lambda: [Part(changed=True)], lambda: [back], seconds=0))
-    assert (back not in parts, not parts[-1].failed) == (stays, stays)
+    assert (not functions_work(work, ["dns"]).problem()) == stays
 
 
 def test_the_trial_of_a_storage_driver_waits_until_the_kubelet_mounts_again():
@@ -352,7 +288,9 @@ def test_the_trial_of_a_storage_driver_waits_until_the_kubelet_mounts_again():
         proofs_known=lambda: (Proof("volumes", "w1", "fails", ""),),
         proofs_now=lambda: (Proof("volumes", "w1", "fails" if looks else "works", ""),),
     )
-    assert list(on_trial(work, ["volumes"], lambda: [Part(changed=True)], list, seconds=0)) == [Part(changed=True)]
+    criterion = functions_work(work, ["volumes"])
+    criterion.prepare()
+    assert criterion.problem() == ""
 
 
 def test_a_trial_inspects_the_node_on_which_only_a_finding_shows_the_failure():

@@ -26,6 +26,7 @@ from ansible_collections.kuberevive.cluster.plugins.plugin_utils._inspect.networ
     Trial,
 )
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._inspect.network.traces import Traces
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._repair import trial
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._repair.network import connection_setting_apply
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._report.advice import advice_for
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._report.page.connections import plain_paths
@@ -170,7 +171,7 @@ def test_a_change_keeps_the_password_and_stays_only_if_the_kubelet_reports(monke
     cluster, texts = behind_proxy(file("unit", GLOBAL)), [GLOBAL]
     (step,) = judged(replace(cluster, allow=frozenset(["config.connection"]))).steps
     monkeypatch.setattr(Work, "cluster_now", lambda work: HEALTHY if helps else cluster)
-    monkeypatch.setattr(connection_setting_apply, "wait", lambda seconds, attempt: attempt())
+    monkeypatch.setattr(trial, "wait", lambda seconds, attempt: attempt())
 
     def node(script, args, host):
         if script == "file_copy":

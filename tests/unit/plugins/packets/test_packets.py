@@ -223,7 +223,7 @@ def test_firewall_open_includes_the_tunnel():
 
 @pytest.mark.parametrize(
     ("state", "fails_at", "verbs"),
-    [("works", 0, "del add"), ("fails", 0, "del add back:del back:add"), ("works", 2, "del add back:add")],
+    [("works", 0, "del add"), ("fails", 0, "del add back:del back:add"), ("works", 2, "del add back:del back:add")],
 )
 def test_changes_that_fail_or_do_not_help_are_taken_back(monkeypatch, state, fails_at, verbs):
     (step,), __ = planned(broken(BLACKHOLE))

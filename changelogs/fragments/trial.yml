@@ -1,0 +1,9 @@
+---
+minor_changes:
+  - >-
+    Repairs: if a correction does not help alone, a second one for the same failure is tried together with it, also of another kind or on
+    another node. Each needs its consent, and all are taken back unless they help together.
+bugfixes:
+  - >-
+    Repairs: a change on trial is also taken back if it fails half-way, loses its connection or cannot be tested. Each part is tried, and
+    the step says "NOT taken back" with what is left.
