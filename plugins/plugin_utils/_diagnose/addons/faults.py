@@ -16,6 +16,7 @@ from ..pods.pods import pods_of
 from . import corefile
 from .addons import may_be_replaced
 from .crashes import Crash, complaint_of, crash_of, in_arguments, in_files
+from .elsewhere import has_proven_map, has_proven_template
 from .revisions import reverted
 from .roles import DNS, NETWORK, PROXY, Role, role_of
 from .serving import domain_of, in_corefile, in_service
@@ -66,6 +67,8 @@ def faults(cluster: Cluster) -> tuple[Fault, ...]:
             host, advice = crash.down.node.name, crash.advice or f"remove the cause of this error: {crash.said}"
             command = shlex.join(("kubectl", "-n", space, "logs", pod, "-c", crash.container, "--previous"))
             text = f"its pod on {host} keeps exiting: {crash.said}"
+            if addon and has_proven_template(addon, cluster):
+                text += f"; the same revision is ready elsewhere ({addon.counts[0]} of {addon.counts[1]} pods)"
             found.append(Fault(name, role, host, is_outage, text, advice, command, crash=crash))
     return tuple(found)
 
@@ -135,11 +138,15 @@ def _causes(addon: Addon, crash: Crash | None, cluster: Cluster) -> Iterator[Cau
         yield _without_pods(addon, cluster) if is_read else None
         return
     down = down_pods(cluster).get(addon.name, [])
+    # What is ready in another pod is not why this one fails.
+    may_be_template = is_read and not (down and has_proven_template(addon, cluster))
     if is_read and down:
-        yield from _missing_maps(addon, cluster)
+        yield from _missing_maps(addon, cluster, may_be_template)
     if is_read and crash and crash.is_own:
-        yield in_files(addon, crash, domain_of(addon.facts))
-        if not first_named(crash.said, "addon_host_") and not search(crash.said, "addon_loop", "disk_unusable"):
+        line = in_files(addon, crash, domain_of(addon.facts))
+        yield None if line and has_proven_map(addon, line.edit.path, cluster) else line
+        is_of_host = first_named(crash.said, "addon_host_") or search(crash.said, "addon_loop", "disk_unusable")
+        if may_be_template and not is_of_host:
             step = "memory" if search(crash.said, "out_of_memory") else "container"
             yield reverted(addon, step, crash.said, cluster.now)
             yield in_arguments(addon, crash)
@@ -147,7 +154,7 @@ def _causes(addon: Addon, crash: Crash | None, cluster: Cluster) -> Iterator[Cau
         yield from in_corefile(addon, cluster)
         if addon.role is not DNS or _has_failed(DNS, cluster) or _has_stale_rules(addon, cluster):
             yield from in_service(addon, cluster)
-    if is_read and not crash:
+    if may_be_template and not crash:
         yield from (reverted(addon, *_stage(each), cluster.now) for each in down if _is_new_failure(addon, each))
         yield _unplaced(addon, cluster) if not addon.counts[0] and not down else None
 
@@ -176,13 +183,13 @@ def _is_new_failure(addon: Addon, down: Down) -> bool:
     return pod is not None and not reasons & {"Unknown", "Error"}
 
 
-def _missing_maps(addon: Addon, cluster: Cluster) -> Iterator[Cause | None]:
+def _missing_maps(addon: Addon, cluster: Cluster, may_be_template: bool) -> Iterator[Cause | None]:
     """Yield the causes if a ConfigMap that the pods need does not exist."""
     for path, is_optional in addon.map_paths.items():
         if not is_optional and addon.facts.objects.get(path) == ():
             name = path.rpartition("/")[2]
             text = f"ConfigMap {addon.space}/{name}, which its pods need, does not exist"
-            yield reverted(addon, "volume", text, cluster.now)
+            yield reverted(addon, "volume", text, cluster.now) if may_be_template else None
             data = {"Corefile": corefile.usual(domain_of(addon.facts))}
             usual = {"apiVersion": "v1", "kind": "ConfigMap", "metadata": {"name": name}, "data": data}
             yield Cause(text, ObjectEdit(path, creates=usual if name == "coredns" else None, restarts=addon.name))

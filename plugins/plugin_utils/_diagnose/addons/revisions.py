@@ -10,7 +10,7 @@ from ..._inspect.addons.addon_facts import ApiObject, dig
 from ..._inspect.text.logs import moment
 from ..edits.recent import DAY
 from ..object_edits import Field
-from .workloads import Addon, Cause, applied
+from .workloads import Addon, Cause, applied, revision_number
 
 __all__ = ["reverted"]
 
@@ -43,24 +43,18 @@ def _earlier(addon: Addon, step: str, now: datetime) -> tuple[str, ApiObject | N
 
     A revision counts if it still has pods, or was replaced within a day, and not by a rollback.
     """
-    listed, uid = addon.facts.objects.get(addon.revisions_path, ()), addon.whole["metadata"]["uid"]
-    own = [each for each in listed if any(by["uid"] == uid for by in each["metadata"].get("ownerReferences", ()))]
+    own = addon.revisions
     if len(own) < 2:
         # The annotation lacks the defaults of the API server, and only the placement has none.
         return "kubectl apply", applied(addon.whole, "spec", "template", "spec") if step == "placement" else None
-    *older, current = sorted(own, key=_number)
+    *older, current = sorted(own, key=revision_number)
     working = [each for each in older if dig(each, "status", "readyReplicas")]
     before = (working or older)[-1]
     began, replaced = (moment(each["metadata"]["creationTimestamp"]) for each in (before, current))
     is_recent = began and replaced and began <= replaced and (now - replaced).total_seconds() < DAY
     if not (working or is_recent or not addon.counts[1]):
         return "", None
-    return f"revision {_number(before)}", dig(before.get("data", before), "spec", "template", "spec")
-
-
-def _number(revision: ApiObject) -> int:
-    noted = dig(revision, "metadata", "annotations", "deployment.kubernetes.io/revision")
-    return int(revision.get("revision") or noted or 0)
+    return f"revision {revision_number(before)}", dig(before.get("data", before), "spec", "template", "spec")
 
 
 def _differences(pointer: str, now: ApiObject, earlier: ApiObject) -> Iterator[Field]:

@@ -11,6 +11,7 @@ from ..edits.recent import DAY
 from ..functions.answers import failed_questions
 from ..object_edits import Field, ObjectEdit
 from . import corefile
+from .elsewhere import has_proven_map
 from .roles import DNS
 from .workloads import KUBEADM, Addon, Cause, applied, changed_at, edited, listing
 
@@ -38,7 +39,7 @@ def in_corefile(addon: Addon, cluster: Cluster) -> Iterator[Cause]:
     probes = filter(None, (dig(container, name, "httpGet") for name in ("readinessProbe", "livenessProbe")))
     for file in (each for each in addon.files if each.key == "Corefile"):
         flaws = [corefile.unserved(file.text, domain, ports)] if outcomes else []
-        if addon.counts[0] < addon.counts[1]:
+        if addon.counts[0] < addon.counts[1] and not has_proven_map(addon, file.path, cluster):
             flaws += [corefile.probe_flaw(file.text, p.get("path"), numbers.get(p["port"], p["port"])) for p in probes]
         changed = changed_at(file.whole)
         # A question that got no answer at all was lost on its way.

@@ -5,21 +5,28 @@ from __future__ import annotations
 import re
 from collections.abc import Collection
 from typing import NamedTuple
+from urllib.parse import quote
 
 from ..._inspect.addons.addon_facts import AddonFacts
 from ..._inspect.pods.pods import WaitingPod
 from ...model import Cluster, Finding, Node, once
+from ..apiserver.webhooks import unanswered
 from ..apiserver.working_apiservers import serving
+from ..controllers.leases import heartbeats
 from ..functions.answers import failed_questions
 from ..pods.network_files import is_suspect
 from ..pods.pods import faltering
 from .roles import DNS, role_of, workload_of
-from .workloads import DAEMONSETS, KUBEADM, addons_in, listing
+from .workloads import DAEMONSETS, KUBEADM, PROXY_MAP, Addon, addons_in, listing
 
-__all__ = ["Down", "detail_paths", "down_pods", "failed_functions", "list_paths", "nodes_to_ask", "reader"]
+__all__ = ["Down", "detail_paths", "down_pods", "failed_functions", "list_paths", "nodes_to_ask", "pod_paths", "reader"]
 
 # Pods of one workload, and nodes with a suspect CNI configuration, that one look reads.
 _PODS, _NODES = 3, 20
+# The most pods of one workload that are listed, and the nodes whose pods stand for those of a larger one.
+_LISTED, _SAMPLE = 50, 10
+# These findings have a repair that edits an object, whose managers the question names.
+_EDITING = ("apiserver.aggregated_api_down", "apiserver.webhook_unavailable", "addon.proxy_server_unreachable")
 
 
 class Down(NamedTuple):
@@ -70,8 +77,8 @@ def nodes_to_ask(cluster: Cluster, findings: Collection[Finding]) -> dict[str, l
     for node, pod in (each for pods in down_pods(cluster).values() for each in pods):
         asked.setdefault(node.name, []).append(pod.name)
     is_idle = any(role_of(each.name) and not each.ready for each in master.controllers.workloads or ())
-    lacks_api = any(each.code == "apiserver.aggregated_api_down" for each in findings)
-    return {master.name: [], **asked} if asked or is_idle or lacks_api or failed_functions(cluster) else {}
+    edits = any(each.code in _EDITING for each in findings)
+    return {master.name: [], **asked} if asked or is_idle or edits or failed_functions(cluster) else {}
 
 
 def list_paths(cluster: Cluster) -> list[str]:
@@ -89,4 +96,24 @@ def detail_paths(cluster: Cluster, facts: AddonFacts) -> list[str]:
         if has_failed or not addon.counts[0]:
             paths += [addon.path, addon.revisions_path, addon.unbound_path, *addon.map_paths]
             paths += [KUBEADM] if addon.role is DNS else []
-    return list(dict.fromkeys(paths))
+            paths += pod_paths(cluster, addon)
+    return list(dict.fromkeys((*paths, *_edited_paths(cluster))))
+
+
+def pod_paths(cluster: Cluster, addon: Addon) -> list[str]:
+    """Return the lists that show whether an add-on with a failing pod is ready elsewhere."""
+    if addon.name not in down_pods(cluster) or not addon.counts[0]:
+        return []
+    if addon.counts[1] <= _LISTED:
+        return [addon.pods_path]
+    beats = heartbeats(cluster)
+    names = sorted(beats.names) if beats else []
+    return [f"{addon.unbound_path}{quote(name, '')}" for name in names[:: len(names) // _SAMPLE + 1]]
+
+
+def _edited_paths(cluster: Cluster) -> list[str]:
+    """Return the objects that other repairs may edit."""
+    hooks = [f"/apis/admissionregistration.k8s.io/v1/{each.configuration}" for each in unanswered(cluster)]
+    apis = (each for node in cluster.masters if node.rbac is not None for each in node.rbac.aggregated)
+    orphans = [f"/apis/apiregistration.k8s.io/v1/apiservices/{each.name}" for each in apis if each.is_orphan]
+    return [PROXY_MAP, *hooks, *orphans]

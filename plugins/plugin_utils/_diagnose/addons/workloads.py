@@ -13,11 +13,13 @@ from ..._inspect.addons.addon_facts import AddonFacts, ApiObject, dig
 from ..._inspect.edits.history import BLANKED
 from ..._inspect.text.logs import moment
 from ..object_edits import Field, ObjectEdit
-from .roles import Role, role_of
+from .managers import undoers
+from .roles import STORAGE, Role, role_of
 
 __all__ = [
     "DAEMONSETS",
     "KUBEADM",
+    "PROXY_MAP",
     "Addon",
     "Cause",
     "Mounted",
@@ -26,10 +28,12 @@ __all__ = [
     "changed_at",
     "edited",
     "listing",
+    "revision_number",
 ]
 
 DAEMONSETS = "/apis/apps/v1/daemonsets"
 KUBEADM = "/api/v1/namespaces/kube-system/configmaps/kubeadm-config"
+PROXY_MAP = "/api/v1/namespaces/kube-system/configmaps/kube-proxy"
 
 
 @dataclass(frozen=True)
@@ -125,9 +129,20 @@ class Addon:
         return self._selected("replicasets" if self.resource == "deployments" else "controllerrevisions")
 
     @property
+    def revisions(self) -> list[ApiObject]:
+        """Return the ReplicaSets or ControllerRevisions that it owns."""
+        listed, uid = self.facts.objects.get(self.revisions_path, ()), self.whole["metadata"]["uid"]
+        return [each for each in listed if any(by["uid"] == uid for by in each["metadata"].get("ownerReferences", ()))]
+
+    @property
+    def pods_path(self) -> str:
+        """Return the API path of its pods."""
+        return self._selected("pods")
+
+    @property
     def unbound_path(self) -> str:
         """Return the API path of its pods that have no node."""
-        return f"{self._selected('pods')}&fieldSelector=spec.nodeName%3D"
+        return f"{self.pods_path}&fieldSelector=spec.nodeName%3D"
 
     @property
     def map_paths(self) -> dict[str, bool]:
@@ -142,8 +157,11 @@ class Addon:
         return [Mounted(path, whole, key) for path, whole in maps for key in whole.get("data") or ()]
 
     def cause(self, text: str, *fields: Field) -> Cause:
-        """Return a cause in the workload itself."""
+        """Return a cause in the workload itself. A storage driver with a ready pod gets no edit."""
         found = edited(text, self.path, self.whole, *fields)
+        if self.role is STORAGE and self.counts[0]:
+            why = "not changed, because a restart of the driver's ready pods can break the mounts of other pods"
+            found = Cause(text, replace(found.edit, fields=()), (*found.evidence, why))
         return replace(found, edit=replace(found.edit, awaits=self.name))
 
     def _selected(self, resource: str) -> str:
@@ -173,6 +191,12 @@ def applied(whole: ApiObject, *keys: str) -> Any:
     return dig(whole, "metadata", "annotations", "kubectl.kubernetes.io/last-applied-configuration", *keys)
 
 
+def revision_number(revision: ApiObject) -> int:
+    """Return the number of a ReplicaSet or ControllerRevision."""
+    noted = dig(revision, "metadata", "annotations", "deployment.kubernetes.io/revision")
+    return int(revision.get("revision") or noted or 0)
+
+
 def changed_at(whole: ApiObject) -> datetime | None:
     """Return when the object's content was last written, or None if that is unknown."""
     return moment(_last_write(whole)[0])
@@ -185,10 +209,8 @@ def edited(text: str, path: str, whole: ApiObject, *fields: Field) -> Cause:
     if owner := next(iter(about.get("ownerReferences") or ()), None):
         evidence.append(f"{owner['kind']} {owner['name']} owns this object and would undo an edit: correct it there")
         fields = ()
-    elif release := dig(about, "annotations", "meta.helm.sh/release-name"):
-        evidence.append(f"the Helm release {release} owns this object: correct its values before the next upgrade")
-    elif tool := dig(about, "labels", "app.kubernetes.io/managed-by"):
-        evidence.append(f"{tool} manages this object: correct it there, too")
+    else:
+        evidence += undoers(whole, "this object")
     edit = ObjectEdit(path, fields, uid=about["uid"], is_private=BLANKED in json.dumps(whole))
     return Cause(text, edit, tuple(evidence))
 

@@ -71,7 +71,7 @@ kr_safe_objects() {
       }
       if (zone == "binaryData") return "blanked"
       if (zone == "data") return is_secret(key) ? hidden(text) : of_file(text)
-      if (zone != "annotations" || key ~ /revision$|helm.sh/) return safe_setting(key, text)
+      if (zone != "annotations" || key ~ /(revision|tracking-id|reconcile)$|helm.sh/) return safe_setting(key, text)
       return safe_setting(key, text) == text ? "" : "blanked"
     }
     # Strings are the even parts between quotes. Meanwhile, \001 is an escaped backslash and \002 an escaped quote.
