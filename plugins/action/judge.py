@@ -20,7 +20,7 @@ from ansible.utils.color import stringc
 from ansible.utils.display import Display
 
 from ..plugin_utils._actions.functions.asking import ask_if_due
-from ..plugin_utils._actions.precheck import obstacles, with_obstacles
+from ..plugin_utils._actions.precheck import obstacles, with_obstacles, without_unshown_pods
 from ..plugin_utils._actions.second_look import second_look
 from ..plugin_utils._actions.site_look import run_site_checks
 from ..plugin_utils._actions.step_base import StepBase
@@ -154,7 +154,10 @@ class ActionModule(ActionBase):
             else:
                 ask_if_due(work, work.store, known, "if_failed" if set(phases) - {proving.LAST_PHASE} else "always")
         judgement, cluster = evaluate()
-        return evaluate() if self._looks_closer(variables, cluster, judgement) else (judgement, cluster)
+        if self._looks_closer(variables, cluster, judgement):
+            judgement, cluster = evaluate()
+        with self._work(variables) as work:
+            return without_unshown_pods(work, judgement, cluster)
 
     def _settled(self, variables: dict[str, Any], judged: _Evaluate) -> tuple[Judgement, Cluster]:
         """Judge, and with the option `wait` judge again while a failed function may come back."""
@@ -181,7 +184,7 @@ class ActionModule(ActionBase):
 
         The prechecks only run again if other consents are needed, or a step has run since.
         """
-        asked = {(r.kind, r.host, r.consent) for r in judgement.refusals if r.consent}, cluster.attempts
+        asked = {(r.kind, r.host, r.bound_consent) for r in judgement.refusals if r.consent}, cluster.attempts
         before, found = store.note(_OBSTACLES) or (None, {})
         if asked[0] and asked != before:
             with self._work(variables) as work:

@@ -6,7 +6,7 @@ Everything here is frozen and uses no Ansible, file or clock, so judging and pla
 from __future__ import annotations
 
 from collections.abc import Callable, Mapping
-from dataclasses import dataclass, field, fields
+from dataclasses import dataclass, field, fields, replace
 from datetime import datetime
 from functools import cached_property, wraps
 from typing import TYPE_CHECKING, Any, Concatenate, Generic, Literal, ParamSpec, TypeVar, cast
@@ -133,7 +133,7 @@ class Cluster:
     # The Kubernetes nodes; hosts that run only etcd are in etcd_only.
     nodes: tuple[Node, ...]
     now: datetime
-    # The names of the consents that the operator gave.
+    # The names of the consents that the operator gave for all hosts.
     allow: frozenset[str] = frozenset()
     # kuberevive_* variables that checks read.
     settings: dict[str, Any] = field(default_factory=dict)
@@ -167,10 +167,20 @@ class Cluster:
     # Host -> what its pods were asked. A large cluster has only a sample.
     asked: dict[str, Asked] = field(default_factory=dict)
     services: Services = field(default_factory=Services)
+    # The consents that only cover what a question has shown (_repair/binding.py). Only the planner reads them.
+    bound: dict[str, frozenset[str]] = field(default_factory=dict)
 
     def node(self, name: str) -> Node:
         """Return the node with this inventory name, or raise KeyError."""
         return self._by_name[name]
+
+    def allowing(self, names: frozenset[str]) -> Cluster:
+        """Return the cluster with these consents added."""
+        if names <= self.allow:
+            return self
+        if (Cluster, names) not in self._known:
+            self._known[Cluster, names] = replace(self, allow=self.allow | names)
+        return cast(Cluster, self._known[Cluster, names])
 
     def would(self, kind: str, host: str = "") -> bool:
         """Tell whether --check has predicted a step of this kind on the host, or on any host if none is given."""
@@ -365,6 +375,10 @@ class Step(Generic[Args_co]):
     consent: str = ""
     # ISO 8601 time of the inspection from which the step was planned.
     seen_at: str = ""
+    # The bound consents that cover the step, separated by spaces.
+    bound_consent: str = ""
+    # What the operator has to know after the step, such as who will undo it.
+    warnings: tuple[str, ...] = ()
 
     @classmethod
     def from_plain(cls, data: Mapping[str, Any]) -> Step:
@@ -398,6 +412,8 @@ class Refusal:
     wants_backup: bool = field(default=False, metadata=INTERNAL)
     # The reasons of other refusals that this one only passes on.
     repeats: tuple[str, ...] = field(default=(), metadata=INTERNAL)
+    # The form of the consent that allows this repair on this host, and only what is shown here.
+    bound_consent: str = ""
 
 
 @dataclass(frozen=True)

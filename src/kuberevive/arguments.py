@@ -12,7 +12,7 @@ from ansible import constants
 from ansible.cli.playbook import PlaybookCLI
 
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._run.rerun import own_variables
-from ansible_collections.kuberevive.cluster.plugins.plugin_utils._run.variables import listed
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._run.variables import consents_in
 from kuberevive.addresses import login
 from kuberevive.commands import Command, UsageError
 
@@ -109,7 +109,7 @@ def _consents(allowed: Sequence[str], extra_vars: Sequence[str]) -> list[str]:
         return []
     earlier = {name: value for each in extra_vars for name, value in own_variables(each).items()}
     try:
-        return [name for each in (earlier.get("kuberevive_allow"), *allowed) for name in listed(each)]
+        return [name for each in (earlier.get("kuberevive_allow"), *allowed) for name in consents_in(each)]
     except ValueError as error:
         raise UsageError(f"kuberevive_allow must be {error}") from None
 

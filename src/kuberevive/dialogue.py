@@ -5,9 +5,17 @@ from __future__ import annotations
 import os
 import shutil
 import textwrap
+from collections import Counter
 from collections.abc import Collection, Sequence
-from typing import Protocol
+from dataclasses import dataclass, field
+from typing import NamedTuple, Protocol
 
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._repair.binding import (
+    is_bound,
+    is_covered,
+    name_of,
+    parsed,
+)
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._repair.consents import meaning, names_in, removals
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._report.terminal import plain
 from kuberevive import process
@@ -15,6 +23,8 @@ from kuberevive.commands import UsageError
 from kuberevive.playbooks import Result
 
 __all__ = ["Terminal", "repair"]
+
+_MOST = 3  # questions about one repair between two runs
 
 
 class _Run(Protocol):
@@ -53,9 +63,11 @@ def repair(run: _Run, given: Sequence[str], terminal: Terminal, *, has_canaries:
 
     With `has_canaries`, the playbook is worth running even if the preview is healthy: a preview starts no canary.
     """
-    allow, asked, has_run = list(given), set[str](), False
+    allow, asked, has_run = list(given), _Asked(), False
     while True:
-        terminal.say("The preview again, with your consent." if asked else "First a preview, which changes nothing.")
+        terminal.say(
+            "The preview again, with your consent." if asked.consents else "First a preview, which changes nothing."
+        )
         result = run(allow, check=True)
         if not _has_report(result):
             return result
@@ -64,7 +76,8 @@ def repair(run: _Run, given: Sequence[str], terminal: Terminal, *, has_canaries:
             continue
         changes = _changes(result)
         terminal.say()
-        if not changes and (result.exit_code or not has_canaries):
+        # What only the canaries reveal is in no preview, even after its consent.
+        if not changes and not (has_canaries and (has_run or not result.exit_code)):
             terminal.say("There is nothing that this command would change.")
             return result
         for change in () if terminal.shows_report else changes:
@@ -74,6 +87,7 @@ def repair(run: _Run, given: Sequence[str], terminal: Terminal, *, has_canaries:
             terminal.say("Nothing more was changed." if has_run else "Nothing was changed.")
             return result
         result, has_run = run(allow), True
+        asked.times.clear()
         more = _consents(result, asked, terminal)  # a repair may reveal that another consent is needed
         if not more:
             return result
@@ -101,39 +115,79 @@ def _changes(preview: Result) -> list[str]:
     return list(dict.fromkeys([*steps, *undone, *removed]))
 
 
-def _wanted(result: Result) -> dict[str, dict[str, Sequence[str]]]:
-    """Map each consent that this playbook's repairs lack to its reasons, and each reason to its diff."""
+class _Request(NamedTuple):
+    """One repair on one host that lacks a consent."""
+
+    # HOST: REASON
+    reason: str
+    diff: Sequence[str]
+    # The consents that allow this, and nothing else.
+    bound: list[str]
+    # Its kind, host and consent.
+    repair: tuple[str, str, str]
+
+
+@dataclass
+class _Asked:
+    """The questions so far, whatever their answers were."""
+
+    consents: list[str] = field(default_factory=list)
+    # How often each repair was asked for since the last run.
+    times: Counter[tuple[str, str, str]] = field(default_factory=Counter)
+
+
+def _wanted(result: Result, asked: _Asked) -> dict[str, list[_Request]]:
+    """Map each consent that this playbook's repairs lack to those repairs, except what was allowed or asked before."""
     refused = [(each, each["reason"]) for each in result.report.get("refused", ()) if each["kind"] in result.kinds]
     stopped = [(each, f"{each['title']}: {each['msg']}") for each in result.report.get("done", ())]
-    found: dict[str, dict[str, Sequence[str]]] = {}
+    known = {*_allowed(result), *asked.consents}
+    digests, found = parsed(known), dict[str, list[_Request]]()
     for each, reason in (*refused, *stopped):
-        if each["consent"] and not set(names_in(each["consent"])) <= set(_allowed(result)):
-            found.setdefault(each["consent"], {})[f"{each['host']}: {reason}"] = each.get("diff", ())
+        bound = names_in(each.get("bound_consent") or each["consent"])
+        if not all(name_of(name) in known or is_covered(name, digests) for name in bound):
+            repair = each["kind"], each["host"], each["consent"]
+            request = _Request(f"{each['host']}: {reason}", each.get("diff", ()), bound, repair)
+            found.setdefault(each["consent"], []).append(request)
     return found
 
 
-def _consents(result: Result, asked: set[str], terminal: Terminal) -> list[str]:
-    """Ask for each missing consent that was not asked for before, and return the granted ones."""
+def _consents(result: Result, asked: _Asked, terminal: Terminal) -> list[str]:
+    """Ask for all that lacks a consent and was not shown before. Return the consents that cover what was granted."""
     given: list[str] = []
-    for consent, reasons in _wanted(result).items():
+    granted: set[str] = set()
+    for consent, wanted in _wanted(result, asked).items():
         names = names_in(consent)
         # The same repair from another host or file may be an alternative: the next preview shows if it is needed.
-        if consent in asked or _kinds(names) & _kinds(given):
+        if _kinds(names) & granted:
             continue
-        asked.add(consent)
-        terminal.say()
-        terminal.say(f"This needs your consent: {', '.join(names)}")
-        for reason, diff in reasons.items():
-            terminal.say(reason, "  ")
-            for line in diff:
-                terminal.show(line)
-        for kind in sorted(_kinds(names)):
-            terminal.say(f"Yes means: {meaning(kind).replace('`', '')}.", "  ")
-        answer = terminal.ask("Allow it? Type yes or no:")
-        while answer not in ("yes", "no", "n", ""):
-            answer = terminal.ask("Type the whole word, yes or no:")
-        given += names if answer == "yes" else []
+        requests = [each for each in wanted if asked.times[each.repair] < _MOST]
+        for __, host, __ in (each.repair for each in wanted if asked.times[each.repair] == _MOST):
+            terminal.say(f"{host}: each preview shows another change for {consent}. Only --allow covers all of them.")
+        asked.times.update(each.repair for each in wanted)
+        bound = list(dict.fromkeys(name for each in requests for name in each.bound))
+        asked.consents += bound
+        if requests and _is_granted(names, requests, terminal):
+            given += bound
+            granted |= _kinds(names)
     return given
+
+
+def _is_granted(names: Collection[str], requests: Collection[_Request], terminal: Terminal) -> bool:
+    """Show what the repairs would do, and ask."""
+    terminal.say()
+    terminal.say(f"This needs your consent: {', '.join(names)}")
+    for reason, diff in dict.fromkeys((each.reason, tuple(each.diff)) for each in requests):
+        terminal.say(reason, "  ")
+        for line in diff:
+            terminal.show(line)
+    for kind in sorted(_kinds(names)):
+        terminal.say(f"Yes means: {meaning(kind).replace('`', '')}.", "  ")
+    if any(is_bound(name) for each in requests for name in each.bound):
+        terminal.say("It covers what is shown here, on these hosts. If the run finds more, you are asked again.", "  ")
+    answer = terminal.ask("Allow it? Type yes or no:")
+    while answer not in ("yes", "no", "n", ""):
+        answer = terminal.ask("Type the whole word, yes or no:")
+    return answer == "yes"
 
 
 def _kinds(names: Collection[str]) -> set[str]:

@@ -15,6 +15,7 @@ from typing import Any
 
 from ansible import constants
 
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._repair.binding import is_bound
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._run import call
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._run.rerun import assignment
 from kuberevive import process
@@ -74,7 +75,7 @@ class Playbooks:
     def run(self, allow: Sequence[str], *, check: bool = False, **more: Sequence[str]) -> Result:
         """Run the requested playbook with these consents and further variables."""
         options = {**self._options, "check": True} if check else self._options
-        values = {**self._values(), **more, **({"kuberevive_allow": allow} if allow else {})}
+        values = {**self._values(), **more}
         return self._run(self._request.command.playbook, options, values, allow)
 
     def _values(self) -> dict[str, Any]:
@@ -86,7 +87,14 @@ class Playbooks:
         request = self._request
         self._runs += 1
         results = self._directory / f"{self._runs}.json"
-        typed = {**request.options, "args": [request.command.playbook], "allow": list(allow)}
+        # A suggested command asks again instead of repeating the answers, which can be too long for an argument.
+        repeated = [each for each in allow if not is_bound(each) or each in request.own.allow]
+        extra_vars = [assignment(name, value) for name, value in values.items()]
+        if allow:
+            consents = self._directory / f"{self._runs}.allow.yml"
+            consents.write_text(f"kuberevive_allow: !unsafe {json.dumps(list(allow), ensure_ascii=False)}", "utf-8")
+            extra_vars.append(f"@{consents}")
+        typed = {**request.options, "args": [request.command.playbook], "allow": repeated}
         given = environment(os.environ, constants.CONFIG_FILE, request.own.accept_host_keys)
         given[call.VARIABLE] = call.Call("kuberevive", request.addresses, typed, str(results)).encoded()
         argv = [
@@ -94,7 +102,7 @@ class Playbooks:
             *(sys.executable, "-P", "-m", "ansible", "playbook", f"kuberevive.cluster.{playbook.replace('-', '_')}"),
             *request.words(options),
             *request.words({name: self._pipe(name, password) for name, password in self._passwords.items()}),
-            *request.words({"extra_vars": [assignment(name, value) for name, value in values.items()]}),
+            *request.words({"extra_vars": extra_vars}),
         ]
         code = process.run(argv, given, 2 if request.own.json else 1)
         if not results.exists():

@@ -10,15 +10,19 @@ from ansible.errors import AnsibleError
 
 from .._diagnose.pods.pod_choice import Scope
 from .._inspect.pods.listed_pods import ListedPod
+from .._repair.binding import bind_more, is_covered, parsed
+from .._repair.consents import names_in
 from .._repair.plan import if_allowed
+from .._repair.pod_counts import restarting
 from .._repair.pods.pod_network_plan import ReplaceArgs
 from .._repair.pods.pod_replacement import Replacer, choice_of
 from .._repair.registry import KINDS
 from .._repair.work import StepRefused
+from .._run.judgement import judged
 from ..model import Cluster, Judgement, Refusal, Step
 from .step_base import StepBase
 
-__all__ = ["Obstacles", "obstacles", "with_obstacles"]
+__all__ = ["Obstacles", "obstacles", "with_obstacles", "without_unshown_pods"]
 
 _MOST = 10  # Nodes are asked one by one, so only this many repairs are checked; the rest ask for consent unchecked
 _LIMIT = 30  # seconds
@@ -29,6 +33,10 @@ class _Found(NamedTuple):
     obstacle: str = ""
     # The lines that list the pods for the question.
     pods: tuple[str, ...] = ()
+    # How many of them restart, in words.
+    number: str = ""
+    # The pods that a consent to this list covers.
+    covered: tuple[str, ...] = ()
 
 
 # By host and consent.
@@ -56,12 +64,29 @@ def with_obstacles(judgement: Judgement, found: Obstacles) -> Judgement:
 
     def told(refusal: Refusal) -> Refusal:
         """Return the refusal with the node's obstacle in place of the question, or with the affected pods added."""
-        obstacle, pods = found.get((refusal.host, refusal.consent), _Found())
+        obstacle, pods, count, covered = found.get((refusal.host, refusal.consent), _Found())
         if obstacle:
-            return replace(refusal, reason=obstacle, consent="", diff=(), repeats=())
-        return replace(refusal, diff=(*refusal.diff, *pods))
+            return replace(refusal, reason=obstacle, consent="", bound_consent="", diff=(), repeats=())
+        reason = f"{refusal.reason}. {count}" if count else refusal.reason
+        bound = bind_more(refusal.bound_consent, refusal.kind, refusal.host, covered)
+        return replace(refusal, reason=reason, diff=(*refusal.diff, *pods), bound_consent=bound)
 
     return replace(judgement, refusals=tuple(map(told, judgement.refusals)))
+
+
+def without_unshown_pods(work: StepBase, judgement: Judgement, cluster: Cluster) -> tuple[Judgement, Cluster]:
+    """Judge again without the bound consents of each step that would replace a pod which its question did not list."""
+    listed: dict[str, list[ListedPod] | str] = {}
+    void: set[str] = set()
+    for step in (each for each in judgement.steps if each.bound_consent and "replaces" in each.args):
+        found = _pods(work, step, listed)
+        needed = names_in(bind_more(step.bound_consent, step.kind, step.host, found.covered))
+        if found.obstacle or not all(is_covered(each, cluster.bound) for each in needed):
+            void |= parsed(needed).keys()
+    if not void:
+        return judgement, cluster
+    cluster = replace(cluster, bound={key: digests for key, digests in cluster.bound.items() if key not in void})
+    return judged(cluster), cluster
 
 
 def _pods(work: StepBase, step: Step, listed: dict[str, list[ListedPod] | str]) -> _Found:
@@ -75,11 +100,14 @@ def _pods(work: StepBase, step: Step, listed: dict[str, list[ListedPod] | str]) 
     if isinstance(pods := listed[host], str):
         return _Found(pods)
     try:
-        return _Found(
-            pods=choice_of(pods, Scope(**_reading(step)["replaces"])).lines() or ("no pod is left to replace",)
-        )
+        choice = choice_of(pods, Scope(**_reading(step)["replaces"]))
     except StepRefused as refusal:
         return _Found(str(refusal))
+    due = (*choice.due, *choice.postponed)
+    # The successor of a DaemonSet's pod has another name, and is the same pod to the operator.
+    covered = tuple(f"{pod.workload} {pod.node if pod.kind == 'DaemonSet' else pod.name}" for pod in due)
+    count = restarting(len(choice.due)) + f", and {len(choice.postponed)} in a later run" * bool(choice.postponed)
+    return _Found("", choice.lines() or ("no pod is left to replace",), count, covered)
 
 
 def _refused(work: StepBase, step: Step) -> str:

@@ -15,6 +15,7 @@ from .._run.store import RunStore
 from .._run.variables import typed
 from ..model import Finding, Judgement, Node, Step
 from .look import look
+from .precheck import without_unshown_pods
 from .second_look import second_look
 from .step_base import StepBase
 
@@ -42,6 +43,7 @@ def repair(work: StepBase, task_vars: dict[str, Any]) -> dict[str, Any]:
         judgement, cluster = judge_and_plan(store, groups, settings, bool(work._task.check_mode))
         if second_look(work, task_vars, cluster, [f for f in judgement.findings if f.host == host]):
             judgement, cluster = judge_and_plan(store, groups, settings, bool(work._task.check_mode))
+        judgement, cluster = without_unshown_pods(work, judgement, cluster)
         findings = [f for f in judgement.findings if (f.host, f.repair) == (host, kind.kind)]
         found = {"findings": [_shown(f) for f in findings]}
         if refusal := next((r for r in judgement.refusals if (r.host, r.kind) == (host, kind.kind)), None):

@@ -5,7 +5,16 @@ from __future__ import annotations
 import re
 from collections.abc import Collection
 
-__all__ = ["CONSENTS", "RUN_ID", "meaning", "names_in", "removal_consent", "removals"]
+__all__ = [
+    "CONSENTS",
+    "OF_THE_HOST",
+    "RUN_ID",
+    "is_of_the_cluster",
+    "meaning",
+    "names_in",
+    "removal_consent",
+    "removals",
+]
 
 RUN_ID = r"\d{8}T\d{6}Z-[0-9a-f]{8}"
 _REMOVAL = "backup.remove=RUN"
@@ -122,6 +131,10 @@ CONSENTS: dict[str, str] = {
         "the same as `host.address_move` for all nodes that have lost their address, each to the one that its finding "
         "names"
     ),
+    "host.delete_files": (
+        "empty or delete the listed files to free a disk: logs of applications, security logs, crash dumps, or the "
+        "oldest part of the journal. Only the end of an emptied log is saved"
+    ),
     "network.pod_resolver_outdated": (
         "replace the listed pods, which cannot resolve names, one by one and within their disruption budgets. A "
         "workload with one replica is down meanwhile"
@@ -223,6 +236,32 @@ CONSENTS: dict[str, str] = {
     ),
 }
 
+# Each of these is one decision, which several kinds of repair carry out, or all nodes follow. Its name and its value
+# say all that it covers, so binding.py leaves it as it is: half of such a repair would be worse than none.
+_OF_THE_CLUSTER = frozenset(
+    (
+        *("apiserver.encryption_mixed_keys", "backup.remove", "backup.restore", "rbac.join_access"),
+        *("etcd.data_corrupt", "etcd.data_inconsistent", "etcd.objects_unprotected", "etcd.quorum_restore"),
+        *("etcd.quota_raise", "etcd.snapshot_damaged", "etcd.snapshot_foreign", "etcd.snapshot_restore"),
+        *("etcd.start_empty", "host.address_move", "host.addresses_move", "host.gone", "node.gone", "node.rebuild"),
+        *("pki.ca_renew_same_key", "pki.keys_from", "pki.new_keys", "pki.old_keys"),
+    )
+)
+# A host has only one thing that each of these is about, and the wording of the question changes as the repair goes on.
+OF_THE_HOST = frozenset(
+    (
+        *("apiserver.encryption_config_not_loaded", "apiserver.encryption_keys_lost", "etcd.data_dir_empty"),
+        *("etcd.data_not_kept", "etcd.member_data_lost", "kubelet.cgroup_outdated", "pki.admin_conf_missing"),
+        "runtime.database_corrupted",
+    )
+)
+_KNOWN = "|".join(re.escape(name.partition("=")[0]) for name in CONSENTS)
+
+
+def is_of_the_cluster(name: str) -> bool:
+    """Tell whether the consent is one decision about the whole cluster."""
+    return re.split("[=@]", name)[0] in _OF_THE_CLUSTER
+
 
 def meaning(name: str) -> str:
     """Return what a consent allows, ignoring any "=VALUE", or "" for an unknown name."""
@@ -231,8 +270,7 @@ def meaning(name: str) -> str:
 
 def names_in(consent: str) -> list[str]:
     """Split space-separated consents into names, keeping a path that contains spaces whole."""
-    known = "|".join(re.escape(name.partition("=")[0]) for name in CONSENTS)
-    return re.split(rf" (?=(?:{known})(?:[= ]|$))", consent) if consent else []
+    return re.split(rf" +(?=(?:{_KNOWN})(?:[=@ ]|$))", consent) if consent else []
 
 
 def removal_consent(run: str) -> str:

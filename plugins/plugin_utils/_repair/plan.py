@@ -10,7 +10,8 @@ from .._diagnose.node_gates import clock_problem, exclusion, is_blank
 from .._diagnose.nodes.node_names import named_twice
 from .._inspect.distributions import foreign
 from ..model import Cluster, Finding, Node, Refusal, Step, once
-from . import registry
+from . import edited_objects, pod_counts, registry
+from .binding import bind, for_host, is_covered, name_of
 from .consents import names_in
 from .prerequisites import skip_futile_steps
 from .registry import Refuse
@@ -18,7 +19,7 @@ from .registry import Refuse
 __all__ = ["if_allowed", "plan", "rounds"]
 
 # These consents change the findings themselves, so planning again with the same findings says nothing about them.
-_OF_THE_CLUSTER = ("host.gone=", "pki.keys_from=", "host.address_move=", "etcd.start_empty", "pki.new_keys")
+_CHANGE_FINDINGS = ("host.gone=", "pki.keys_from=", "host.address_move=", "etcd.start_empty", "pki.new_keys")
 _OF_KUBELETS = ("kubelet", "controllers", "kubelet_serving")  # phases whose steps may start a kubelet
 
 
@@ -69,18 +70,57 @@ def _decide_all(
         node = cluster.node(host)
         if is_blank(node) and kind != "node_rebuild":
             continue  # a partial repair would not make it a node again
-        try:
-            steps.append(_decide(registry.KINDS[kind], node, cluster, grouped))
-        except Refuse as first:
-            no = _with_consent(first, registry.KINDS[kind], node, cluster, grouped)[0]
-            refusals.append(Refusal(kind, host, _codes(grouped), **asdict(no)))
+        decided = _decide_bound(registry.KINDS[kind], node, cluster, grouped)
+        if isinstance(decided, Step):
+            steps.append(decided)
+        else:
+            refusals.append(decided)
     return steps, refusals
+
+
+def _decide_bound(
+    kind: registry.StepKind, node: Node, cluster: Cluster, findings: tuple[Finding, ...]
+) -> Step | Refusal:
+    """Plan one kind of repair on one node. A bound consent only counts if it covers the question that the plan asks."""
+    used: list[str] = []
+    while True:
+        allowed = cluster.allowing(frozenset(map(name_of, used)))
+        try:
+            step = _decide(kind, node, allowed, findings)
+        except Refuse as first:
+            no, then = _with_consent(first, kind, node, allowed, findings)
+            bound = no.bound_consent or bind(no.consent, kind.kind, node.name, no.reason, no.diff)
+            # A consent to the step as such covers any reason, but no diff.
+            forms = (*names_in(bound), *names_in("" if no.diff else bind(no.consent, kind.kind, node.name)))
+            if not (more := _covered(forms, allowed)):
+                no = replace(no, reason=". ".join((no.reason, *_effects(no, then, allowed))), bound_consent=bound)
+                return Refusal(kind.kind, node.name, _codes(findings), **asdict(no))
+        else:
+            # An earlier try of this step may have stopped on the node for a consent that no plan asks for.
+            names = sorted(for_host(cluster.bound, node.name))
+            if not (more := _covered((bind(name, kind.kind, node.name) for name in names), allowed)):
+                return replace(step, bound_consent=" ".join(used))
+        used += more
+
+
+def _covered(forms: Iterable[str], cluster: Cluster) -> list[str]:
+    """Return those of the bound consents that the operator gave, and whose names are not allowed yet."""
+    return [
+        each for each in dict.fromkeys(forms) if is_covered(each, cluster.bound) and name_of(each) not in cluster.allow
+    ]
+
+
+def _effects(no: Refuse, step: Step | None, cluster: Cluster) -> list[str]:
+    """Return what a question says besides its reason: how many pods restart, and who will undo the edit."""
+    own = (*pod_counts.of_step(cluster, step), *edited_objects.for_question(cluster, step)) if step else ()
+    return [*pod_counts.followers(cluster, no.consent), *own]
 
 
 def if_allowed(refusal: Refusal, cluster: Cluster, findings: tuple[Finding, ...]) -> Step | None:
     """Return the step that would be planned if the refusal's consent were given, or None if that is not known yet."""
     own = tuple(f for f in findings if (f.host, f.repair) == (refusal.host, refusal.kind))
-    no = Refuse(refusal.reason, refusal.consent)
+    no, allowed = Refuse(refusal.reason, refusal.consent), for_host(cluster.bound, refusal.host)
+    cluster = cluster.allowing(allowed - set(names_in(refusal.consent)))
     return _with_consent(no, registry.KINDS[refusal.kind], cluster.node(refusal.host), cluster, own)[1]
 
 
@@ -93,24 +133,18 @@ def _with_consent(
     at once.
     """
     names = frozenset(names_in(no.consent))
-    if not names or names <= cluster.allow or any(name.startswith(_OF_THE_CLUSTER) for name in names):
+    if not names or names <= cluster.allow or any(name.startswith(_CHANGE_FINDINGS) for name in names):
         return no, None
     try:
-        return no, _decide(kind, node, _allowing(cluster, names), findings)
+        return no, _decide(kind, node, cluster.allowing(names), findings)
     except Refuse as then:
         if then.later or names & set(names_in(then.consent)):
             return no, None
         if not then.consent:
             return then, None
-        both = Refuse(f"{no.reason}; {then.reason}", f"{no.consent} {then.consent}", diff=no.diff or then.diff)
+        both = Refuse(f"{no.reason}; {then.reason}", f"{no.consent} {then.consent}", diff=(*no.diff, *then.diff))
         both.wants_backup = no.wants_backup or then.wants_backup
         return _with_consent(both, kind, node, cluster, findings)
-
-
-@once
-def _allowing(cluster: Cluster, names: frozenset[str]) -> Cluster:
-    """Return the cluster with these consents added."""
-    return replace(cluster, allow=cluster.allow | names)
 
 
 def _decide(kind: registry.StepKind, node: Node, cluster: Cluster, findings: tuple[Finding, ...]) -> Step:
@@ -128,7 +162,8 @@ def _decide(kind: registry.StepKind, node: Node, cluster: Cluster, findings: tup
     seen = node.seen_at.isoformat() if node.seen_at else ""
     used = planned.consent or next(iter(asked), "")
     phase = planned.phase or kind.phase
-    return Step(kind.kind, phase, node.name, planned.title, _codes(findings), planned.args, used, seen)
+    step = Step(kind.kind, phase, node.name, planned.title, _codes(findings), planned.args, used, seen)
+    return replace(step, warnings=edited_objects.warnings(cluster, step)) if kind.edits else step
 
 
 def _check_allowed(kind: registry.StepKind, node: Node, cluster: Cluster) -> None:

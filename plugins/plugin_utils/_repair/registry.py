@@ -12,6 +12,7 @@ from typing import Any, Generic, Literal, TypedDict, TypeVar, cast
 from .._diagnose.file_owners import named_by
 from .._inspect.edits.history import BLANKED
 from ..model import Args_co, Cluster, Finding, Node
+from .binding import for_host
 
 __all__ = [
     "AFTER_KEYS",
@@ -106,6 +107,8 @@ class Refuse(Exception):
     is_final: bool = False
     wants_backup: bool = False
     repeats: tuple[str, ...] = ()
+    # Only if a narrower consent exists. Otherwise the planner binds `consent` to what the question shows.
+    bound_consent: str = ""
 
     def __post_init__(self) -> None:
         """Make the reason the exception's message."""
@@ -244,6 +247,12 @@ class StepKind(Generic[Args_co]):
     # Takes the host for the precheck from a step's args; by default, the step's host.
     precheck_at: Callable[[Args_co], str] | None = None
 
+    # --- What its question says ---
+    # (cluster, args) -> sentences on how many pods restart. Not for args["replaces"], whose pods the precheck counts.
+    counts: Callable[[Cluster, Args_co], Iterable[str]] | None = None
+    # Takes from a step's args the paths of the API objects that it edits, whose managers may undo the edit.
+    edits: Callable[[Args_co], Iterable[str]] | None = None
+
     # --- How a step runs ---
     # Names of sh files, separated by spaces. If empty, <kind>_apply.py runs the scripts, on several nodes or in parts.
     scripts: str = ""
@@ -321,6 +330,7 @@ def with_repairs(cluster: Cluster, findings: Iterable[Finding]) -> tuple[Finding
 
 def _answered(finding: Finding, cases: list[tuple[str, Case]], cluster: Cluster) -> Finding:
     """Return the finding with its repair and its consent, each from the first case that applies."""
+    cluster = cluster.allowing(for_host(cluster.bound, finding.host))
     try:
         node = cluster.node(finding.host)
         repair = next((kind for kind, case in cases if case.when(finding, node, cluster)), "")

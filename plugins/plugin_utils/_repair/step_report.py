@@ -7,6 +7,7 @@ from datetime import datetime
 from typing import Literal
 
 from ..model import Step
+from .binding import bind
 from .registry import KINDS
 
 __all__ = ["Part", "StepReport", "StepState", "Wait"]
@@ -60,6 +61,8 @@ class StepReport:
     consent: str = ""
     # Whether rollback.yml would undo the step without being asked for it by name.
     undoable: bool = False
+    # The form of the consent that allows only this kind of step on this host.
+    bound_consent: str = ""
 
     @classmethod
     def of(cls, step: Step, state: StepState, done: Part) -> StepReport:
@@ -69,7 +72,9 @@ class StepReport:
             msg = f"would {step.title}"
         whole = cls(step.kind, step.host, step.title, step.codes, state, done.lines, done.backup, msg)
         undoable = state == "done" and done.changed and step.kind in KINDS and KINDS[step.kind].undo.is_due(step.args)
-        return replace(whole, diff=done.diff, consent=done.consent, undoable=undoable)
+        whole = replace(whole, consent=done.consent, bound_consent=bind(done.consent, step.kind, step.host))
+        warnings = step.warnings if state == "done" and done.changed else ()
+        return replace(whole, lines=(*done.lines, *warnings), diff=done.diff, undoable=undoable)
 
     @property
     def why(self) -> str:

@@ -245,7 +245,7 @@ class Writer:
             said = ((each.host, f"{each.title}: {each.why}" if each.undone else each.title) for each in same)
             before = "on " if state == "would" else f"{state} on "
             entry = self._entry(before, said, tone="critical" if same[0].undone else "")
-            consents = dict.fromkeys(each.consent for each in same if each.consent)
+            consents = dict.fromkeys(name for each in same for name in names_in(each.consent))
             entries.append(self._asking(entry._replace(details=self.changes(same)), consents, again))
         return entries
 

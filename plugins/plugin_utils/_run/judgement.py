@@ -15,6 +15,7 @@ from .._diagnose.node_gates import expected_down
 from .._inspect.controllers.controllers import after_renewal
 from .._inspect.site.definitions import is_checks_variable
 from .._repair import registry
+from .._repair.binding import is_bound, parsed
 from .._repair.plan import plan
 from .._repair.predict import predict, would_be_repaired
 from ..codec import to_plain
@@ -91,7 +92,8 @@ def cluster_of(
         node = seen[name]
         if node.controllers is not None:
             seen[name] = replace(node, controllers=after_renewal(node.controllers))
-    allow = frozenset(str(name) for name in settings.get("kuberevive_allow") or [])
+    # A report writes ? for the spaces in a path.
+    allow = ["?".join(str(name).split()) for name in settings.get("kuberevive_allow") or []]
     wanted = boolean(settings.get("kuberevive_renew_all") or False, strict=False)
     services, asked = store.asked()
     observed = Cluster(
@@ -99,7 +101,8 @@ def cluster_of(
         etcd_only=tuple(node for node in seen.values() if node.is_etcd_only),
         unseen=tuple(Node(n, roles_of(n, groups)) for n in names if n not in seen),
         now=datetime.now(timezone.utc),
-        allow=allow,
+        allow=frozenset(name for name in allow if not is_bound(name)),
+        bound=parsed(allow),
         settings=settings,
         canaries=store.proofs(),
         canary_messages=store.proof_messages(),

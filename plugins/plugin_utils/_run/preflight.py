@@ -10,6 +10,7 @@ from .._diagnose.node_gates import EXPECTED_DOWN, briefly, gone_consent
 from .._diagnose.nodes.backups import RESTORE
 from .._diagnose.object_edits import CHANGE
 from .._diagnose.sizes import grouped
+from .._repair.binding import name_of
 from .._repair.consents import CONSENTS, removal_consent, removals
 from .._transport.time_factor import TIME_FACTOR
 from .groups import ROLES, hosts_of
@@ -112,7 +113,7 @@ def _consents(allow: Collection[str], groups: Mapping[str, Collection[str]]) -> 
     known = ", ".join(sorted(CONSENTS))
     forms = {name.partition("=")[0]: name for name in CONSENTS if "=" in name}
     found: list[str] = []
-    for name in allow:
+    for name in map(name_of, allow):
         word, __, value = name.partition("=")
         if forms.get(word) == removal_consent("RUN"):
             if not removals([name]):

@@ -12,9 +12,10 @@ from contextlib import suppress
 from typing import Any
 
 from .._inspect.site.definitions import is_checks_variable
+from .._repair.consents import CONSENTS, names_in
 from .._transport.time_factor import TIME_FACTOR, factor_of
 
-__all__ = ["READERS", "VARIABLES", "listed", "misspelt", "nearest", "setting", "typed", "wrong"]
+__all__ = ["READERS", "VARIABLES", "consents_in", "listed", "misspelt", "nearest", "setting", "typed", "wrong"]
 
 _PREFIX = "kuberevive_"
 # The name of each variable -> its type, a key of READERS.
@@ -36,6 +37,10 @@ VARIABLES = {
 }
 _YES, _NO = ("true", "yes", "on", "y", "t", "1", "1.0"), ("false", "no", "off", "n", "f", "0", "0.0", "")
 _SECONDS = {"": 1, "s": 1, "sec": 1, "second": 1, "m": 60, "min": 60, "minute": 60, "h": 3600, "hour": 3600}
+# The path of a snapshot, and each comma in it: one that the rest of a file's name follows, and no consent.
+_AREAS = "|".join(sorted({name.partition(".")[0] for name in CONSENTS}))
+_IN_PATH = re.compile(rf",(?!(?:{_AREAS})\.)(?=[^\s,=\"']*[./])")
+_PATH = re.compile(rf":/(?:[^,]|{_IN_PATH.pattern})*")
 _DAYS = {"": 1, "d": 1, "day": 1, "w": 7, "week": 7}
 
 
@@ -50,6 +55,13 @@ def listed(value: object) -> list[str]:
         text = text[1:-1]
     found = re.findall(r"""  "([^"]*)" | '([^']*)' | ([^\s,/]*/[^,]*) | ([^\s,]+)  """, text, re.VERBOSE)
     return [name for groups in found if (name := "".join(groups).strip())]
+
+
+def consents_in(value: object) -> list[str]:
+    """Parse consents as `listed` does. An item may hold several, or none, as a `consent` of the report does."""
+    if isinstance(value, str):
+        value = _PATH.sub(lambda path: _IN_PATH.sub("\0", path[0]), value)
+    return [name.replace("\0", ",") for each in listed(value) for name in names_in(each.strip())]
 
 
 def _switch(value: object) -> bool:
@@ -100,7 +112,7 @@ def typed(name: str, value: object) -> Any:
     """Convert a value to its variable's type. An invalid value is returned unchanged: the preflight reports it."""
     with suppress(ValueError):
         if VARIABLES.get(name) in READERS and value is not None:
-            return READERS[VARIABLES[name]](value)
+            return consents_in(value) if name == "kuberevive_allow" else READERS[VARIABLES[name]](value)
     return value
 
 

@@ -6,6 +6,7 @@ import re
 from typing import NotRequired
 
 from ..._diagnose.addons.addons import restorable
+from ..._diagnose.addons.workloads import PROXY_MAP
 from ..._diagnose.controllers.leases import heartbeats
 from ..._diagnose.node_gates import expected_down
 from ..._diagnose.rbac.rbac import begins_anew
@@ -104,6 +105,7 @@ StepKind[ReplaceArgs](
     _plan_server,
     answers=(Case("addon.proxy_server_unreachable", when=critical, consent="addon.proxy_server_unreachable"),),
     precheck="api.sh x509.sh admin.sh object_lib.sh addon_lib.sh proxy_server.sh",
+    edits=lambda args: [PROXY_MAP],
     undo=Undoing("if_named", "kube-proxy could not reach the earlier server"),
     doc="""Let kube-proxy use the API server that the kubelets use.
 

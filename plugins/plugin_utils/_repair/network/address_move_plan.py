@@ -162,7 +162,8 @@ def _addresses(node: Node, cluster: Cluster) -> tuple[str, str]:
     if not allowed:
         is_one_of_many = sum(bool(former_addresses(each, cluster)) for each in cluster.nodes) > 1
         consent = MOVE_ALL if is_one_of_many else move_consent(node, new)
-        raise Refuse(f"{node.name} can be moved from {old} to {new}, if it keeps that address", consent)
+        reason = f"{node.name} can be moved from {old} to {new}, if it keeps that address"
+        raise Refuse(reason, consent, bound_consent=move_consent(node, new))
     return old, new
 
 

@@ -2,11 +2,13 @@
 
 from __future__ import annotations
 
-from collections.abc import Callable, Sequence
+from collections.abc import Callable, Iterator, Sequence
 from typing import TypedDict
 
 from ..._diagnose.addons.faults import edits_for
 from ..._diagnose.addons.roles import CODES
+from ..._diagnose.addons.suspects import reader
+from ..._diagnose.addons.workloads import addons_in
 from ..._diagnose.apiserver.webhooks import orphan_edits
 from ..._diagnose.apiserver.working_apiservers import serving
 from ..._diagnose.functions.functions import broken_by
@@ -14,6 +16,7 @@ from ..._diagnose.object_edits import ObjectEdit
 from ..._diagnose.scheduling.closed_nodes import opening_edits
 from ...model import Cluster, Finding, Node
 from ..addons.addons_plan import check_all_included
+from ..pod_counts import restarting
 from ..rbac.rbac_plan import admin_args
 from ..registry import Case, Planned, Refuse, StepKind, Undoing
 
@@ -75,6 +78,19 @@ def _plan(node: Node, cluster: Cluster, findings: tuple[Finding, ...]) -> Planne
     return Planned(title, args, consent, sh=admin_args(masters[0]))
 
 
+def _counts(cluster: Cluster, args: ChangeArgs) -> Iterator[str]:
+    """Say how many pods of each add-on restart. The pods that are not updated yet, or that reload a file, may not."""
+    master = reader(cluster)
+    addons = addons_in(master.addons) if master is not None and master.addons is not None else []
+    names = {each["restarts"] or each["awaits"] for each in args["requests"]}
+    for addon in (each for each in addons if each.name in names):
+        ready, wanted = addon.counts
+        sentence = restarting(wanted, f"of {addon.title}")
+        yield f"Up to {sentence}, of which {ready} {'is' if ready == 1 else 'are'} ready now" if wanted else sentence
+    if not any(names):
+        yield restarting(0)
+
+
 def _request(edit: ObjectEdit) -> Request:
     return Request(
         path=edit.path,
@@ -93,6 +109,8 @@ StepKind[ChangeArgs](
     38,
     _plan,
     answers=tuple(Case(code, when=lambda finding, node, cluster: bool(_edits(finding, cluster))) for code in _EDITS),
+    counts=_counts,
+    edits=lambda args: [each["path"] for each in args["requests"] if not each["path"].startswith("/api/v1/nodes/")],
     alone=True,
     undo=Undoing("if_named", "the cluster did not work with the earlier object"),
     doc="""Change the field or line of an API object that a finding names, or create or delete that object.

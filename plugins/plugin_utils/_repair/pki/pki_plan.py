@@ -253,7 +253,11 @@ def _plan_refresh(node: Node, cluster: Cluster, findings: tuple[Finding, ...]) -
         raise Refuse(
             "all copies are used by a component or can be written by several users, who would then get the key"
         )
-    title = f"update the client certificate in {', '.join(copies)} from admin.conf"
+    title = "update the client certificate in {} from admin.conf"
+    if (theirs := [path for path, c in copies.items() if c.keeper != "root"]) and _USERS not in cluster.allow:
+        # The question is the same whether or not root's copies are still stale.
+        raise Refuse(f"{title.format(', '.join(theirs))}: this needs consent", _USERS)
+    title = title.format(", ".join(copies))
     ca = facts.cert("ca")
     rows = [f"{c.keeper}|{c.content_sha256 or 'empty'}|{c.path}" for c in copies.values()]
     return Planned(

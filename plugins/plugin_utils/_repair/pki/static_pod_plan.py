@@ -9,6 +9,7 @@ from ..._diagnose.pki.loading_pods import idle_holders, mounted, outdated_pods
 from ..._inspect.kubelet.kubelet import KubeletFacts
 from ...model import Cluster, Finding, Node, facts_of
 from ..apiserver.apiserver_plan import kubelet_reset_args
+from ..pod_counts import restarting
 from ..registry import Case, Planned, Refuse, Restarts, StepKind, Undoing
 
 _OUTDATED = "pki.loaded_before_renewal"  # the finding, and its consent
@@ -17,6 +18,7 @@ _OUTDATED = "pki.loaded_before_renewal"  # the finding, and its consent
 class _RestartArgs(TypedDict):
     may_reset: str
     working: bool
+    pods: list[str]
 
 
 def _plan(node: Node, cluster: Cluster, findings: tuple[Finding, ...]) -> Planned[_RestartArgs]:
@@ -30,9 +32,9 @@ def _plan(node: Node, cluster: Cluster, findings: tuple[Finding, ...]) -> Planne
         raise Refuse(f"the kubelet is not running, so it would not start {names} again", later=True)
     if node.runtime is None or node.runtime.kind == "none":
         raise Refuse("the container runtime could not be inspected")
-    args: _RestartArgs = {"may_reset": kubelet_reset_args(node, cluster)["may_reset"], "working": bool(working)}
     rows = [f"{pod.uid}|{pod.pod}|{pod.path}" for pod in pods]
-    sh = {"pods": rows, "runtime": node.runtime.kind, "socket": node.runtime.socket}
+    args = _RestartArgs(may_reset=kubelet_reset_args(node, cluster)["may_reset"], working=bool(working), pods=rows)
+    sh = {"runtime": node.runtime.kind, "socket": node.runtime.socket}
     return Planned(f"restart the static pod {names} with the current certificates", args, sh=sh)
 
 
@@ -49,6 +51,7 @@ StepKind[_RestartArgs](
     _plan,
     answers=("pki.virtual_ip_lost", Case(_OUTDATED, when=_is_its_turn, consent=_OUTDATED)),
     scripts="static_pod_restart.sh",
+    counts=lambda cluster, args: [restarting(len(args["pods"]))],
     limit=1200,
     alone=True,
     restarts=Restarts("kubelet", when=lambda args: args["may_reset"]),

@@ -17,6 +17,7 @@ from ...._inspect.pki.certificates import Cert, is_signed_by, names_issuers_seri
 from ...._inspect.pki.pki import PkiFacts
 from ....codec import from_plain, to_plain
 from ....model import Cluster, Finding, Node, facts_of
+from ...pod_counts import of_addons
 from ...rbac.rbac_plan import admin_args
 from ...registry import AFTER_KEYS, Case, Planned, Refuse, StepKind, Undoing, Visits
 from .keys_reload_plan import READERS, with_unloaded
@@ -121,6 +122,7 @@ StepKind[CaRenewArgs](
     _plan_renew,
     _renewed,
     answers=(Case("pki.ca_expired", when=_is_first), Case("pki.ca_near_expiry", when=_is_first)),
+    counts=lambda cluster, args: [of_addons(cluster, ("kube-proxy", "coredns"))] if "mark" in args else [],
     limit=120,
     signs=True,
     visits=Visits(everyone=AFTER_KEYS),
