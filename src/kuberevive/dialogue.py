@@ -76,8 +76,9 @@ def repair(run: _Run, given: Sequence[str], terminal: Terminal, *, has_canaries:
             continue
         changes = _changes(result)
         terminal.say()
-        # What only the canaries reveal is in no preview, even after its consent.
-        if not changes and not (has_canaries and (has_run or not result.exit_code)):
+        # Canaries may prove the cluster. What only they reveal is in no preview, even after its consent.
+        is_open = has_run or not result.exit_code or result.report.get("state") == "not_proven"
+        if not changes and not (has_canaries and is_open):
             terminal.say("There is nothing that this command would change.")
             return result
         for change in () if terminal.shows_report else changes:
