@@ -1,11 +1,12 @@
 ---
 says: >-
   A log has put the only worker under DiskPressure, and deleted images hide that the disk was full. The log is named and
-  emptied, and the worker takes pods again at once.
+  emptied, nothing beside it is deleted, and the worker takes pods again at once.
 profile: v1.31
 topology: 1+1
 breaks:
   - {fault: host.log_overgrown}
+  - {fault: host.history_beside_log}
 finds:
   host.disk_full: [w1]
 evidence:
@@ -15,6 +16,7 @@ steps:
   disk_space: [w1]
   kubelet_relist: [w1]
 prove:
+  - {at: w1, sh: sha256sum --quiet -c /root/history-beside-log}
   - {at: w1, sh: "[ -f /var/log/fluentd.log ] && [ ! -s /var/log/fluentd.log ]"}
   - at: m1
     sh: '[ -z "$(kubectl --kubeconfig /etc/kubernetes/admin.conf get node w1 -o jsonpath={.spec.taints})" ]'

@@ -2,7 +2,8 @@
 # Lists what may be freed on a full file system, for the probe's estimate and for the repair. The "ladder" is the list
 # of categories ("rungs"), safest first. Selects only files, by pattern and age, below fixed roots, never across a
 # mount; audit logs, images, volumes and etcd stay.
-# KR_ARG_AUDIT is the path of kube-apiserver's audit log, which may have any name.
+# KR_ARG_AUDIT is the path of kube-apiserver's audit log, which may have any name, or "-" for its standard output.
+# disk_plan.py decides which rungs a repair may use.
 # Optional: audit
 KR_LADDER_ROOTS='/var/log /var/log/journal /var/log/pods /var/lib/docker/containers /var/cache/apt /var/cache/yum
 /var/cache/dnf /var/cache/zypp /var/lib/systemd/coredump /var/crash /var/lib/apport/coredump'
@@ -27,9 +28,21 @@ kr_ladder_roots() {
 # kr_unfinished RC: print "unfinished" if the exit code means a timeout: 124 with GNU, 143 with busybox.
 kr_unfinished() { if [ "$1" -ge 124 ]; then echo unfinished; fi; }
 
-# kr_ladder MOUNT SECONDS: print each candidate as RUNG TAB BYTES TAB HOW TAB PATH, sorted by rung, then biggest first.
-# The cluster's own packages stay: they may be the only way back to an older version. A search that timed out ends with
-# "9 unfinished", because more candidates may exist.
+# kr_audit_folders: print the directories of kube-apiserver's container logs, if the audit log goes there. Docker keeps
+# the files elsewhere, and the kubelet links to them.
+kr_audit_folders() {
+  [ "${KR_ARG_AUDIT:-}" = - ] || return 0
+  for kr_f in /var/log/pods/kube-system_kube-apiserver-*/*/*.log*; do
+    [ -e "$kr_f" ] || continue
+    [ ! -L "$kr_f" ] || kr_f=$(readlink "$kr_f")
+    printf '%s/ ' "${kr_f%/*}"
+  done
+}
+
+# kr_ladder MOUNT SECONDS [BYTES FILES]: print each candidate as RUNG TAB BYTES TAB HOW TAB PATH, sorted by rung, then
+# biggest first. A log that has so many BYTES or FILES with its rotated files has filled the disk: it comes directly
+# after the caches, before the history of others. A search that timed out ends with "9 unfinished".
+# The cluster's own packages stay: they may be the only way back to an older version.
 kr_ladder() {
   kr_roots=$(kr_ladder_roots "$1")
   [ -n "$kr_roots" ] || return 0
@@ -37,8 +50,15 @@ kr_ladder() {
   # shellcheck disable=SC2086 # fixed paths without blanks
   { kr_limit "$2" find -H $kr_roots -xdev -type f ! -path '*
 *' -exec stat -c '%b %Y %n' {} + 2>/dev/null; kr_unfinished $?; } |
-    awk -v now="$(date +%s)" -v mount="$1" -v audit="${KR_ARG_AUDIT:-}" '
-    function add(rung, how) { printf "%s\t%.0f\t%s\t%s\n", rung, size, how, path }
+    awk -v now="$(date +%s)" -v mount="$1" -v much="${3:-0}" -v many="${4:-0}" -v audit="${KR_ARG_AUDIT:-}" \
+      -v audited=" $(kr_audit_folders)" '
+    function add(rung, how,   family) {
+      family = name
+      sub(/[._-]*[0-9.].*/, "", family)
+      family = rung ~ /journal|record|coredump/ ? rung : folder family
+      row[++rows] = sprintf("%s\t%.0f\t%s\t%s", rung, size, how, path)
+      of[rows] = family; bytes[family] += size; files[family]++
+    }
     function logs(base) {
       return base ~ /(^|[._-])log$|\.(err|out)$/ ||
         base ~ /^(syslog|messages|debug|kern|daemon|user|mail|maillog|cron|boot|dmesg)$/
@@ -52,59 +72,126 @@ kr_ladder() {
       return sub(/[.-][0-9][0-9]?[0-9]?\.log$/, "", base) && base ~ /[A-Za-z]/ &&
         (series[folder base] > 1 || (folder base ".log") in there)
     }
-    # Return whether the file must stay. Login records are evidence, and brokers and databases call their data logs.
+    # Return whether the file must stay. Login records are evidence, brokers and databases call their data logs, and the
+    # buffer of a log shipper holds what it has not delivered yet.
     function spared() {
-      if (tolower(path) ~ /audit/) return 1
+      if (tolower(path) ~ /audit/ || index(audited, " " folder " ")) return 1
       if (audit != "" && index(path, audit) == 1 && substr(path, length(audit) + 1) ~ /^([.-]|$)/) return 1
+      if (in_journal && name ~ /^(syslog|messages|daemon)([.-]|$)/) return 1
       if (name ~ /^(auth|authpriv|secure|sudo|su|wtmp|btmp|lastlog|faillog|tallylog)([._-]|$)/) return 1
-      if (path ~ /^\/var\/(log\/pods|lib\/docker\/containers)\//) return 0
+      if (path !~ /^\/var\/log\// || path ~ /^\/var\/log\/pods\//) return 0
       if (folder in store || name ~ /^[0-9.-]*\.log$/) return 1
       if (tolower(name) ~ /^(wal|redo|undo|binlog|commit|journal|segment)/) return 1
+      if (tolower(path) ~ /[^a-z](buffers?|buf|chunks?|spool|flb-storage)[^a-z]/) return 1
       dir = tolower(folder)
       return dir ~ /\/(kafka|redpanda|zookeeper|pulsar|rabbitmq|activemq|nats|etcd|consul|vault)[^\/]*\// ||
         dir ~ /\/(mysql|mariadb|postgres|pgsql|mongo|cassandra|scylla|elastic|opensearch)[^\/]*\// ||
         dir ~ /\/(clickhouse|redis|couch|influx|prometheus|loki|cockroach|ceph|wal|binlog)[^\/]*\//
     }
+    # Return whether the log records attacks or access, or is the copy that other machines have sent here.
+    function guards(  text) {
+      text = tolower(path) "/"
+      return text ~ /[^a-z](fail2ban|falco|sssd|crowdsec|suricata|wazuh|ossec|osquery|tetragon|tripwire|rkhunter)/ ||
+        text ~ /[^a-z](firewall|ip6?tables|nftables|shorewall|ulog|apparmor|selinux|clam(av|d)|krb5|kadmin|modsec)/ ||
+        text ~ /[^a-z](openvpn|strongswan|(free)?radius|teleport|keycloak|dirsrv|kubearmor|neuvector)/ ||
+        text ~ /[^a-z](ufw|sshd?|sudo|auth|security|snort|zeek|tracee|aide|lynis|ipsec|waf|ids)[^a-z]/ ||
+        text ~ /^\/var\/log\/(remote|hosts)[^a-z]/
+    }
     function split_path() { name = folder = path; sub(/.*\//, "", name); sub(/[^\/]*$/, "", folder) }
     BEGIN {
       big = 104857600; day = 86400
+      in_journal = audit == "-" && audited == " " # kube-apiserver is a unit
       sub(/\.[^.\/]*$/, "", audit) # rotated audit logs have a timestamp before the extension
     }
     $0 == "unfinished" { unfinished = 1; next }
+    /\t/ { next }
     {
       path = $0
       sub(/^[0-9]+ [0-9]+ /, "", path)
       split_path()
       blocks[++n] = $1; at[n] = $2; all[n] = path; there[path]
-      if (name ~ /\.(index|timeindex|snapshot|sst|ldb|db|db-wal|wal|ibd|dat)$/) store[folder]
+      if (path ~ /^\/var\/log\/(auth\.log|secure)$/ && now - $2 < 7 * day) has_logins = 1
+      if (name ~ /\.(index|timeindex|snapshot|sst|ldb|db|db-wal|wal|ibd|dat|log\.meta)$/) store[folder]
       if (name ~ /^(MANIFEST-.*|CURRENT|meta\.properties)$/) store[folder]
       if (sub(/[.-][0-9][0-9]?[0-9]?\.log$/, "", name)) series[folder name]++
     }
-    function judge() {
+    function judge(  mine, is_old, is_large) {
       size = blocks[i] * 512; age = now - at[i]; path = all[i]
       split_path()
-      if (path ~ /^\/var\/log\/journal\//) { journal += size; if (name ~ /@/) archived += size; return }
-      if (size == 0 || spared()) return
+      if (path ~ /^\/var\/log\/journal\//) { # journalctl does not vacuum the journals of other machines
+        if (folder !~ /\/remote\//) { journal += size; if (name ~ /@/) archived += size }
+        return
+      }
+      if (size == 0 || (path ".meta") in there || spared()) return
       mine = path ~ /^\/var\/(log|lib\/docker\/containers)\//
-      if (mine && rotated()) add(age > day ? "1 rotated" : "6 recent", "remove")
+      is_old = mine && rotated()
+      is_large = mine && size > big && name ~ /(\.log|^syslog|^messages|^debug)$/
+      if (mine && guards()) {
+        if (is_large || is_old && size > big) add("8 security", is_old ? "remove" : "empty")
+      }
+      else if (is_old) add(age > day ? "1 rotated" : "4 recent", "remove")
+      else if (is_large) add(path ~ /^\/var\/(log\/pods|lib\/docker)\// ? "3 container" : "5 system", "empty")
       else if (path ~ /^\/var\/cache\// && name ~ /(\.deb|\.rpm|pkgcache\.bin)$/ &&
         name !~ /^(kube|containerd|docker|cri-|runc|etcd)/)
-        add("3 package", "remove")
+        add("0 package", "remove")
       else if (path ~ /^\/var\/(lib\/systemd\/coredump|crash|lib\/apport\/coredump)\// && age > day)
-        add("4 coredump", "remove")
-      else if (path ~ /^\/var\/(log\/pods|lib\/docker\/containers)\/.*\.log$/) {
-        if (size > big) add("5 container", "empty")
-      }
-      else if (mine && size > big && name ~ /(\.log|^syslog|^messages|^debug)$/) add("7 system", "empty")
+        add("6 coredump", "remove")
     }
     END {
       for (i = 1; i <= n; i++) judge()
       size = journal - 209715200
       if (size > archived) size = archived
       path = "/var/log/journal"
-      if (size > 0) add("2 journal", "vacuum")
-      if (unfinished) printf "9 unfinished\t0\tlook\t%s\n", mount
-    }' | sort -t "$(printf '\t')" -k1,1 -k2,2nr
+      # Without a syslog daemon, the journal is the only record of logins.
+      if (size > 0 && !in_journal) add(has_logins ? "2 journal" : "7 record", "vacuum")
+      for (i = 1; i <= rows; i++) {
+        is_cause = much > 0 && bytes[of[i]] >= much + 0 || many > 0 && files[of[i]] >= many + 0
+        print (row[i] ~ /^0/ ? 0 : is_cause ? 1 : 2) row[i]
+      }
+      if (unfinished) printf "39 unfinished\t0\tlook\t%s\n", mount
+    }' | sort -t "$(printf '\t')" -k1,1 -k2,2nr | sed 's/^.//'
+}
+
+# The programs that may have a log open while it is emptied: log writers and shippers, which go on at the new end.
+KR_LOGGERS='rsyslogd|syslog-ng|syslogd|systemd-journal|kubelet|containerd|containerd-shim.*|dockerd|crio|conmon'
+KR_LOGGERS="$KR_LOGGERS|fluent-bit|fluentd|td-agent|filebeat|promtail|alloy|vector|otelcol.*|logrotate"
+
+# kr_open_files SECONDS: print DEVICE:INODE of each open file, also in containers, then "logger" if the process is in
+# KR_LOGGERS, else "other" and its name. Print "late" after a timeout. Removing an open file frees nothing, and another
+# program's file is not ours to empty.
+kr_open_files() {
+  { grep -H . /proc/[0-9]*/comm 2>/dev/null
+    kr_limit "$1" find /proc/[0-9]*/fd -type l -exec stat -L -c '%d:%i %F /%n' {} + 2>/dev/null
+    [ $? -lt 124 ] || echo late; } | awk -v loggers="^($KR_LOGGERS)\$" '
+    /^late$/ { print "late" }
+    /^\/proc\// { split($0, p, "/"); name = $0; sub(/^[^:]*:/, "", name); comm[p[3]] = name }
+    / regular.* \/\/proc\// {
+      split($0, p, "/proc/"); split(p[2], q, "/"); name = comm[q[1]]
+      gsub(/[^A-Za-z0-9._-]/, "_", name)
+      line = $1 " " (name ~ loggers ? "logger" : "other") " " name "[" q[1] "]"
+      if (!seen[line]++) print line
+    }'
+}
+
+# kr_open_by PATH other|logger: succeed if such a process has the file open, by KR_OPEN. Set KR_HOLDER to NAME[PID],
+# or to "-".
+kr_open_by() {
+  KR_HOLDER=-
+  set -- "$NL$(stat -c %d:%i "$1" 2>/dev/null) $2 "
+  case $NL$KR_OPEN in *"$1"*) ;; *) return 1 ;; esac
+  KR_HOLDER=$(printf '%s\n' "$KR_OPEN" | awk -v want="${1#"$NL"}" 'index($0, want) == 1 && !n++ { print $3 }')
+}
+
+# kr_ladder_largest MOUNT <CANDIDATES: print the 30 largest above 10 MiB as RUNG BYTES HOLDER MOUNT PATH. HOLDER is "-"
+# unless another program than a logger is seen to have the file open.
+kr_ladder_largest() {
+  kr_largest=$(awk -F '\t' '$2 > 10485760 { print $2, substr($1, 3), $4 }' | sort -rn | head -n 30)
+  [ -n "$kr_largest" ] || return 0
+  KR_OPEN=$(kr_open_files 2)
+  printf '%s\n' "$kr_largest" | while read -r kr_bytes kr_rung kr_file; do
+    kr_open_by "$kr_file" other
+    printf '%s %s %s %s %s\n' "$kr_rung" "$kr_bytes" "$KR_HOLDER" "$1" "$kr_file"
+  done
 }
 
 # kr_ladder_mail MOUNT SECONDS: print an overgrown mail queue as RUNG TAB FILES TAB HOW TAB PATH. Helps only if inodes

@@ -14,6 +14,19 @@
       kuberevive.cluster.step_failed:
       register: survey_failed
 
+    # A disk that stays short of space may still have room for the other repairs, and each of them checks that.
+    - name: Go on if only the disk could not be freed
+      when: survey_failed.kind == 'disk_space'
+      block:
+        - name: Run the other planned steps
+          ansible.builtin.include_tasks: step.yml
+          loop: "{{ survey_judgement.rounds | map('difference', ['disk_space']) | select | list }}"
+          loop_control:
+            loop_var: survey_round
+      rescue:
+        - name: Record the other failed step
+          kuberevive.cluster.step_failed:
+
     # Steps that change the files of a kubelet stop it. The last step starts it again, after checking whether it may.
     - name: Start the kubelet if the failed step stopped it
       when: survey_failed.kind != 'kubelet_start'

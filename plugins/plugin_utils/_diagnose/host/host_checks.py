@@ -24,13 +24,15 @@ __all__: list[str] = []
 
 # What each cleanup level of reclaimable.sh frees.
 _FREEABLE = {
+    "package": "{size} of cached packages",
     "rotated": "{size} of rotated logs",
     "journal": "{size} of archived journal files",
-    "package": "{size} of cached packages",
-    "coredump": "{size} of core dumps",
     "container": "{size} of container logs",
     "recent": "{size} of logs that were rotated in the last 24 hours",
     "system": "{size} of overgrown logs",
+    "coredump": "{size} of core dumps",
+    "record": "{size} of archived journal files, which are the only record of logins",
+    "security": "{size} of security logs, with consent",
     "mail": "the inodes of {files} undelivered mails",
     "unfinished": "unknown, because the search took too long",
 }
@@ -54,8 +56,7 @@ def _merge_verdicts(verdicts: Iterable[Verdict]) -> Verdict:
 def _disk_full(node: Node, cluster: Cluster) -> Verdict:
     """A file system that Kubernetes writes to is full or almost full, or logs put its kubelet under DiskPressure.
 
-    Repair: `disk_space`: removes rotated logs, journal files, package caches and container logs; never etcd data or
-    images.
+    Repair: `disk_space`: frees caches, then the logs that fill the disk, then older logs; never etcd data or images.
     """
     host = facts_of(node, HostFacts)
     return _merge_verdicts(_full(node, host)) if host.disks else CouldNotTell("df did not answer")
@@ -68,6 +69,7 @@ def _full(node: Node, host: HostFacts) -> Iterator[Verdict]:
         if disk.read_only or not (is_critical(disk) or is_low(disk) or logs):
             continue
         critical = is_critical(disk)
+        held = [each for each in logs or host.candidates if each.holder][:3]
         yield Found(
             "critical" if critical else "warning",
             f"{disk.mount} is {_used(disk)} full: {human(disk.free)} of {human(disk.size)} left"
@@ -75,6 +77,7 @@ def _full(node: Node, host: HostFacts) -> Iterator[Verdict]:
             (
                 f"{disk.mount} ({disk.device}, {disk.fstype}) contains {', '.join(disk.holds)}",
                 *(_space_evidence(host, disk) or (f"{human(log.size)} in {log.path}" for log in logs[:8])),
+                *(f"{each.holder} has {each.path} open" for each in held if each.mount == disk.mount),
             ),
         )
 

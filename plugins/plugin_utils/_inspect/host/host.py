@@ -6,6 +6,7 @@ import re
 from dataclasses import dataclass, replace
 
 from ..records import Output, Section, to_int
+from .reclaimable import Candidate, candidates
 from .run_lock import Holder, holder_of
 from .units import Unit, properties, read_units
 
@@ -75,8 +76,8 @@ class Freeable:
     """What one cleanup level (rung, see reclaimable.sh) would free on one nearly full file system."""
 
     mount: str
-    # rotated | journal | package | coredump | container | recent | system | mail, or "unfinished" if the search took
-    # too long
+    # package | rotated | journal | container | recent | system | coredump | record | security | mail, or "unfinished"
+    # if the search took too long
     rung: str
     files: int
     # bytes
@@ -154,8 +155,12 @@ class HostFacts:
     active_swaps: tuple[Swap, ...] = ()
     # only looked for if a disk is nearly full
     freeable: tuple[Freeable, ...] = ()
-    # the path of kube-apiserver's audit log on the node; only reported if a disk is nearly full
+    # the largest of those files
+    candidates: tuple[Candidate, ...] = ()
+    # the path of kube-apiserver's audit log on the node, or "-" for its standard output
     audit_log: str = ""
+    # the directory of the container runtime's images
+    images: str = ""
     # only looked for if inodes are nearly used up
     crowded_directories: tuple[CrowdedDirectory, ...] = ()
     absent_mounts: tuple[MissingMount, ...] = ()
@@ -208,6 +213,8 @@ def parse(section: Section) -> HostFacts:
         fail_swap_on=section.value("fail_swap_on") != "false",
         active_swaps=swaps,
         freeable=tuple(_freeable(line) for line in sorted(section.all("freeable"))),
+        candidates=candidates(section.all("candidate")),
+        images=section.value("images"),
         audit_log=section.value("audit_log"),
         crowded_directories=tuple(CrowdedDirectory(name, count) for count, name in _counted(section.all("crowd"))),
         absent_mounts=_absent_mounts(section),

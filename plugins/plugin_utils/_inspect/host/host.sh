@@ -7,6 +7,11 @@ kr_host_paths() {
   kr_docker_root=$KR_PICK
   kr_lookup "$(kr_toml /etc/containerd/config.toml)" root
   kr_containerd_root=$KR_PICK
+  case $KR_RUNTIME_UNIT in
+    docker) KR_IMAGES=${kr_docker_root:-/var/lib/docker} ;;
+    containerd) KR_IMAGES=${kr_containerd_root:-/var/lib/containerd} ;;
+    *) KR_IMAGES=/var/lib/containers ;;
+  esac
   kr_pick "$ETCD_TEXT" data-dir /var/lib/etcd
   KR_PATHS=
   for kr_p in / /etc/kubernetes /var /var/log /var/log/pods /var/lib /var/tmp /tmp "$KUBELET_ROOT" \
@@ -19,6 +24,7 @@ kr_host_paths() {
 kr_host_disks() {
   kr_host_paths
   kr_val disk_paths "${KR_PATHS# }"
+  kr_val images "$KR_IMAGES"
   # shellcheck disable=SC2086 # paths without blanks
   KR_DF=$(kr_limit 4 df -P -k $KR_PATHS 2>&1)
   # shellcheck disable=SC2086 # the same
@@ -171,18 +177,17 @@ kr_host_datasets() {
     awk -F '\t' '$2 ~ /^\/./ && $3 == "no" && $4 == "on" { printf "val\tdataset_missing\t%s %s\n", $2, $1 }'
 }
 
-# kr_host_audit: report the path of kube-apiserver's audit log on this node, and set KR_ARG_AUDIT to it for kr_ladder.
 kr_host_audit() {
-  kr_pick "$APISERVER_TEXT" audit-log-path
-  KR_ARG_AUDIT=$KR_PICK
-  [ -z "$KR_PICK" ] || [ ! -f "$APISERVER_MANIFEST" ] || KR_ARG_AUDIT=$(kr_mounted "$APISERVER_MANIFEST" "$KR_PICK")
+  kr_audit_log
   kr_val audit_log "$KR_ARG_AUDIT"
 }
 
 # kr_host_full MOUNT: report what could be freed on the file system, and its largest files.
 kr_host_full() {
-  kr_ladder "$1" 3 | awk -F '\t' -v mount="$1" '
-    { count[$1]++; sum[$1] += $2 }
+  kr_rows=$(kr_ladder "$1" 3)
+  printf '%s\n' "$kr_rows" | kr_ladder_largest "$1" | while IFS= read -r kr_w; do kr_val candidate "$kr_w"; done
+  printf '%s\n' "$kr_rows" | awk -F '\t' -v mount="$1" '
+    NF { count[$1]++; sum[$1] += $2 }
     END { for (rung in count) printf "val\tfreeable\t%s %d %.0f %s\n", rung, count[rung], sum[rung], mount }'
   kr_limit 2 find "$1" -xdev -type f -size +40960 -exec stat -c '%b %n' {} + 2>/dev/null | sort -rn | head -n 12 |
     awk '{ size = $1 * 512; sub(/^[0-9]+ /, ""); gsub(/\t/, " "); printf "val\teater\t%.0f %s\n", size, $0 }'

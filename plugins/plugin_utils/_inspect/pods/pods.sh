@@ -72,13 +72,26 @@ kr_pods_tenants() (
     "/api/v1/pods?includeObject=Object&resourceVersion=0&fieldSelector=spec.nodeName%3D$KR_PICK" | kr_rows tenant
 )
 
-# kr_pods_overgrown: print the largest logs that are still written, on the kubelet's file system: BYTES MOUNT PATH.
+# kr_audit_log: set KR_ARG_AUDIT, for kr_ladder, to the path of kube-apiserver's audit log on this node, or to "-".
+kr_audit_log() {
+  kr_pick "$APISERVER_TEXT" audit-log-path
+  case $KR_PICK in
+    - | /dev/std* | /dev/fd/* | /proc/*) KR_ARG_AUDIT=- ;;
+    *)
+      KR_ARG_AUDIT=$KR_PICK
+      [ -z "$KR_PICK" ] || [ ! -f "$APISERVER_MANIFEST" ] || KR_ARG_AUDIT=$(kr_mounted "$APISERVER_MANIFEST" "$KR_PICK")
+      ;;
+  esac
+}
+
+# kr_pods_overgrown: print the largest logs that are still written, on the kubelet's file system (kr_ladder_largest).
 # Under pressure the kubelet deletes images, so the disk may not look full while the cause is still there.
 kr_pods_overgrown() {
   kr_pick "$KUBELET_TEXT" root-dir /var/lib/kubelet
   # The kubelet may bind its directory onto itself, so devices are compared, and not mount points.
   kr_mount=$(kr_limit 2 df -P "$KR_PICK" /var/log | awk 'NR == 3 && $1 == device { print $6 } { device = $1 }')
-  kr_ladder "$kr_mount" 3 | awk -F '\t' -v mount="$kr_mount" '$3 == "empty" && n++ < 20 { print $2, mount, $4 }'
+  kr_audit_log
+  kr_ladder "$kr_mount" 3 | awk -F '\t' '$3 == "empty"' | kr_ladder_largest "$kr_mount"
 }
 
 # kr_pods_log: print the recent start errors of the running kubelet only: a repair of the cause restarts it.

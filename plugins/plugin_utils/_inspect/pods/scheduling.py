@@ -7,11 +7,12 @@ from collections.abc import Iterable, Iterator
 from dataclasses import dataclass, field
 from datetime import datetime
 
+from ..host.reclaimable import Candidate, candidates
 from ..lists import read_lists
 from ..records import Section
 from ..text.logs import moment
 
-__all__ = ["DoomedNamespace", "OvergrownLog", "PendingPod", "Placement", "Taint", "doomed", "pending", "placement"]
+__all__ = ["DoomedNamespace", "PendingPod", "Placement", "Taint", "doomed", "pending", "placement"]
 
 
 @dataclass(frozen=True)
@@ -30,15 +31,6 @@ class Taint:
 
 
 @dataclass(frozen=True)
-class OvergrownLog:
-    """A large log on the file system of a kubelet that reports DiskPressure."""
-
-    size: int
-    mount: str
-    path: str
-
-
-@dataclass(frozen=True)
 class Placement:
     """What keeps pods off one node, or drives them from it."""
 
@@ -50,7 +42,8 @@ class Placement:
     tolerated: tuple[str, ...] | None = None
     # The kubelet's reason -> the number of pods.
     evicted: dict[str, int] = field(default_factory=dict)
-    overgrown: tuple[OvergrownLog, ...] = ()
+    # The large logs on the file system of a kubelet that reports DiskPressure.
+    overgrown: tuple[Candidate, ...] = ()
 
 
 @dataclass(frozen=True)
@@ -86,13 +79,12 @@ def placement(section: Section, node_lines: Iterable[str]) -> Placement:
         return Placement()
     said, logs = (section.outputs[name].text if name in section.outputs else "" for name in ("tenants", "overgrown"))
     tenants = read_lists(said)[0]
-    files = (line.split(" ", 2) for line in logs.splitlines())
     return Placement(
         tuple(Taint(t["key"], t["effect"], t.get("value", ""), t.get("timeAdded") or "") for t in json.loads(row[0])),
         changed=row[1],
         tolerated=None if tenants.why else tuple(sorted(key for (key,) in _rows(tenants.lines, "tolerates", 1))),
         evicted={why: int(count) for count, why in _rows(tenants.lines, "evicted", 2)},
-        overgrown=tuple(OvergrownLog(int(f[0]), f[1], f[2]) for f in files if len(f) == 3 and f[0].isdecimal()),
+        overgrown=candidates(logs.splitlines()),
     )
 
 

@@ -1,8 +1,15 @@
 # shellcheck shell=sh
-# Free space, safest files first, until KR_ARG_WANTS (lines BYTES INODES MOUNT) is reached. Needs reclaimable.sh.
+# Free space, safest files first, until each target is reached. Needs reclaimable.sh.
 # As an exception, logs and caches are deleted instead of moved: a copy would need the room that is missing.
+# KR_ARG_WANTS has a line for each shortage: BYTES INODES LEAST ENOUGH RUNGS MOUNT.
+#   BYTES, INODES  the target, of which at most one is not 0
+#   LEAST          nothing is deleted unless that can leave so many bytes free
+#   ENOUGH         with fewer free bytes the finding stays, and the step fails
+#   RUNGS          the rungs of the ladder that may be used, separated by commas
+# KR_ARG_BLAMED lists the logs that the finding names as its cause, which are all emptied first. KR_ARG_ALSO lists files
+# of other rungs that may go if they are needed.
 # Requires: wants
-# Optional: stop
+# Optional: stop blamed also
 KR_BIG=10485760
 
 kr_free() { df -P -k "$1" 2>/dev/null | awk 'NR == 2 { printf "%.0f", $4 * 1024 }'; }
@@ -18,26 +25,8 @@ kr_human() {
 # kr_enough BYTES INODES MOUNT: succeed if that much is free.
 kr_enough() { [ "$(kr_free "$3")" -ge "$1" ] && { [ "$2" -eq 0 ] || [ "$(kr_ifree "$3")" -ge "$2" ]; }; }
 
-# The programs that may have a log open while it is emptied: log writers and shippers, which go on at the new end.
-KR_LOGGERS='rsyslogd|syslog-ng|syslogd|systemd-journal|kubelet|containerd|containerd-shim.*|dockerd|crio|conmon'
-KR_LOGGERS="$KR_LOGGERS|fluent-bit|fluentd|td-agent|filebeat|promtail|alloy|vector|otelcol.*|logrotate"
-
-# kr_open_files: print DEVICE:INODE of each open file, also in containers, then "logger" if the process is in
-# KR_LOGGERS, else "other". Removing an open file frees nothing, and another program's file is not ours to empty.
-kr_open_files() {
-  { grep -H . /proc/[0-9]*/comm 2>/dev/null
-    kr_limit 60 find /proc/[0-9]*/fd -type l -exec stat -L -c '%d:%i %F /%n' {} + 2>/dev/null
-    [ $? -lt 124 ] || echo late; } | awk -v loggers="^($KR_LOGGERS)\$" '
-    /^late$/ { print "late" }
-    /^\/proc\// { split($0, p, "/"); name = $0; sub(/^[^:]*:/, "", name); comm[p[3]] = name }
-    / regular.* \/\/proc\// {
-      split($0, p, "/proc/"); split(p[2], q, "/")
-      print $1, (comm[q[1]] ~ loggers ? "logger" : "other")
-    }' | sort -u
-}
-
-# kr_open_by PATH other|logger: succeed if such a process has the file open.
-kr_open_by() { case $NL$KR_OPEN$NL in *"$NL$(stat -c %d:%i "$1") $2$NL"*) ;; *) return 1 ;; esac; }
+# kr_listed LIST LINE: succeed if the list has that line.
+kr_listed() { case $NL$1$NL in *"$NL$2$NL"*) ;; *) return 1 ;; esac; }
 
 kr_note_freed() {
   [ -n "$KR_NOTES" ] &&
@@ -72,7 +61,11 @@ kr_take() {
   if [ "$2" = vacuum ]; then
     KR_VERB=vacuumed
     kr_was=$(du -sk "$3" | cut -f1)
-    kr_limit 60 journalctl --vacuum-size=200M >/dev/null 2>&1
+    # Only the oldest files go: as much as is missing, and at most BYTES.
+    kr_less=$((kr_want - $(kr_free "$kr_mount")))
+    [ "$kr_less" -le "$1" ] || kr_less=$1
+    kr_own=$(du -sk "$3/remote" 2>/dev/null | cut -f1)
+    kr_limit 60 journalctl --vacuum-size=$((kr_was - ${kr_own:-0} - kr_less / 1024 - 1))K >/dev/null 2>&1
     KR_GOT=$(((kr_was - $(du -sk "$3" | cut -f1)) * 1024))
     [ "$KR_GOT" -gt 0 ]
     return
@@ -92,14 +85,47 @@ kr_take() {
   kr_empty "$3"
 }
 
-# kr_free_mount BYTES INODES MOUNT: free one candidate after the other. Ask df again whenever the sum should be enough.
-kr_free_mount() {
-  kr_want=$1 kr_iwant=$2 kr_mount=$3
-  kr_sum=0 kr_next=$((kr_want - $(kr_free "$kr_mount"))) kr_small=0 kr_few=0 kr_seen=
-  kr_ladder "$kr_mount" 30 | kr_walk
+# kr_allowed <CANDIDATES: print those that the plan allows, the blamed logs first.
+kr_allowed() {
+  KR_FILES=${KR_ARG_ALSO:-} KR_BLAMED=${KR_ARG_BLAMED:-} awk -F '\t' -v rungs=",$kr_rungs," -v inodes="$kr_iwant" '
+    function has(list) { return !inodes && index("\n" ENVIRON[list] "\n", "\n" $4 "\n") }
+    has("KR_BLAMED") { print; next }
+    $3 == "look" || has("KR_FILES") || index(rungs, "," substr($1, 3) ",") { rest[++n] = $0 }
+    END { for (i = 1; i <= n; i++) print rest[i] }'
 }
 
-# kr_walk <CANDIDATES: free the files that kr_ladder lists, until the target is reached.
+# kr_in_vain <CANDIDATES: print why freeing all of them would not help, if so. A search that timed out may find more.
+kr_in_vain() {
+  kr_bytes_left=$((kr_least - $(kr_free "$kr_mount"))) kr_files_left=0 kr_held=
+  [ "$kr_iwant" -eq 0 ] || kr_files_left=$((kr_iwant / 5 + 1 - $(kr_ifree "$kr_mount")))
+  while IFS='	' read -r _ kr_bytes kr_how kr_file; do
+    [ "$kr_how" != look ] || return 0
+    if [ "${kr_bytes:-0}" -ge "$KR_BIG" ] && kr_open_by "$kr_file" other; then
+      kr_held=${kr_held:-"; $KR_HOLDER has $kr_file open"}
+      if [ "$kr_rungs" = - ] && kr_listed "${KR_ARG_BLAMED:-}" "$kr_file"; then
+        echo "$kr_file is not emptied, because $KR_HOLDER has it open"
+        return
+      fi
+    elif [ -n "$kr_file" ]; then
+      kr_bytes_left=$((kr_bytes_left - kr_bytes)) kr_files_left=$((kr_files_left - 1))
+      [ "$kr_rungs" = - ] || [ "$kr_bytes_left" -gt 0 ] || [ "$kr_files_left" -gt 0 ] || return 0
+    fi
+  done
+  [ "$kr_bytes_left" -le 0 ] && [ "$kr_files_left" -le 0 ] ||
+    echo "nothing is deleted on $kr_mount, because all that may go would not free enough$kr_held"
+}
+
+# kr_free_mount: free one candidate after the other, or set KR_WHY to the reason why that would not help.
+kr_free_mount() {
+  kr_much=$(df -P -k "$kr_mount" | awk -v on="$kr_want" 'NR == 2 { printf "%.0f", (on > 0) * $2 * 102.4 }')
+  kr_rows=$(kr_ladder "$kr_mount" 30 "$kr_much" "$kr_iwant" | kr_allowed)
+  KR_WHY=$(printf '%s\n' "$kr_rows" 2>/dev/null | kr_in_vain)
+  [ -z "$KR_WHY" ] && [ -n "$kr_rows" ] || return 0
+  kr_began=yes kr_sum=0 kr_count=0 kr_next=0 kr_inext=0 kr_small=0 kr_few=0 kr_seen=
+  printf '%s\n' "$kr_rows" 2>/dev/null | kr_walk
+}
+
+# kr_walk <CANDIDATES: free the files until the target is reached. Ask df again whenever the sums should be enough.
 kr_walk() {
   while IFS='	' read -r kr_rung kr_bytes kr_how kr_file; do
     if [ "$kr_how" = look ]; then
@@ -108,15 +134,16 @@ kr_walk() {
     fi
     if [ "$kr_rung" != "$kr_seen" ]; then
       kr_small_line
-      kr_seen=$kr_rung
-      kr_enough "$kr_want" "$kr_iwant" "$kr_mount" && break
+      kr_seen=$kr_rung kr_next=0 kr_inext=0
     fi
-    if [ "$kr_sum" -ge "$kr_next" ] && [ "$kr_iwant" -eq 0 ]; then
-      kr_enough "$kr_want" 0 "$kr_mount" && break
+    if [ "$kr_sum" -ge "$kr_next" ] && [ "$kr_count" -ge "$kr_inext" ] && ! kr_listed "${KR_ARG_BLAMED:-}" "$kr_file"
+    then
+      kr_enough "$kr_want" "$kr_iwant" "$kr_mount" && break
       kr_next=$((kr_sum + kr_want - $(kr_free "$kr_mount")))
+      kr_inext=$((kr_count + kr_iwant - $(kr_ifree "$kr_mount")))
     fi
     kr_take "$kr_bytes" "$kr_how" "$kr_file" || continue
-    kr_sum=$((kr_sum + KR_GOT))
+    kr_sum=$((kr_sum + KR_GOT)) kr_count=$((kr_count + 1))
     kr_note_freed "$KR_VERB $kr_file $KR_GOT"
     if [ "$KR_GOT" -ge "$KR_BIG" ]; then
       kr_did "$KR_VERB $(kr_label "$kr_rung") $kr_file ($(kr_human "$KR_GOT"))"
@@ -191,8 +218,9 @@ kr_small_line() {
 
 kr_label() {
   case $1 in
-    1*) echo "rotated log" ;; 2*) echo "archived journal" ;; 3*) echo "cached package" ;; 4*) echo "core dump" ;;
-    5*) echo "container log" ;; 6*) echo "log rotated today" ;; 7*) echo "overgrown log" ;;
+    0*) echo "cached package" ;; 1*) echo "rotated log" ;; [27]*) echo "archived journal" ;;
+    3*) echo "container log" ;; 4*) echo "log rotated today" ;; 5*) echo "overgrown log" ;;
+    6*) echo "core dump" ;; 8*) echo "security log" ;;
   esac
 }
 
@@ -233,35 +261,55 @@ kr_move_backups() {
   rm -rf "/run/kuberevive/${KR_RUN:?}"
 }
 
+# kr_what_stays: print why the finding about this file system is still there, if it is.
+kr_what_stays() {
+  kr_left=$(kr_free "$kr_mount")
+  # A fifth of the target is the limit of the check.
+  if [ "$kr_iwant" -gt 0 ] && [ "$(($(kr_ifree "$kr_mount") * 5))" -le "$kr_iwant" ]; then
+    echo "only $(kr_ifree "$kr_mount") inodes are free on $kr_mount, and nothing else may be removed"
+  elif [ "$kr_left" -lt "$kr_floor" ]; then
+    echo "only $(kr_human "$kr_left") are free on $kr_mount, and nothing else may be removed"
+  fi
+}
+
+# kr_blamed_left: print a blamed log that is still large.
+kr_blamed_left() {
+  printf '%s\n' "${KR_ARG_BLAMED:-}" | while IFS= read -r kr_file; do
+    [ ! -f "$kr_file" ] || [ "$(stat -c %b "$kr_file")" -le 204800 ] || { echo "$kr_file was not emptied"; break; }
+  done
+}
+
+# kr_free_mounts <WANTS: free each file system, also if another one stays full. Fail unless all findings are gone.
+kr_free_mounts() {
+  kr_stays='' kr_began=${KR_ARG_STOP:-}
+  while read -r kr_want kr_iwant kr_least kr_floor kr_rungs kr_mount; do
+    [ -n "$kr_mount" ] || continue
+    KR_WHY=
+    kr_enough 0 "$kr_iwant" "$kr_mount" || { kr_began=yes; kr_pack_mail "$kr_mount" </dev/null; }
+    if [ -n "${KR_ARG_BLAMED:-}" ] || ! kr_enough "$kr_want" "$kr_iwant" "$kr_mount"; then kr_free_mount </dev/null; fi
+    kr_left=$(kr_what_stays)
+    [ -z "$kr_left" ] || kr_name_rest "$kr_mount" </dev/null
+    kr_note "$kr_mount has $(kr_human "$(kr_free "$kr_mount")") and $(kr_ifree "$kr_mount") inodes free now"
+    [ "$kr_rungs" = - ] || [ -n "$kr_left" ] || continue
+    kr_left=${KR_WHY:-$kr_left}
+    [ -z "$kr_left" ] || kr_stays="${kr_stays:+$kr_stays; }$kr_left"
+  done
+  [ -n "$kr_stays" ] || kr_stays=$(kr_blamed_left)
+  kr_move_backups </dev/null
+  kr_v=$(kr_backup_dir) && [ -d "$kr_v/files" ] && printf '@backup %s\n' "$kr_v"
+  [ -n "$kr_stays" ] || return 0
+  [ -n "$kr_began" ] || kr_refuse in_vain "$kr_stays"
+  kr_fail "$kr_stays"
+}
+
 kr_disk_space() {
   if [ -n "${KR_ARG_STOP:-}" ]; then
     kr_limit 90 systemctl stop "$KR_ARG_STOP.service" || kr_fail "$KR_ARG_STOP.service could not be stopped"
     kr_did "stopped $KR_ARG_STOP.service, which would start without its data as soon as there is space"
   fi
-  KR_OPEN=$(kr_open_files)
-  case $KR_OPEN in
-    *late*) kr_fail "finding out which files are in use took more than 60 s, so none was removed" ;;
-  esac
+  KR_OPEN=$(kr_open_files 60)
+  ! kr_listed "$KR_OPEN" late || kr_fail "finding out which files are in use took more than 60 s, so none was removed"
   kr_v=$(kr_backup_dir) && KR_NOTES=$kr_v/journal KR_KEEP=$kr_v/files || KR_NOTES='' KR_KEEP=''
-  printf '%s\n' "$KR_ARG_WANTS" | while read -r kr_w kr_i kr_m; do
-    [ -n "$kr_m" ] || continue
-    kr_enough "$kr_w" "$kr_i" "$kr_m" && continue
-    kr_free_mount "$kr_w" "$kr_i" "$kr_m"
-    kr_enough "$kr_w" "$kr_i" "$kr_m" || [ "$kr_i" -eq 0 ] || kr_pack_mail "$kr_m"
-    if ! kr_enough "$kr_w" "$kr_i" "$kr_m"; then kr_name_rest "$kr_m"; fi
-    kr_left=$(kr_free "$kr_m")
-    kr_note "$kr_m has $(kr_human "$kr_left") and $(kr_ifree "$kr_m") inodes free now"
-    if [ "$kr_w" -gt 0 ] && [ "$kr_left" -lt 104857600 ]; then
-      kr_left=$(kr_human "$kr_left")
-      kr_fail "only $kr_left are free on $kr_m, and nothing else is safe to remove; the biggest files are listed above"
-    fi
-    # A fifth of the target is the limit of the check.
-    if [ "$kr_i" -gt 0 ] && [ "$(($(kr_ifree "$kr_m") * 5))" -lt "$kr_i" ]; then
-      kr_fail "only $(kr_ifree "$kr_m") inodes are free on $kr_m, and nothing else is safe to remove"
-    fi
-  done || exit $?
-  kr_move_backups
-  kr_v=$(kr_backup_dir) && [ -d "$kr_v/files" ] && printf '@backup %s\n' "$kr_v"
-  return 0
+  printf '%s\n' "$KR_ARG_WANTS" | kr_free_mounts || exit $?
 }
 kr_disk_space </dev/null

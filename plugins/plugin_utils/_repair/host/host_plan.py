@@ -3,148 +3,21 @@
 from __future__ import annotations
 
 from dataclasses import replace
-from typing import NotRequired, TypedDict
+from typing import NotRequired
 
 from ..._diagnose.etcd import etcd_membership
-from ..._diagnose.host.file_systems import disk_with
 from ..._diagnose.host.units import failed_time_units, plane_units, startable
 from ..._diagnose.network.connections import stopped_balancers
-from ..._diagnose.node_gates import is_critical, is_low, lacks_inodes
 from ..._diagnose.pods.pod_needs import RESOLVER_UNIT, resolver_stopped
 from ..._diagnose.runtime.runtime import is_masked, is_off, is_restorable
-from ..._diagnose.scheduling.pressure import pressing_logs
-from ..._diagnose.sizes import human
-from ..._inspect.host.host import Disk, Freeable, HostFacts, Unit
+from ..._inspect.host.host import HostFacts, Unit
 from ...model import LAYERS, Cluster, Finding, Node, facts_of
 from ..etcd.etcd_start import unheld, unheld_of_kubelet
 from ..registry import Case, Conditions, Planned, Refuse, StepKind, Undoing
 
 __all__ = ["with_running_runtime"]
 
-# Enough that the kubelet neither evicts pods (10 %) nor collects images (15 %).
-_TARGET_SHARE = 0.15
-_TARGET_BYTES = 2 * 1024**3
-_ETCD_LOG = 512 * 1024**2  # bytes, as in etcd_member.sh
-_BACKUPS = "/var/lib/kuberevive"
-_INODES_SHARE = 0.10
 _STOPPED = ("inactive", "failed")
-
-
-class _DiskArgs(TypedDict):
-    estimates: dict[str, list[int]]
-
-
-def _plan_disk(node: Node, cluster: Cluster, findings: tuple[Finding, ...]) -> Planned[_DiskArgs]:
-    host = facts_of(node, HostFacts)
-    wants, left, says = [], [], []
-    estimates = {}  # mount -> bytes and inodes that may be freed
-    for disk in host.disks:
-        logs = pressing_logs(node, disk)
-        pressing = sum(each.size for each in logs)
-        lacks = (is_critical(disk) or is_low(disk) or bool(logs), lacks_inodes(disk))
-        if disk.read_only or not any(lacks):
-            continue
-        found = [f for f in host.freeable if f.mount == disk.mount]
-        found = found or [Freeable(mount=disk.mount, rung="system", files=1, size=each.size) for each in logs]
-        counted = [f for f in found if f.rung != "unfinished"]
-        size, files = sum(f.size for f in counted), sum(f.files for f in counted)
-        if not found:
-            big = [f"{human(e.size)} in {e.path}" for e in host.large_files if e.path.startswith(disk.mount)][:5]
-            big = big or [
-                f"{c.files} files in {c.path}" for c in host.crowded_directories if c.path.startswith(disk.mount)
-            ]
-            where = ", ".join(big) or "no large files were found within the time limit of the probe"
-            left.append(f"nothing on {disk.mount} is safe to remove; largest: {where}")
-            continue
-        target = max(_target(disk), int(disk.size * _TARGET_SHARE) + _bytes_for_etcd(node, cluster, disk))
-        target = max(target, disk.free + pressing * 9 // 10)  # the end of each log is kept
-        missing = max(target - disk.free, 0) if lacks[0] else size
-        estimates[disk.mount] = [min(size, missing), files]
-        about = f"about {human(min(size, missing)) if lacks[0] else f'{files} inodes'}"
-        says.append(f"{about if counted else 'as much as possible'} on {disk.mount}")
-        wants.append(f"{target if lacks[0] else 0} {_inode_target(disk) if lacks[1] else 0} {disk.mount}")
-    if not wants:
-        raise Refuse("; ".join(left) or "no disk is low on space any more")
-    args: _DiskArgs = {"estimates": estimates}
-    sh = {"wants": wants, "audit": host.audit_log}
-    if node.etcd is not None and node.etcd.unit and etcd_membership.may_start_empty(cluster, node.name):
-        sh["stop"] = node.etcd.unit  # only the full disk keeps systemd from starting it without its data
-    return Planned(f"free {', '.join(says)}", args, sh=sh)
-
-
-def _can_free(finding: Finding, node: Node, cluster: Cluster) -> bool:
-    """Return whether a writable disk is full, or is low and has files that are safe to remove."""
-    host = facts_of(node, HostFacts)
-    mounts = {f.mount for f in host.freeable}
-    return any(
-        not d.read_only and (is_critical(d) or (is_low(d) and d.mount in mounts) or pressing_logs(node, d))
-        for d in host.disks
-    )
-
-
-def _target(disk: Disk) -> int:
-    """Return how many bytes should be free on the disk after the repair."""
-    return int(min(max(disk.size * _TARGET_SHARE, _TARGET_BYTES), disk.size * 0.5))
-
-
-def _bytes_for_etcd(node: Node, cluster: Cluster, disk: Disk) -> int:
-    """Return the bytes that replacing a lost etcd member needs on this disk.
-
-    The lost member needs room for its database and log; a peer for a snapshot, and twice that to spare.
-    """
-    masters = cluster.etcd_hosts if cluster.is_etcd_host(node) else ()
-    lost = [m.name for m in masters if etcd_membership.condition(m, cluster).state in etcd_membership.LOST]
-    if not lost or node.etcd is None:
-        return 0
-    size = max(m.etcd.db_size for m in masters if m.etcd is not None)
-    if node.name in lost:
-        return size + _ETCD_LOG if disk == disk_with(node, node.etcd.data_dir) else 0
-    return 3 * size if disk == disk_with(node, _BACKUPS) else 0
-
-
-def _inode_target(disk: Disk) -> int:
-    return int(disk.inodes * _INODES_SHARE)
-
-
-def _effect_disk(node: Node, args: _DiskArgs) -> Node:
-    host = facts_of(node, HostFacts)
-    gains = args["estimates"]
-    disks = tuple(_freed(disk, *gains.get(disk.mount, (0, 0))) for disk in host.disks)
-    # If a disk is still low afterwards, nothing removable is left on it, except what the probe had no time to count.
-    freeable = tuple(f for f in host.freeable if f.mount not in gains or f.rung == "unfinished")
-    return replace(node, host=replace(host, disks=disks, freeable=freeable))
-
-
-def _freed(disk: Disk, size: int, files: int) -> Disk:
-    """Predict the disk's facts after that many bytes and inodes have been freed."""
-    return replace(disk, free=disk.free + size, inodes_free=min(disk.inodes, disk.inodes_free + files))
-
-
-# reclaimable.sh is also part of the probe. Searching a full disk takes long.
-StepKind[_DiskArgs](
-    "disk_space",
-    "host",
-    10,
-    _plan_disk,
-    _effect_disk,
-    answers=("host.inodes_exhausted", Case("host.disk_full", when=_can_free)),
-    scripts="reclaimable.sh disk_space.sh",
-    urgent="always",
-    touches=LAYERS,
-    limit=1200,
-    undo=Undoing("never", "the files that it removed were not saved"),
-    doc="""Free space on a full disk.
-
-Removes files that are safe to remove, in a fixed order, until the target is reached - rotated logs, archived journal
-files, package caches, core dumps, oversized container and system logs. If an etcd member is lost,
-the target includes the room that its replacement needs.
-
-The result lists every file with its size. Only files are removed, selected by pattern and age, never directories.
-
-Never touches images, volumes, data of pods, the storage of the container runtime or etcd data. If that is not enough,
-the largest remaining files are listed.
-""",
-).register()
 
 
 def _plan_swap(node: Node, cluster: Cluster, findings: tuple[Finding, ...]) -> Planned:

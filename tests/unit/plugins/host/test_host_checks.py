@@ -193,14 +193,16 @@ def test_the_finding_says_in_words_what_each_cleanup_level_frees() -> None:
     rungs = sorted(set(re.findall(r'"(\d) ([a-z]+)', script.read_text(encoding="utf-8"))))
     full = replace(disk(free=0), freeable=tuple(Freeable("/", name, 20_000, GIB) for _, name in rungs))
     assert [line.removeprefix("can be freed: ") for line in found(node(full))[0].evidence[1:]] == [
+        "1.0 GiB of cached packages",
         "1.0 GiB of rotated logs",
         "1.0 GiB of archived journal files",
-        "1.0 GiB of cached packages",
-        "1.0 GiB of core dumps",
         "1.0 GiB of container logs",
         "1.0 GiB of logs that were rotated in the last 24 hours",
         "1.0 GiB of overgrown logs",
+        "1.0 GiB of core dumps",
+        "1.0 GiB of archived journal files, which are the only record of logins",
         "the inodes of 20000 undelivered mails",
+        "1.0 GiB of security logs, with consent",
         "unknown, because the search took too long",
     ]
 
@@ -212,11 +214,12 @@ def test_nothing_that_may_go_is_a_refusal_with_names() -> None:
     assert "30.0 GiB in /srv/dump" in refusals[0].reason
 
 
-@pytest.mark.parametrize(("lacks", "wants"), [({"free": 0}, "6442450944 0 /"), ({"inodes_free": 0}, "0 200000 /")])
+@pytest.mark.parametrize(("lacks", "wants"), [({"free": 0}, "6442450944 0"), ({"inodes_free": 0}, "0 200000")])
 def test_a_search_that_did_not_end_is_not_nothing_that_may_go(lacks: dict[str, int], wants: str) -> None:
     full = replace(disk(**lacks), freeable=(Freeable("/", "unfinished", 1, 0),))
     steps, refusals = plan(cluster(node(full)), tuple(found(node(full))))
-    assert [(s.title, s.args["wants"]) for s in steps] == [("free as much as possible on /", [wants])]
+    assert [s.title for s in steps] == ["free as much as possible on /"]
+    assert [line.split()[:2] for line in steps[0].args["wants"]] == [wants.split()]
     assert refusals == ()
     # Nobody knows how much that is, so nobody says that it will do.
     after = registry.KINDS["disk_space"].after(node(full), steps[0].args)
@@ -228,7 +231,7 @@ def test_inodes() -> None:
     got = found(node(full))
     assert [f.code for f in got] == ["host.inodes_exhausted"]
     steps, _ = plan(cluster(node(full)), tuple(got))
-    assert steps[0].args["wants"] == ["0 200000 /"]
+    assert steps[0].args["wants"] == ["0 200000 0 0 package,rotated,recent /"]
     assert found(registry.KINDS["disk_space"].after(node(full), steps[0].args)) == []
     assert found(node(disk(inodes=0, inodes_free=0))) == []  # btrfs, xfs without a fixed number
 

@@ -14,10 +14,10 @@ from builders.sh_files import sh_text
 
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._diagnose.scheduling.closed_nodes import wrongly_closed
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._inspect.apiserver.webhooks import denied
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._inspect.host.reclaimable import Candidate
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._inspect.pods.pods import NodeCondition, Pods
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._inspect.pods.scheduling import (
     DoomedNamespace,
-    OvergrownLog,
     PendingPod,
     Placement,
     Taint,
@@ -120,13 +120,13 @@ def test_only_an_apiservice_without_its_service_is_deleted(reason, repair):
     assert [each.repair for each in judged(cluster).findings] == [repair]
 
 
-def pressed(free, audit="", **hosts):
+def pressed(free, **hosts):
     """Return a cluster whose worker has DiskPressure, and had a log of 60 % of its disk."""
     disk = captured("current", "healthy").node("w1").host.disks[0]
-    log = OvergrownLog(int(disk.size * 0.6), disk.mount, "/var/log/fluentd.log")
+    log = Candidate(int(disk.size * 0.6), disk.mount, "/var/log/fluentd.log")
     own = pods(Taint("node.kubernetes.io/disk-pressure", "NoSchedule"), overgrown=(log,))
     cluster = cluster_with(w1=replace(own, conditions=(NodeCondition("DiskPressure", "", "m"),)), **hosts)
-    return changed(cluster, "w1", "host", disks=(replace(disk, free=int(disk.size * free)),), audit_log=audit)
+    return changed(cluster, "w1", "host", disks=(replace(disk, free=int(disk.size * free)),))
 
 
 def test_the_log_is_the_cause_although_deleted_images_have_made_room():
@@ -134,7 +134,6 @@ def test_the_log_is_the_cause_although_deleted_images_have_made_room():
     assert [each.code for each in result.critical] == ["host.disk_full", "node.takes_no_pods"]
     assert "/var/log/fluentd.log" in result.critical[0].summary
     assert result.steps[0].id == "disk_space@w1"
-    assert "disk_space@w1" not in [each.id for each in judged(pressed(0.17, audit="/var/log/fluentd.log")).steps]
 
 
 def test_pressure_that_lingers_counts_only_if_no_other_node_takes_pods():

@@ -74,9 +74,9 @@ def ladder(shell: list[str], names: tuple[str, ...], age: int = 0, audit: str = 
 def test_what_rotation_made_is_removed_and_nothing_else(shell: list[str]) -> None:
     found = ladder(shell, ROTATED + KEPT)
     assert {n for n, rung in found.items() if rung == "1 rotated"} == set(ROTATED) - {"vmware-vmsvc-root.log"}
-    assert found["vmware-vmsvc-root.log"] == "7 system"  # the one that is being written is emptied last of all
+    assert found["vmware-vmsvc-root.log"] == "5 system"  # the one that is being written is emptied last of all
     assert set(found) & set(KEPT) == {"lone-7.log"}
-    assert found["lone-7.log"] == "7 system"  # no others like it: it is a log, not a rotated one
+    assert found["lone-7.log"] == "5 system"  # no others like it: it is a log, not a rotated one
 
 
 def test_an_audit_log_is_evidence_whatever_it_is_called(shell: list[str]) -> None:
@@ -107,7 +107,7 @@ return {rc} ;; esac
 
 
 def test_what_was_rotated_today_goes_late(shell: list[str]) -> None:
-    assert set(ladder(shell, ("syslog.1", "vmware-1.log", "vmware-2.log"), age=3600).values()) == {"6 recent"}
+    assert set(ladder(shell, ("syslog.1", "vmware-1.log", "vmware-2.log"), age=3600).values()) == {"4 recent"}
 
 
 @pytest.mark.parametrize("by", ["other", "logger", "nobody"])
@@ -117,11 +117,11 @@ def test_what_another_process_has_open_is_left_alone(shell: list[str], tmp_path:
     log, seen = tmp_path / "app.log.1", tmp_path / "seen-in-the-container"
     log.write_text("x" * 999 + "\n")  # the tail of uutils prints only whole lines
     seen.hardlink_to(log)
-    text = sh_text("disk_space.sh").replace("kr_disk_space </dev/null", "")
-    text = text.replace("/var/crash/*", f"{tmp_path}/*").replace(
-        "KR_LOGGERS='", "KR_LOGGERS='tail|" if by == "logger" else "KR_LOGGERS='"
+    text = sh_text("reclaimable.sh").replace("KR_LOGGERS='", "KR_LOGGERS='tail|" if by == "logger" else "KR_LOGGERS='")
+    text += sh_text("disk_space.sh").replace("kr_disk_space </dev/null", "").replace("/var/crash/*", f"{tmp_path}/*")
+    script = (
+        f"KR_KEEP= KR_OPEN=$(kr_open_files 60)\nif kr_take 1000 {how} {log}; then echo $KR_VERB; else echo left; fi"
     )
-    script = f"KR_KEEP= KR_OPEN=$(kr_open_files)\nif kr_take 1000 {how} {log}; then echo $KR_VERB; else echo left; fi"
     lib = sh_text("lib.sh")
     holder = subprocess.Popen(["tail", "-f", str(seen)], stdout=subprocess.PIPE) if by != "nobody" else None
     try:
@@ -191,7 +191,7 @@ def test_nothing_is_removed_where_not_all_open_files_are_known(
     kr_disk_space </dev/null"""
     text = sh_text("disk_space.sh").replace("kr_disk_space </dev/null", stand_ins)
     text = text.replace("/var/crash/*", f"{tmp_path}/*")
-    head = ["KR_RUN=r", "KR_STEP=s", "KR_ARG_WANTS='2 0 /'", sh_text("lib.sh")]
+    head = ["KR_RUN=r", "KR_STEP=s", "KR_ARG_WANTS='2 0 2 2 rotated /'", *map(sh_text, ("lib.sh", "reclaimable.sh"))]
     done = subprocess.run(
         [*shell, "-s"],
         input=confined("\n".join([*head, text]), tmp_path),
