@@ -12,14 +12,15 @@ from functools import cache
 from pathlib import Path
 
 import yaml
+from builders.asking import needs_consent
 from builders.check_sources import modules
 
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._diagnose import engine
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._diagnose.runbooks import section_of
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._repair import registry
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._repair.consents import CONSENTS
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._repair.registry import StepKind
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._repair.undo.undo import title_of
-from ansible_collections.kuberevive.cluster.plugins.plugin_utils.model import LAYERS
 
 __all__ = ["filled", "pages", "undo_note", "undone_when"]
 
@@ -72,42 +73,40 @@ def undo_note(kind: StepKind) -> str:
     }[undone_when(kind)]
 
 
-def _findings(layer: str) -> str:
-    return _table(("code", "what it means", "repair"), _rows_of_findings()[layer])
+def _findings(section: str) -> str:
+    return _table(("code", "what it means", "repair"), _rows_of_findings()[section])
 
 
 @cache
 def _rows_of_findings() -> dict[str, list[tuple[str, ...]]]:
-    """Map each layer to the table rows of its findings, in the order of the checks."""
+    """Map each section to the table rows of its findings, in the order of the checks."""
     rows: dict[str, list[tuple[str, ...]]] = {}
     reported = [
-        ("host", "host.unreachable", engine._unreachable.__doc__, "c"),
-        ("host", "host.distribution", engine._foreign.__doc__, "c"),
+        ("host.unreachable", engine._unreachable.__doc__, "c"),
+        ("host.distribution", engine._foreign.__doc__, "c"),
     ]
     for check in sorted(engine.CHECKS, key=engine._rank):
         output = modules()[check.function.__module__].severities(check.function.__name__)
         letters = "/".join(sorted({_LETTERS[word] for word in output}, key="cwi".index))
         parts = re.split(r"\n\n\s*`([a-z_.]+)`: ", check.function.__doc__ or "")
         codes = zip([check.code, *parts[1::2]], parts[::2], strict=True)
-        reported += [(check.layer, code, doc, letters) for code, doc in codes]
-    for layer, code, doc, letters in reported:
+        reported += [(code, doc, letters) for code, doc in codes]
+    for code, doc, letters in reported:
         means, _, repair = " ".join((doc or "").split()).partition(" Repair: ")
-        prefix = code.partition(".")[0]
         name = f"`{code}`" if letters == "c" else f"`{code}` ({letters})"
-        rows.setdefault(prefix if prefix in LAYERS else layer, []).append(
-            (name, _EVIDENCE.sub("", means).removesuffix("."), _repair_cell(repair.removesuffix(".")))
+        rows.setdefault(section_of(code), []).append(
+            (name, _EVIDENCE.sub("", means).removesuffix("."), _repair_cell(code, repair.removesuffix(".")))
         )
     return rows
 
 
-def _repair_cell(repair: str) -> str:
+def _repair_cell(code: str, repair: str) -> str:
     """Reduce a text that begins with a repair to links: the modules describe the repairs. Keep any other text."""
     names = [name for name in dict.fromkeys(re.findall("`([a-z_]+)`", repair)) if name in registry.KINDS]
     if not names or not repair.startswith("`"):
         return _linked(_ADVICE.sub("", repair), "..")
-    consent = " (consent)" if "consent" in repair else ""
-    partly = "; not always possible" if "reported" in repair else ""
-    return _linked(" or ".join(f"`{name}`" for name in names), "..") + consent + partly
+    marked = (f"`{name}`" + (" (consent)" if needs_consent(name, code) else "") for name in names)
+    return _linked(" or ".join(marked), "..") + ("; not always possible" if "reported" in repair else "")
 
 
 def _linked(text: str, root: str) -> str:

@@ -200,3 +200,21 @@ def test_the_figures_of_interrupted_repairs_are_those_of_the_recorded_runs() -> 
     assert f"| {data['kept']} kept; {data['not readable']} not readable" in page
     assert f"| {keys['kept']} kept |" in page
     assert f"| {quorum['kept']} kept; {quorum['restored']} restored" in page
+
+
+@pytest.mark.parametrize(
+    ("code", "is_marked"),
+    [
+        ("runtime.database_corrupted", True),
+        ("etcd.data_dir_empty", True),
+        ("network.config_wrong", True),
+        ("pki.admin_conf_missing", True),
+        ("pki.cert_expired", False),
+        ("kubelet.down", False),
+        ("host.swap_on", False),
+    ],
+)
+def test_the_catalogue_marks_the_repairs_that_can_ask_for_a_consent(code: str, is_marked: bool) -> None:
+    lines = (ROOT / "docs" / "catalogue.md").read_text(encoding="utf-8").splitlines()
+    (row,) = (line for line in lines if line.startswith(f"| `{code}`"))
+    assert ("(consent)" in row) is is_marked

@@ -278,7 +278,7 @@ def _finding(each: Check, node: Node, found: Found) -> Finding:
         summary=found.summary,
         evidence=found.evidence,
         cause=found.cause,
-        refs=refs_of(found.code or each.code, each.layer),
+        refs=refs_of(found.code or each.code),
         settling=found.settling,
         about=found.about,
     )
@@ -298,7 +298,7 @@ def _unreachable(node: Node, cluster: Cluster) -> Finding:
         severity="critical",
         summary=f"{node.name} {_BARE if node.is_bare else _UNREACHABLE}",
         evidence=(node.why, *(more if node in cluster.control_plane and not node.is_bare else ())),
-        refs=refs_of("host.unreachable", "host"),
+        refs=refs_of("host.unreachable"),
     )
 
 
@@ -314,4 +314,4 @@ def _foreign(node: Node) -> Finding:
     Repair: reported only, with the tools of that distribution; no node is changed.
     """
     code = "host.distribution"
-    return Finding(code, node.name, "critical", foreign(node.distribution), refs=refs_of(code, "host"))
+    return Finding(code, node.name, "critical", foreign(node.distribution), refs=refs_of(code))

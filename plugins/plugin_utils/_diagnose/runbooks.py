@@ -2,9 +2,7 @@
 
 from __future__ import annotations
 
-from ..model import LAYERS
-
-__all__ = ["RUNBOOKS", "refs_of"]
+__all__ = ["RUNBOOKS", "refs_of", "section_of"]
 
 # A page of docs/runbooks -> the codes that it is about.
 RUNBOOKS = {
@@ -86,9 +84,13 @@ RUNBOOKS = {
 }
 
 
-def refs_of(code: str, layer: str) -> tuple[str, ...]:
-    """Return the paths of a finding's runbooks, or else of its section in the catalogue. `layer` is its check's."""
-    pages = tuple(f"docs/runbooks/{page}.md" for page, codes in RUNBOOKS.items() if code in codes.split())
+def section_of(code: str) -> str:
+    """Return the part of the catalogue that has the finding: the first word of its code, as a rule."""
     prefix = code.partition(".")[0]
-    part = prefix if prefix in LAYERS else layer
-    return pages or (f"docs/catalogue.md#{'controllers-and-nodes' if part == 'controllers' else part}",)
+    return "controllers" if prefix in ("addon", "node") else prefix
+
+
+def refs_of(code: str) -> tuple[str, ...]:
+    """Return the paths of a finding's runbooks, or else of its section in the catalogue."""
+    pages = tuple(f"docs/runbooks/{page}.md" for page, codes in RUNBOOKS.items() if code in codes.split())
+    return pages or (f"docs/catalogue.md#{section_of(code).replace('controllers', 'controllers-and-nodes')}",)

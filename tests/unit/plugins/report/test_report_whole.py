@@ -193,8 +193,8 @@ def test_the_undo_of_a_renewal_of_valid_certificates_is_offered_as_a_command() -
 def test_every_finding_leads_to_a_page_of_the_manual() -> None:
     layers = engine.layers_of()
     assert {code for codes in RUNBOOKS.values() for code in codes.split()} - set(layers) == set()
-    for code, layer in layers.items():
-        for ref in refs_of(code, layer):
+    for code in layers:
+        for ref in refs_of(code):
             path, _, anchor = ref.partition("#")
             headings = re.findall(r"^## (.*)", (ROOT / path).read_text(encoding="utf-8"), re.MULTILINE)
             assert not anchor or anchor in [heading.replace(" ", "-") for heading in headings], ref
