@@ -4,7 +4,7 @@ like: corefile-option
 breaks:
   - {fault: addon.corefile_brace}
 evidence:
-  addon.dns_broken: "right: line 23: }"
+  addon.dns_broken: "right: line 20: }"
 prove:
   - at: w1
     sh: |
