@@ -2,7 +2,8 @@
 # The canary pod KR_ARG_NAME in kube-system, through this node's own kube-apiserver. KR_ARG_DO:
 # create  from KR_ARG_POD (JSON, spec last), for the node KR_ARG_NODE, and wait up to KR_ARG_SECONDS until it runs
 #         With KR_ARG_GARBAGE, also test whether a ConfigMap without its owner is deleted.
-# delete  the pods in KR_ARG_NAME, and those of killed runs, which have ended by their deadline
+# delete  the pods in KR_ARG_NAME, and those of killed runs: they have ended by their deadline, or have not
+#         started for an hour (the deadline only begins on a node)
 # Only tables are read: a webhook may have put anything into the pod itself. Needs admin.sh and list.sh.
 # Requires: do
 # Optional: garbage name node pod seconds
@@ -93,7 +94,16 @@ kr_canary_delete() {
     kr_with 8 DELETE "$KR_PODS/$kr_pod"
     case $KR_CODE in 200 | 202 | 404) ;; *) kr_fail "the pod $kr_pod could not be deleted: $(kr_answered)" ;; esac
   done
-  kr_with 8 DELETE "$KR_PODS?labelSelector=app%3Dkuberevive-canary&fieldSelector=status.phase%3DFailed"
+  kr_ours="$KR_PODS?labelSelector=app%3Dkuberevive-canary&fieldSelector=status.phase"
+  kr_with 8 DELETE "$kr_ours%3DFailed"
+  kr_cells "$kr_ours%21%3DRunning"
+  # The fifth cell is the age: up to 179m, then 3h5m, 2d4h or 2y.
+  for kr_pod in $(printf '%s\n' "$KR_CELLS" | awk -F '"?,"|",' '
+    $1 ~ /^\["kuberevive-canary-[0-9a-f]+$/ && ($5 ~ /^[0-9]+[hdy]/ || ($5 ~ /^[0-9]+m$/ && $5 + 0 >= 60)) {
+      print substr($1, 3)
+    }'); do
+    kr_with 8 DELETE "$KR_PODS/$kr_pod"
+  done
 }
 
 kr_admin

@@ -139,3 +139,15 @@ def test_it_is_deleted_after_an_error_too(tmp_path: Path) -> None:
     delete_canaries(work, store, ["w1"])
     assert store.pods() == {"w1": PodCanary("the canary: timeout")}
     assert done == ["pause", "create", "delete"]
+
+
+def test_the_canary_of_a_killed_run_is_deleted_if_it_has_not_started_for_an_hour(shell, tmp_path):
+    ages = {"a1": "5s", "a2": "3m20s", "a3": "59m", "b1": "60m", "b2": "3h5m", "b3": "2d4h", "not-ours": "9d"}
+    machine = Machine(tmp_path, shell)
+    rows = (
+        [f"kuberevive-canary-{name}", "0/1", "Pending", 0 if name < "b2" else "0", age] for name, age in ages.items()
+    )
+    machine.answers({f"GET {SPACE}/pods": table(*([*row, "<none>"] for row in rows))})
+    assert machine.run(CREATE, do="delete", name="c").done
+    deleted = [line.split()[1].rpartition("/")[2] for line in machine.asked("DELETE")]
+    assert deleted == ["c", "pods", *(f"kuberevive-canary-b{n}" for n in (1, 2, 3))]
