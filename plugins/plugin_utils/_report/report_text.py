@@ -85,11 +85,13 @@ def _functions(rows: Collection[Row], columns: int, *, full: bool) -> Iterator[L
     alike: dict[tuple[str, str], list[str]] = {}
     for row in sorted(rows, key=lambda row: row.state):
         alike.setdefault((row.state, row.why if full or row.state != "works" else ""), []).append(row.title)
+    for row in (each for each in rows if each.gaps):
+        alike.setdefault(("not_proven", row.gaps), []).append(row.title)
     yield from (Line(""), Line("Functions of the cluster:"))
     for (state, why), titles in alike.items():
         margin = f"   {state.replace('_', ' '):12}"
         for text in filled(", ".join(titles) + (why and f": {why}"), columns, margin, " " * len(margin)):
-            yield Line(text, "critical" if state == "fails" else "")
+            yield Line(text, "critical" if state == "fails" else "warning" if state == "not_proven" else "")
 
 
 def _before(

@@ -13,6 +13,8 @@ from ansible.errors import AnsibleError
 
 from ..._diagnose.controllers.leases import heartbeats
 from ..._diagnose.functions import ring
+from ..._diagnose.functions.other_pods import other_questions
+from ..._diagnose.functions.policies.verdict import Policies
 from ..._inspect.functions import listing
 from ..._inspect.functions.listing import Listing, Place
 from ..._inspect.functions.questions import Asked, Services
@@ -33,6 +35,7 @@ _LIMIT = 60  # seconds
 # The answers to a request for a log that say something about the node, and not about the pod or our own request.
 _OF_THE_NODE = re.compile(r"200|5..|40[13](?!.*resource pods/log)|000 curl: \(28\) Operation")
 _BEGUN = "asking"  # the note of when the newest round began, and with which canaries
+_NOT_ENTERED = "the network namespace of no pod could be entered"
 _LOGS = ""  # among the hosts, this name stands for the job that reads the logs
 
 
@@ -77,6 +80,14 @@ def _answer(ask: Callable[[], Answer]) -> Answer:
         return Answer(-1, "", str(error))
 
 
+def _why_silent(first: Asked, second: Asked, due: list[ring.Due], place: Place | None) -> str:
+    """Say why no question of a node is left. Return "" if none was due, or if its pods ended before they could ask."""
+    if first.questions or second.questions:
+        return "no question was answered, and a pod at one end of each has stopped since"
+    has_ended = place is not None and {pod.uid for pod in place.all_pods}.isdisjoint(each.pod.uid for each in due)
+    return second.untried or ("" if has_ended else first.untried)
+
+
 class _Round:
     """One round of questions. `nodes` maps the hosts to the names of their Node objects."""
 
@@ -86,31 +97,65 @@ class _Round:
         self.has_asked = False
 
     def run(self) -> tuple[Services, dict[str, Asked]]:
-        """List the pods, ask them, and read the network policies if a question has failed."""
+        """List the pods and ask them. Look closer if a question has failed, or could not be asked."""
         listed = self._list(with_policies=False)
         why = listed.services.unread or "the API server did not list the pods of this node"
         unread = {host: Asked(untried=why) for host in self.nodes if host not in listed.places and self.has_asked}
         if not (places := ring.serving(listed)):
             return listed.services, unread
         due = ring.questions_for(self.cluster, listed)
-        parent = os.getpid()
-
-        def do(job: str) -> None:
-            if os.getpid() != parent:
-                self.work.after_fork()
-            self.store.put_note(f"asked-{job}", self._logs(places) if job == _LOGS else self._ask(job, due[job]))
-
-        jobs = [_LOGS, *(host for host in due if due[host])]
-        in_parallel(jobs, do)
-        asked: dict[str, Asked] = {h: self.store.note(f"asked-{h}") if h in jobs else Asked() for h in places}
-        if any(question.has_failed for each in asked.values() for question in each.questions):
-            later = self._list(with_policies=True)
-            asked = {h: replace(a, questions=tuple(ring.confirmed(a.questions, later))) for h, a in asked.items()}
+        asked = dict.fromkeys(places, Asked()) | self._ask_all(due, places)
+        if any(each.untried == _NOT_ENTERED or any(q.has_failed for q in each.questions) for each in asked.values()):
+            asked = self._looked_closer(asked, due)
         logs, now = self.store.note(f"asked-{_LOGS}"), datetime.now(timezone.utc)
         return listed.services, unread | {
             host: replace(each, at=now, log=logs.get(host, ""), stray=ring.stray(places, host))
             for host, each in asked.items()
         }
+
+    def _ask_all(self, due: Mapping[str, list[ring.Due]], logs_of: Mapping[str, Place]) -> dict[str, Asked]:
+        """Ask on all hosts at once, and meanwhile leave the result of these logs in the store."""
+        parent = os.getpid()
+
+        def do(job: str) -> None:
+            if os.getpid() != parent:
+                self.work.after_fork()
+            self.store.put_note(f"asked-{job}", self._logs(logs_of) if job == _LOGS else self._ask(job, due[job]))
+
+        hosts = [host for host in due if due[host]]
+        in_parallel([_LOGS, *hosts] if logs_of else hosts, do)
+        return {host: self.store.note(f"asked-{host}") for host in hosts}
+
+    def _looked_closer(self, first: Mapping[str, Asked], due: Mapping[str, list[ring.Due]]) -> dict[str, Asked]:
+        """Compare the failures with the network policies, and ask other pods where the first ones prove nothing."""
+        later = self._with_referred(self._list(with_policies=True), first)
+        policies = Policies(later)
+        kept = {host: tuple(ring.confirmed(each.questions, later, policies)) for host, each in first.items()}
+        able = {host: each for host, each in due.items() if first[host].untried in ("", _NOT_ENTERED)}
+        more = {h: other_questions(self.cluster.node(h), able[h], kept[h], later, policies) for h in able}
+        second = self._ask_all(more, {}) if any(more.values()) else {}
+        if any(question.has_failed for each in second.values() for question in each.questions):
+            pods = self._list(with_policies=False)  # one of these pods may have ended meanwhile, too
+            later = replace(later, places=pods.places)
+        found = {}
+        for host, each in first.items():
+            again = second.get(host, Asked())
+            questions = (*kept[host], *ring.confirmed(again.questions, later, policies))
+            why = "" if questions else _why_silent(each, again, due.get(host, []), later.places.get(host))
+            found[host] = Asked(questions, why, forward_policy=each.forward_policy or again.forward_policy)
+        return found
+
+    def _with_referred(self, listed: Listing, asked: Mapping[str, Asked]) -> Listing:
+        """Read what the policies refer to. Without it, they may deny more."""
+        ends = {
+            end for a in asked.values() for q in a.questions if q.has_failed for end in (q.host, q.destination_host)
+        }
+        if not (paths := listing.referred(listed, (name for host, name in self.nodes.items() if host in ends))):
+            return listed
+        try:
+            return listing.with_referred(listed, paths, "\n".join(self._read("lists", paths).rest))
+        except (ValueError, LookupError):
+            return listed
 
     def _read(self, do: str, paths: list[str]) -> Answer:
         args = {**asking_args(self.master), "do": do, "confs": self.confs, "paths": paths}
@@ -134,8 +179,9 @@ class _Round:
         if not answer.done:
             return Asked(untried=answer.why)
         questions = ring.answered(host, due, answer.rest)
-        untried = "" if questions else "the network namespace of no pod could be entered"
-        return Asked(questions, untried, forward_policy=answer.values.get("forward_policy", ""))
+        return Asked(
+            questions, "" if questions else _NOT_ENTERED, forward_policy=answer.values.get("forward_policy", "")
+        )
 
     def _logs(self, places: Mapping[str, Place]) -> dict[str, str]:
         """Map hosts to "ok", or to the error of their log."""

@@ -1,7 +1,8 @@
 # shellcheck shell=sh
 # Reads KR_ARG_PATHS through this node's API server, with the first of the kubeconfigs KR_ARG_CONFS that is accepted.
 # Needs api.sh and list.sh. KR_ARG_DO:
-# lists  print each row as JSON, with its cells and a few fields. Only a network policy is printed with its rules.
+# lists  print each row as JSON, with its cells and a few fields. Only a network policy, and a tier or network
+#        set of Calico, is printed whole.
 # logs   print "log PATH CODE [ERROR]" for each log. The log itself does not leave the node.
 # Requires: ca confs do paths
 KR_NO_JOURNAL=1 # a diagnosis writes nothing on a node
@@ -10,10 +11,11 @@ kr_short_rows() {
   # shellcheck disable=SC2086 # a list of paths
   kr_lists_within 20 kr_list "$kr_login" 9 $KR_ARG_PATHS | awk '
     function field(pattern) { return match($0, pattern) ? "," substr($0, RSTART, RLENGTH) : "" }
-    !/^[{]/ || /"object":[{]("apiVersion":"[^"]*",)?"kind":"[A-Za-z]*NetworkPolicy"/ { print; next }
+    !/^[{]/ || /"object":[{]("apiVersion":"[^"]*",)?"kind":"([A-Za-z]*Network(Policy|Set)|Tier)"/ { print; next }
     match($0, /\],"(object|conditions)":/) {
       row = substr($0, 1, RSTART)
       row = row field("\"namespace\":\"[^\"]*\"") field("\"uid\":\"[^\"]*\"") field("\"generateName\":\"[^\"]*\"")
+      row = row field("\"serviceAccountName\":\"[^\"]*\"")
       print row field("\"labels\":[{][^}]*[}]") field("\"podCIDRs\":[[][^]]*[]]") "}"
     }'
 }

@@ -2,14 +2,14 @@
 
 from __future__ import annotations
 
-from collections.abc import Iterator
+from collections.abc import Collection, Iterator
 from dataclasses import dataclass
 
 from ..._inspect.functions.questions import Question
 from ...model import Cluster, once
 from .functions import Proof, State
 
-__all__ = ["ASKED", "Answers", "answers_of", "attempted", "failed_questions"]
+__all__ = ["ASKED", "Answers", "answers_of", "answers_to", "attempted", "failed_questions"]
 
 # Each of these functions needs those before it.
 ASKED = ("pod_to_pod", "service", "dns")
@@ -34,7 +34,11 @@ def failed_questions(cluster: Cluster) -> tuple[Question, ...]:
 @once
 def answers_of(cluster: Cluster, host: str) -> tuple[Answers, ...]:
     """Return what the host's questions prove, in the order of ASKED."""
-    questions = cluster.asked[host].questions if host in cluster.asked else ()
+    return answers_to(cluster.asked[host].questions if host in cluster.asked else ())
+
+
+def answers_to(questions: Collection[Question]) -> tuple[Answers, ...]:
+    """Return what these questions of one host prove, in the order of ASKED."""
     return tuple(each for name in ASKED for each in _of_function([q for q in questions if q.function == name]))
 
 
@@ -62,7 +66,8 @@ def _judged(questions: list[Question], part: str) -> Answers:
     first = questions[0]
 
     def answers(state: State, why: str, decisive: list[Question]) -> Answers:
-        return Answers(Proof(first.function, first.host, state, why, part), tuple(decisive))
+        is_excused = state == "not_tested" and bool(first.policy)
+        return Answers(Proof(first.function, first.host, state, why, part, is_excused=is_excused), tuple(decisive))
 
     if good := [each for each in questions if not each.has_failed]:
         return answers("works", "pods got an answer", good)
@@ -70,6 +75,6 @@ def _judged(questions: list[Question], part: str) -> Answers:
         who = "a new pod" if part == "new" else "pods"
         return answers("fails", f"{who} on {first.host} cannot {attempted(bad[0])}", bad)
     excuse = f"which {first.policy} may forbid"
-    if first.policies_unread:
+    if not first.policy:
         excuse = f"and the network policies could not be read: {first.policies_unread}"
     return answers("not_tested", f"{first.pod} cannot {attempted(first)}, {excuse}", questions)

@@ -47,6 +47,8 @@ class Proof:
     part: str = ""
     # The code of the finding that implies the failure, if no test has shown it.
     finding: str = ""
+    # The test has failed, but a network policy may forbid what it tried.
+    is_excused: bool = False
 
 
 def declare(breaks: Mapping[str, tuple[str, ...]]) -> None:

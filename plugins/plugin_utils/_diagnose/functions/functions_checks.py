@@ -9,6 +9,7 @@ from .answers import answers_of, attempted, failed_questions
 
 __all__: list[str] = []
 
+_UNPROVEN = "the network of the pods may be broken"
 _NO_LEADER = ("controllers.down@any", "controllers.lease_stale@any")
 _NO_START = (
     *("kubelet.network_plugin_missing", "kubelet.network_config_missing", "kubelet.resolver_missing"),
@@ -42,7 +43,7 @@ _NO_LOGS = (
 def _canary(node: Node, cluster: Cluster) -> Verdict:
     """A canary pod did not start on a node that is Ready, or got an address outside the pod network. It is tried at the
     end of a run, and by `diagnose.yml --tags canary`. If a policy rejects it or the node is full, the result is
-    unknown.
+    unknown. If no canary pod starts on any node, the cluster is not proven healthy.
 
     Repair: repair its cause; the latest warning of the pod is reported.
     """
@@ -50,7 +51,8 @@ def _canary(node: Node, cluster: Cluster) -> Verdict:
     if canary is None:
         return NotApplicable("no canary pod was due on this node")
     if canary.untried:
-        return CouldNotTell(f"the canary pod has no result: {canary.untried}")
+        vital = "" if _has_started_anywhere(cluster) else "it is unknown whether a new pod starts"
+        return CouldNotTell(f"the canary pod has no result: {canary.untried}", vital=vital)
     if canary.not_started:
         summary = f"a new pod does not start on {node.name}"
         return Found("critical", summary, (canary.not_started,), about=canary.lacks)
@@ -61,10 +63,16 @@ def _canary(node: Node, cluster: Cluster) -> Verdict:
     return Ok()
 
 
+@once
+def _has_started_anywhere(cluster: Cluster) -> bool:
+    return any(not each.untried and not each.not_started for each in cluster.pod_canaries.values())
+
+
 @check("node.pod_network_broken", layer="controllers", needs=(), explained_by=_NO_NETWORK)
 def _network(node: Node, cluster: Cluster) -> Verdict:
     """The pods of a node cannot reach a pod on the next node, connect to the Service kubernetes, or resolve its name. A
-    pod that fails while another one gets an answer does not count, nor does one that a network policy restricts.
+    pod that fails while another one gets an answer does not count, nor does a question that a network policy may deny.
+    If nothing is answered on a node, or a function works on none, the cluster is not proven healthy.
 
     Repair: repair its cause; a FORWARD policy DROP is reported.
     """
@@ -79,19 +87,29 @@ def _network(node: Node, cluster: Cluster) -> Verdict:
     canary = cluster.pod_canaries.get(node.name)
     if canary is not None and canary.unreached and not canary.has_policies:  # that canary is deleted already
         return Found("critical", f"a new pod on {node.name} cannot {canary.unreached}")
-    for each in answers:
-        is_doubtful = each.proof.function == "dns" and not _resolves_anywhere(cluster)
-        if each.proof.state == "not_tested" and (is_doubtful or each.questions[0].policies_unread):
-            return CouldNotTell(each.proof.why, vital="the network of the pods may be broken")
+    return _without_failure(node, cluster)
+
+
+def _without_failure(node: Node, cluster: Cluster) -> Verdict:
+    """Return Ok only if the node's pods got answers. An excused failure proves nothing."""
+    answers = answers_of(cluster, node.name)
+    working = {each.proof.function for each in answers if each.proof.state == "works"}
+    excused = [each for each in answers if each.proof.state == "not_tested"]
+    for each in excused:
+        if not working or each.proof.function not in _answered_anywhere(cluster) or not each.proof.is_excused:
+            return CouldNotTell(each.proof.why, vital=_UNPROVEN)
     if node.name in cluster.asked and (why := cluster.asked[node.name].untried):
-        is_blind = not any(each.questions for each in cluster.asked.values())
-        return CouldNotTell(why, vital="the network of the pods may be broken" if is_blind else "")
-    return Ok() if any(each.proof.state == "works" for each in answers) else NotApplicable("no pod could be asked")
+        return CouldNotTell(why, vital=_UNPROVEN)
+    if (canary := cluster.pod_canaries.get(node.name)) and canary.unreached and not working:
+        return CouldNotTell(f"a new pod cannot {canary.unreached}, which a network policy may forbid", vital=_UNPROVEN)
+    if unproven := [each for each in excused if each.proof.function not in working]:
+        return CouldNotTell(unproven[0].proof.why)
+    return Ok() if working else NotApplicable("no pod could be asked")
 
 
 @once
-def _resolves_anywhere(cluster: Cluster) -> bool:
-    return any(q.function == "dns" and not q.has_failed for each in cluster.asked.values() for q in each.questions)
+def _answered_anywhere(cluster: Cluster) -> frozenset[str]:
+    return frozenset(q.function for each in cluster.asked.values() for q in each.questions if not q.has_failed)
 
 
 @check("node.logs_unavailable", layer="controllers", needs=(), explained_by=_NO_LOGS)

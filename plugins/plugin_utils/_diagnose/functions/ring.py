@@ -12,17 +12,28 @@ from ..._inspect.functions.listing import Listing, Place, RunningPod
 from ..._inspect.functions.questions import Question, Reply, Services
 from ...model import Cluster, Node
 from ..addons.addons import deleted, without_workload
-from .policies import forbidding
+from .policies.matching import CLOSED
+from .policies.verdict import Policies, may_be_denial
 
-__all__ = ["Due", "answered", "confirmed", "lacking", "questions_for", "rings", "sample", "serving", "stray"]
+__all__ = [
+    "Due",
+    "answered",
+    "confirmed",
+    "lacking",
+    "may_ask",
+    "name_question",
+    "preferred",
+    "questions_for",
+    "rings",
+    "sample",
+    "serving",
+    "stray",
+]
 
-# No application should listen here, and Linux gives this port to no client. The pod's kernel answers with a reset.
-_CLOSED = 61009
 # Nodes whose pods one control plane node lists within its time limit, and whose logs it requests at once.
 _RING = 50
 # Labels of pods whose sidecar accepts every TCP connection, whether or not the destination can be reached.
 _OF_A_MESH = {"security.istio.io/tlsMode", "linkerd.io/control-plane-ns", "consul.hashicorp.com/connect-inject-status"}
-_DNS_POD = RunningPod("kube-system/coredns", "", "", labels={"k8s-app": "kube-dns"})
 _REPLIES: dict[str, Reply] = {each: each for each in get_args(Reply)}
 
 
@@ -79,35 +90,50 @@ def questions_for(cluster: Cluster, listing: Listing) -> dict[str, list[Due]]:
         host: [
             each
             for each in _questions(cluster.node(host), places[host], listing.services, other, places[other])
-            if each.function not in skipped and (each.function == "dns" or _OF_A_MESH.isdisjoint(each.pod.labels))
+            if each.function not in skipped and may_ask(each.pod, each.function)
         ]
         for host, other in zip(ring, (*ring[1:], *ring[:1]), strict=True)
     }
 
 
-def _two(pods: Iterable[RunningPod]) -> tuple[RunningPod, ...]:
-    """Choose two pods with an address, of two workloads if possible.
+def may_ask(pod: RunningPod, function: str) -> bool:
+    """Tell whether the pod's answer would mean anything."""
+    return function == "dns" or _OF_A_MESH.isdisjoint(pod.labels)
+
+
+def preferred(pods: Iterable[RunningPod]) -> list[RunningPod]:
+    """Return the pods with an address, the most suitable first.
 
     A sidecar may intercept connections, and the pods of DNS have another resolver, so such pods come last.
     """
-    usable = sorted((p for p in pods if p.address), key=lambda p: (p.ready != "1/1", "dns" in p.workload, p.name))
+    return sorted((p for p in pods if p.address), key=lambda p: (p.ready != "1/1", "dns" in p.workload, p.name))
+
+
+def _two(pods: Iterable[RunningPod]) -> tuple[RunningPod, ...]:
+    """Choose two pods with an address, of two workloads if possible."""
+    usable = preferred(pods)
     others = sorted(usable[1:], key=lambda pod: pod.workload == usable[0].workload)
     return (*usable[:1], *others[:1])
 
 
 def _questions(node: Node, here: Place, services: Services, other: str, there: Place) -> Iterator[Due]:
     """Yield the questions of one node. The second pod at either end only confirms a failure."""
-    name = f"kubernetes.default.svc.{(node.kubelet and node.kubelet.cluster_domain) or 'cluster.local'}"
-    servers = "-" if here.canary else ",".join(_new_servers(node)) or "-"
     for pod in here.all_pods:
         is_new = pod is here.canary
         turn = 2 if pod in here.pods[1:] else 1
         targets = (there.canary,) if there.canary and (is_new or not there.pods) else there.pods
         for rank, target in enumerate(targets, 1):
-            yield Due(max(turn, rank), pod, "pod_to_pod", target.address, str(_CLOSED), other, target.name)
+            yield Due(max(turn, rank), pod, "pod_to_pod", target.address, str(CLOSED), other, target.name)
         if services.api:
             yield Due(turn, pod, "service", services.api, "443")
-        yield Due(turn, pod, "dns", "own" if is_new else servers, name)
+        yield name_question(node, here, pod, turn)
+
+
+def name_question(node: Node, here: Place, pod: RunningPod, turn: int) -> Due:
+    """Return a pod's question to DNS. Without a canary, a running pod also asks the servers of a new pod."""
+    name = f"kubernetes.default.svc.{(node.kubelet and node.kubelet.cluster_domain) or 'cluster.local'}"
+    servers = "-" if here.canary else ",".join(_new_servers(node)) or "-"
+    return Due(turn, pod, "dns", "own" if pod is here.canary else servers, name)
 
 
 def _new_servers(node: Node) -> tuple[str, ...]:
@@ -155,18 +181,19 @@ def _question(host: str, due: Due, row: list[str]) -> Question:
     )
 
 
-def confirmed(questions: Iterable[Question], later: Listing) -> Iterator[Question]:
+def confirmed(questions: Iterable[Question], later: Listing, policies: Policies | None = None) -> Iterator[Question]:
     """Add the network policies to the failed questions, and drop those whose pod at either end has gone since."""
     pods = {(pod.name, pod.address): pod for place in later.places.values() for pod in place.all_pods}
+    policies = policies or Policies(later)
     for each in questions:
         source, target = pods.get((each.pod, each.source)), pods.get((each.destination_pod, each.destination))
         if not each.has_failed:
             yield each
-        elif later.policies_unread or not {each.host, each.destination_host or each.host} <= later.places.keys():
+        elif not {each.host, each.destination_host or each.host} <= later.places.keys():
             yield replace(each, policies_unread=later.policies_unread or "the API server no longer lists the pods")
         elif source and (target or not each.destination_pod):
-            target = _DNS_POD if each.destination in later.services.dns else target
-            yield replace(each, policy=forbidding(later.policies, each, source, target))
+            unread = later.policies_unread if may_be_denial(each) else ""
+            yield replace(each, policy=policies.forbidding(each, source, target), policies_unread=unread)
 
 
 def stray(places: Mapping[str, Place], host: str) -> tuple[str, ...]:

@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 from collections.abc import Collection, Iterator
-from dataclasses import dataclass
+from dataclasses import dataclass, replace
 
 from ...model import Cluster, Finding
 from ..controllers.leases import heartbeats
@@ -31,6 +31,16 @@ class Row:
     why: str
     # The nodes on which the function fails, or else those on which it works.
     hosts: tuple[str, ...] = ()
+    # The nodes on which a test has failed that a network policy may forbid.
+    excused: tuple[str, ...] = ()
+    # The other nodes on which a test was due, and has no result.
+    unproven: tuple[str, ...] = ()
+
+    @property
+    def gaps(self) -> str:
+        """Say on which nodes the function is not proven, or return ""."""
+        some = ((self.excused, "a network policy may forbid the test"), (self.unproven, "the test has no result"))
+        return "; ".join(f"on {briefly(hosts)}, where {why}" for hosts, why in some if hosts)
 
 
 def table(cluster: Cluster, findings: Collection[Finding]) -> tuple[Row, ...]:
@@ -39,7 +49,8 @@ def table(cluster: Cluster, findings: Collection[Finding]) -> tuple[Row, ...]:
     # stay Terminating.
     undeleted = (Proof("cleanup", "", "fails", each.summary) for each in findings if "cleanup" in broken_by(each))
     known = (*proofs(cluster, findings), *undeleted)
-    return tuple(_row(name, [each for each in known if each.function == name], cluster) for name in FUNCTIONS)
+    of = {name: [each for each in known if each.function == name] for name in FUNCTIONS}
+    return tuple(_with_gaps(_row(name, some, cluster), some) for name, some in of.items())
 
 
 def proofs(cluster: Cluster, findings: Collection[Finding]) -> tuple[Proof, ...]:
@@ -85,10 +96,11 @@ def _of_canaries(cluster: Cluster) -> Iterator[Proof]:
 
 
 def _of_questions(cluster: Cluster) -> Iterator[Proof]:
+    due = [name for name in ASKED if name not in lacking(cluster, cluster.services)]
     for host, asked in cluster.asked.items():
         yield from (each.proof for each in answers_of(cluster, host))
         if asked.untried:
-            yield from (Proof(name, host, "not_tested", f"{host}: {asked.untried}") for name in ASKED)
+            yield from (Proof(name, host, "not_tested", f"{host}: {asked.untried}") for name in due)
         if asked.log == "ok":
             yield Proof("logs", host, "works", "the API server read a log")
 
@@ -101,6 +113,14 @@ def _row(name: str, known: list[Proof], cluster: Cluster) -> Row:
             why = some[0].why if is_named else f"{some[0].why} ({briefly(hosts)})"
             return Row(name, FUNCTIONS[name], some[0].state, why, hosts)
     return Row(name, FUNCTIONS[name], "not_tested", known[0].why if known else _why_not(name, cluster))
+
+
+def _with_gaps(row: Row, known: list[Proof]) -> Row:
+    failing = {each.host for each in known if each.state == "fails"}
+    untested = [each for each in known if each.state == "not_tested" and each.host not in failing]
+    excused = dict.fromkeys(each.host for each in untested if each.is_excused)
+    unproven = dict.fromkeys(each.host for each in untested if each.host not in excused)
+    return replace(row, excused=tuple(excused), unproven=tuple(unproven))
 
 
 def _why_not(name: str, cluster: Cluster) -> str:

@@ -1,17 +1,17 @@
-"""The Services, nodes, running pods and network policies that pod_reads.sh lists."""
+"""The Services, nodes, running pods and network policies that pod_reads.sh lists, and what the policies refer to."""
 
 from __future__ import annotations
 
 import json
 import re
 from collections.abc import Iterable, Mapping
-from dataclasses import dataclass, field
+from dataclasses import dataclass, field, replace
 from typing import Any
 
 from ..lists import Listed, read_lists, why_unread
 from .questions import CANARY, Services
 
-__all__ = ["POLICIES", "Listing", "Place", "RunningPod", "parse", "paths"]
+__all__ = ["POLICIES", "Listing", "Place", "RunningPod", "Surroundings", "parse", "paths", "referred", "with_referred"]
 
 POLICIES = (
     "networking.k8s.io/v1/networkpolicies",
@@ -23,7 +23,15 @@ POLICIES = (
     "crd.antrea.io/v1beta1/clusternetworkpolicies",
     "policy.networking.k8s.io/v1alpha1/adminnetworkpolicies",
     "policy.networking.k8s.io/v1alpha1/baselineadminnetworkpolicies",
+    "policy.networking.k8s.io/v1alpha2/clusternetworkpolicies",
+    # Last, because a pod may serve them, and then they hang while the pod network is down.
+    "projectcalico.org/v3/networkpolicies",
+    "projectcalico.org/v3/globalnetworkpolicies",
 )
+_WHOLE = "includeObject=Object"
+_NAMESPACES, _ACCOUNTS = "/api/v1/namespaces", "/api/v1/serviceaccounts"
+_APISERVERS = "/api/v1/namespaces/default/endpoints/kubernetes"
+_DNS_PODS = f"/api/v1/namespaces/kube-system/pods?labelSelector=k8s-app%3Dkube-dns&{_WHOLE}"
 _ADDRESS = re.compile(r"[0-9a-f]*[.:][0-9a-f.:]+")
 _DNS = {"kube-dns", "coredns"}
 
@@ -68,6 +76,24 @@ class Place:
 
 
 @dataclass(frozen=True)
+class Surroundings:
+    """What the rules of network policies refer to. Whatever is missing here is unknown."""
+
+    # The labels of each namespace.
+    namespaces: dict[str, dict[str, str]] = field(default_factory=dict)
+    # The address and port of each endpoint of the Service kubernetes. An empty address stands for further ones.
+    apiservers: tuple[tuple[str, int], ...] = ()
+    dns_pods: tuple[RunningPod, ...] = ()
+    # NAMESPACE/NAME of a pod -> the name of its service account.
+    accounts: dict[str, str] = field(default_factory=dict)
+    # NAMESPACE/NAME of a service account -> its labels.
+    account_labels: dict[str, dict[str, str]] = field(default_factory=dict)
+    # Of Calico: the spec of each tier, and the network sets, or None.
+    tiers: dict[str, dict[str, Any]] = field(default_factory=dict)
+    network_sets: tuple[dict[str, Any], ...] | None = None
+
+
+@dataclass(frozen=True)
 class Listing:
     """One answer of pod_reads.sh."""
 
@@ -76,15 +102,18 @@ class Listing:
     places: dict[str, Place] = field(default_factory=dict)
     policies: tuple[dict[str, Any], ...] = ()
     policies_unread: str = ""
+    # Whether the API has the policies of Cilium.
+    has_cilium: bool = False
+    surroundings: Surroundings = field(default_factory=Surroundings)
 
 
 def paths(nodes: Iterable[str], *, with_policies: bool) -> list[str]:
     """Return the API paths for the Node objects with these names, in the order that `parse` expects."""
     found = ["/api/v1/namespaces/default/services/kubernetes", "/api/v1/namespaces/kube-system/services"]
     for name in nodes:
-        found.append(f"/api/v1/nodes/{name}?includeObject=Object&resourceVersion=0")
-        found.append(f"/api/v1/pods?resourceVersion=0&fieldSelector=spec.nodeName%3D{name}")
-    return [*found, *(f"/apis/{each}?includeObject=Object" for each in POLICIES if with_policies)]
+        found.append(f"/api/v1/nodes/{name}?{_WHOLE}&resourceVersion=0")
+        found.append(_pods_of(name))
+    return [*found, *(f"/apis/{each}?{_WHOLE}" for each in POLICIES if with_policies)]
 
 
 def parse(text: str, canaries: Mapping[str, str]) -> Listing:
@@ -98,13 +127,65 @@ def parse(text: str, canaries: Mapping[str, str]) -> Listing:
         for (host, canary), node, pods in zip(canaries.items(), rest[::2], rest[1::2], strict=False)
         if _rows(node) and not pods.why
     }
-    policies = [each for each in rest[2 * len(canaries) :] if each.code != 404]
+    served = {name: each for name, each in zip(POLICIES, rest[2 * len(canaries) :], strict=False) if each.code != 404}
+    # Beside Calico's custom resources, its v3 is usually an aggregated API that only repeats them.
+    is_repeated = any(name.startswith("crd.projectcalico.") for name in served)
+    policies = [each for name, each in served.items() if not (each.why and is_repeated and "/v3/" in name)]
     return Listing(
         Services("".join(_addresses(_rows(api))), _addresses(dns), ""),
         places,
         tuple(row["object"] for each in policies for row in _rows(each)),
         why_unread(policies),
+        any(name.startswith("cilium.io/") for name in served),
     )
+
+
+def referred(listed: Listing, nodes: Iterable[str]) -> list[str]:
+    """Return the API paths of what the listed policies refer to. Service accounts are read for the pods of `nodes`."""
+    if not listed.policies:
+        return []
+    found = [_NAMESPACES, _APISERVERS, _DNS_PODS]
+    groups = {each["apiVersion"] for each in listed.policies if "projectcalico.org/" in each["apiVersion"]}
+    for group in sorted(groups)[:1]:
+        found += [f"/apis/{group}/{kind}?{_WHOLE}" for kind in ("tiers", "networksets", "globalnetworksets")]
+    specs = json.dumps([(each.get("spec"), each.get("specs")) for each in listed.policies])
+    if re.search(r"(?i)serviceaccount|pcsa\.", specs):
+        found += [_ACCOUNTS, *(f"{_pods_of(name)}&{_WHOLE}" for name in nodes)]
+    return found
+
+
+def with_referred(listed: Listing, asked: list[str], text: str) -> Listing:
+    """Add the answer to the paths that `referred` has returned."""
+    lists = dict(zip(asked, read_lists(text, len(asked)), strict=False))
+
+    def of(part: str) -> list[dict[str, Any]]:
+        return [row for path, each in lists.items() if part in path for row in _rows(each)]
+
+    sets = [each.code in (200, 404) for path, each in lists.items() if "networksets?" in path]
+    known = Surroundings(
+        namespaces={row["cells"][0]: row.get("labels", {}) for row in _rows(lists[_NAMESPACES])},
+        apiservers=tuple(each for row in of(_APISERVERS) for each in _endpoints(row["cells"][1])),
+        dns_pods=tuple(_pod(row, []) for row in of(_DNS_PODS) if row["cells"][2] == "Running"),
+        accounts={_name(row): row.get("serviceAccountName", "") for row in of("/pods?")},
+        account_labels={_name(row): row.get("labels", {}) for row in of(_ACCOUNTS)},
+        tiers={row["object"]["metadata"]["name"]: row["object"].get("spec") or {} for row in of("/tiers?")},
+        network_sets=tuple(row["object"] for row in of("networksets?")) if sets and all(sets) else None,
+    )
+    return replace(listed, surroundings=known)
+
+
+def _pods_of(node: str) -> str:
+    return f"/api/v1/pods?resourceVersion=0&fieldSelector=spec.nodeName%3D{node}"
+
+
+def _name(row: dict[str, Any]) -> str:
+    return f"{row['namespace']}/{row['cells'][0]}"
+
+
+def _endpoints(cell: str) -> list[tuple[str, int]]:
+    """Parse a cell such as "10.0.0.1:6443,[fd00::2]:6443 + 2 more..."."""
+    found = [(address, int(port)) for address, port in re.findall(r"\[?([0-9a-f.:]+)\]?:(\d+)", cell)]
+    return [*found, *(("", port) for __, port in found[:1] if "more" in cell)]
 
 
 def _rows(listed: Listed) -> list[dict[str, Any]]:
@@ -130,4 +211,4 @@ def _pod(row: dict[str, Any], of_node: list[str]) -> RunningPod:
     name, ready, *__, address = row["cells"][:6]
     own = address if _ADDRESS.fullmatch(address) and address not in of_node else ""
     workload = row.get("generateName", name)
-    return RunningPod(f"{row['namespace']}/{name}", row["uid"], own, ready, workload, row.get("labels", {}))
+    return RunningPod(_name(row), row["uid"], own, ready, workload, row.get("labels", {}))

@@ -1,0 +1,1 @@
+"""Evaluate network policies against a question: one file for each family of policies, and their common verdict."""
