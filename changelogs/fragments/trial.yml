@@ -7,3 +7,8 @@ bugfixes:
   - >-
     Repairs: a change on trial is also taken back if it fails half-way, loses its connection or cannot be tested. Each part is tried, and
     the step says "NOT taken back" with what is left.
+  - >-
+    Webhooks: an ignored webhook only gets ``failurePolicy: Fail`` again after each API server has got an answer from it, and that is
+    taken back if it breaks admission.
+  - >-
+    Webhooks: the error of a webhook in the log of a controller or a kubelet no longer counts as a failed connection to the API server.

@@ -52,7 +52,7 @@ def try_partner(work: Work, trials: Sequence[OpenTrial]) -> Part:
 
     If the correction lacks its consent, the part has that consent and the diff.
     """
-    if len(trials) >= _MOST or any(each.step.phase == "etcd" for each in trials):
+    if len(trials) >= _MOST or any(each.step.phase == "etcd" or each.criterion.blamed is None for each in trials):
         return Part()
     known = len(_tried(work))
     # Steps on several nodes may need the same partner. A partner already has the lock.
@@ -75,7 +75,8 @@ def _corrections(
 ) -> tuple[list[Step], list[Refusal]]:
     """Return the steps and the refusals whose findings explain why a criterion is not met."""
     known = {each.id: each for each in judgement.findings}
-    blamed = {name for each in trials for name in each.criterion.blamed(cluster, judgement.findings)} & known.keys()
+    blaming = filter(None, (each.criterion.blamed for each in trials))
+    blamed = {name for blame in blaming for name in blame(cluster, judgement.findings)} & known.keys()
     blamed |= {cause.id for name in blamed for cause in causes_of(known[name], known)}
 
     def is_correction(repair: Step | Refusal) -> bool:

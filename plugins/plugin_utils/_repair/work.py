@@ -37,8 +37,8 @@ class Criterion:
 
     # Tests once, and returns what still fails as a clause, or "".
     problem: Callable[[], str]
-    # Returns the ids of the findings that can explain the last problem.
-    blamed: Callable[[Cluster, Collection[Finding]], set[str]] = lambda cluster, findings: set()
+    # Returns the ids of the findings that can explain the last problem. None: no second correction is looked for.
+    blamed: Callable[[Cluster, Collection[Finding]], set[str]] | None = None
     # How long the change may take to help: longer than a kubelet needs to report, and a controller to take a lease.
     seconds: int = 60
     # Waits before the first test.

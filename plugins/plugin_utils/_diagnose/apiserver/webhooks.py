@@ -7,7 +7,7 @@ from ...model import Cluster, Finding
 from ..object_edits import ObjectEdit
 from ..rbac.rbac import reporting_master
 
-__all__ = ["answered_again", "hooks", "orphan_edits", "unanswered", "why_unknown"]
+__all__ = ["hooks", "orphan_edits", "ready_again", "unanswered", "why_unknown"]
 
 _WHAT = {
     "webhooks": "admission webhooks",
@@ -43,8 +43,10 @@ def _has_expired_ca(each: Webhook, cluster: Cluster) -> bool:
     return each.ca_expires is not None and each.ca_expires <= cluster.now
 
 
-def answered_again(cluster: Cluster) -> tuple[Webhook, ...]:
-    """Return the webhooks that a repair has set to Ignore and whose servers are back."""
+def ready_again(cluster: Cluster) -> tuple[Webhook, ...]:
+    """Return the webhooks that a repair has set to Ignore and that are worth a call. Only a call shows an answer."""
+    if any(kind == "webhook_restore" for kind, __ in cluster.attempts):
+        return ()  # those that have answered this run are no longer ignored
     return tuple(
         each
         for each in hooks(cluster)

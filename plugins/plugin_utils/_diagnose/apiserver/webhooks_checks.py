@@ -9,7 +9,7 @@ from ...model import Cluster, Node, facts_of
 from ..engine import CouldNotTell, Found, Ok, Verdict, check
 from ..pki.certificates import age
 from ..rbac.rbac import SHOWN, reporting_master, short_list
-from .webhooks import answered_again, hooks, unanswered, why_unknown
+from .webhooks import hooks, ready_again, unanswered, why_unknown
 
 __all__: list[str] = []
 
@@ -139,17 +139,18 @@ def _conversion(node: Node, cluster: Cluster) -> Verdict:
 
 @check("apiserver.webhook_ignored", layer="rbac", on="masters", needs=("rbac",), reported_by=reporting_master)
 def _ignored(node: Node, cluster: Cluster) -> Verdict:
-    """An admission webhook answers again, and a repair had set its policy to Ignore: what it should reject is accepted.
+    """An admission webhook has a ready pod again, and a repair had set its policy to Ignore: what it should reject is
+    accepted.
 
-    Repair: `webhook_restore`: sets its policy to Fail again.
+    Repair: `webhook_restore`: calls it, and sets its policy to Fail again if it answers.
     """
-    back = answered_again(cluster)
+    back = ready_again(cluster)
     if not back:
         return _ok_if_read(cluster, *(["services"] if any(each.ignored for each in hooks(cluster)) else []))
     names = tuple(each.name for each in back)
     return Found(
         "warning",
-        f"the admission webhooks {short_list(names)} answer again, but are still ignored",
+        f"the admission webhooks {short_list(names)} have ready pods again, but are still ignored",
         names[:SHOWN],
     )
 
@@ -159,9 +160,9 @@ def _bypassed(node: Node, cluster: Cluster) -> Verdict:
     """A repair has set the policy of an admission webhook to Ignore, and it still does not answer: what it should
     reject is accepted.
 
-    Repair: reported only: start its pods, and run again.
+    Repair: reported only: start or repair its pods, and run again.
     """
-    back = answered_again(cluster)
+    back = ready_again(cluster)
     waiting = [each for each in hooks(cluster) if each.ignored and not each.closed and each not in back]
     if not waiting:
         return _ok_if_read(cluster)
@@ -169,5 +170,8 @@ def _bypassed(node: Node, cluster: Cluster) -> Verdict:
         "warning",
         "objects are accepted unchecked, because the admission webhooks "
         f"{short_list(tuple(each.name for each in waiting))} are ignored",
-        tuple(f"{each.name}: start the pods of {each.service}, and run again" for each in waiting[:SHOWN]),
+        tuple(
+            f"{each.name}: {'repair' if each.ready else 'start'} the pods of {each.service}, and run again"
+            for each in waiting[:SHOWN]
+        ),
     )

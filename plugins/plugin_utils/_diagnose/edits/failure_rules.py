@@ -9,6 +9,7 @@ from functools import cache, lru_cache
 from pathlib import Path
 
 from ..._inspect.excerpt import excerpt
+from ..._inspect.text.logs import is_relayed
 from ..._inspect.text.yaml_text import load_yaml
 from ..log_lines import innermost, tidy
 
@@ -94,7 +95,7 @@ def match(line: str) -> Match | None:
     """Return the first rule that matches a raw log line, with its groups, or None."""
     text = _unescaped(line)
     for rule in rules():
-        if found := search(text, rule.name):
+        if (found := search(text, rule.name)) and not (rule.check == "server" and is_relayed(text)):
             return Match(rule, {name: value for name, value in found.groupdict().items() if value is not None})
     return None
 

@@ -9,6 +9,7 @@ from dataclasses import replace
 from ..._inspect.excerpt import excerpt
 from ..._inspect.functions.questions import Question
 from ..._inspect.network.traces import Connection
+from ..._inspect.text.logs import is_relayed
 from ...model import Cluster, Node, once
 from ..apiserver.webhooks import hooks
 from ..apiserver.working_apiservers import is_serving, serving
@@ -152,7 +153,7 @@ def _of_controllers(cluster: Cluster, node: Node) -> Iterator[Connection]:
     for each in node.controllers.controllers:
         has_leader = beats is not None and (pulse := beats.component(each.name)) is not None and pulse.fresh
         if each.started and node.apiserver.now - each.log_written < _RETRY:
-            for line in (line for line in each.log_tail[-5:] if "/api" in line):
+            for line in (line for line in each.log_tail[-5:] if "/api" in line and not is_relayed(line)):
                 # While a leader works, a timeout is usually left from the last restart of the API server.
                 if (error := _NOT_REACHED.search(line)) and (error[1] == "proxyconnect" or not has_leader):
                     yield from _to_url(cluster, node, each.name, "apiserver", line, error[0])

@@ -14,6 +14,7 @@ from ..text.logs import Line, moment
 
 __all__ = [
     "IGNORED",
+    "TEST_CONFIGURATION",
     "Backend",
     "Blocked",
     "Conversion",
@@ -27,6 +28,8 @@ __all__ = [
 
 # Annotation of a webhook configuration: the comma-separated webhooks that a repair has set to Ignore.
 IGNORED = "kuberevive.io/failure-policy-was-fail"
+# The configuration through which a repair calls a webhook. The digit puts it before others, which are sorted by name.
+TEST_CONFIGURATION = "0-kuberevive-canary"
 
 
 @dataclass(frozen=True)
@@ -96,7 +99,7 @@ class Conversion:
 def webhooks(plural: str, objects: Iterable[Mapping[str, Any]], backends: Mapping[str, Backend]) -> list[Webhook]:
     """Return the Service-backed webhooks in these configuration objects. `backends` comes from endpoints()."""
     found = []
-    for item in objects:
+    for item in (each for each in objects if each["metadata"]["name"] != TEST_CONFIGURATION):
         meta = item["metadata"]
         ignored = str((meta.get("annotations") or {}).get(IGNORED, "")).split(",")
         for place, each in enumerate(item.get("webhooks") or ()):

@@ -13,7 +13,7 @@ from ..kubelet.csr import ServingRequest, read_requests
 from ..lists import Listed, read_lists, why_unread
 from ..network.connections import KUBELET_PORT, Unreached, unreached
 from ..records import FileFact, Output, Section
-from ..text.logs import Line, last_log_lines, lines, moment
+from ..text.logs import Line, is_relayed, last_log_lines, lines, moment
 
 __all__ = ["Controller", "ControllersFacts", "Lease", "NodeObject", "Workload", "after_renewal", "parse", "rewritten"]
 
@@ -273,8 +273,9 @@ def _controller(section: Section, name: str) -> Controller:
     conf = section.file(kubeconfig)
     log = last_log_lines(section, name)
     before = lines(section.text(f"{name}.before"))
-    refused: Line | None = next((w for w in reversed(log.lines) if "Unauthorized" in w.text), None)
-    refusal = next((w for w in reversed(log.lines) if _REFUSAL.search(w.text)), Line(None, ""))
+    own = [w for w in reversed(log.lines) if not is_relayed(w.text)]
+    refused: Line | None = next((w for w in own if "Unauthorized" in w.text), None)
+    refusal = next((w for w in own if _REFUSAL.search(w.text)), Line(None, ""))
     lately = (w for w in log.lines if w.at and section.number("now") - w.at.timestamp() < 120)
     complaints = [w.text for w in lately if _COLLECTOR.search(w.text)]
     return Controller(

@@ -10,13 +10,16 @@ from datetime import datetime, timezone
 from ..host.units import unit_of
 from ..records import Section
 
-__all__ = ["Line", "LogTail", "last_log_lines", "lines", "moment", "written_at"]
+__all__ = ["Line", "LogTail", "is_relayed", "last_log_lines", "lines", "moment", "written_at"]
 
 _CRI = re.compile(r"^(\d{4}-\d\d-\d\dT\S+) (?:stdout|stderr) [FP] (.*)$")
 _DOCKER = '{"log":'
 _JOURNAL = re.compile(r"^(\d{4}-\d\d-\d\dT\d\d:\d\d:\d\d)([+-]\d\d):?(\d\d) \S+ [^ :]+: (.*)$")
 _MOMENT = re.compile(r"^(\d{4}-\d\d-\d\dT\d\d:\d\d:\d\d)(\.\d+)?(Z|[+-]\d\d:\d\d)$")
 _ATTEMPT = re.compile(r"/(\d+)\.log$")
+_RELAYED = re.compile(
+    r"(?:calling|admission|conversion) webhook|error trying to reach service|failing or missing response from"
+)
 
 
 @dataclass(frozen=True)
@@ -37,6 +40,14 @@ class LogTail:
     # as the file's name, or systemd, counts them
     restarts: int = 0
     lines: tuple[Line, ...] = ()
+
+
+def is_relayed(text: str) -> bool:
+    """Tell whether the error in a line is that of a webhook, an aggregated API or a proxied server.
+
+    The API server passes such an error on, so its client has reached the API server.
+    """
+    return bool(_RELAYED.search(text))
 
 
 def last_log_lines(section: Section, component: str) -> LogTail:

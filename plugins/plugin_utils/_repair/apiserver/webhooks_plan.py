@@ -3,59 +3,83 @@
 from __future__ import annotations
 
 import json
-from collections.abc import Sequence
-from typing import Any
+from collections.abc import Iterable, Sequence
+from typing import Any, TypedDict
 
-from ..._diagnose.apiserver.webhooks import answered_again, hooks, unanswered
+from ..._diagnose.apiserver.webhooks import hooks, ready_again, unanswered
+from ..._diagnose.apiserver.working_apiservers import serving
 from ..._diagnose.rbac.rbac import short_list
 from ..._inspect.apiserver.webhooks import IGNORED, Webhook
 from ...model import Cluster, Finding, Node
 from ..rbac.rbac_plan import admin_args
 from ..registry import Case, Planned, StepKind, Undoing
 
-__all__: list[str] = []
+__all__ = ["IgnoredWebhook", "RestoreArgs", "note_patch", "policy_patch"]
 
 _GROUP = "/apis/admissionregistration.k8s.io/v1"
 
 
+class IgnoredWebhook(TypedDict):
+    """A webhook, the path of its configuration, and its place in that."""
+
+    path: str
+    place: int
+    name: str
+
+
+class RestoreArgs(TypedDict):
+    """The arguments of webhook_restore."""
+
+    webhooks: list[IgnoredWebhook]
+    # The path of a configuration -> the names in its annotation.
+    noted: dict[str, list[str]]
+    # The arguments of admin.sh for each node with a working API server, that of the step first.
+    masters: dict[str, dict[str, Any]]
+
+
+def policy_patch(webhooks: Iterable[tuple[int, str]], policy: str) -> str:
+    """Return the patch that sets the failurePolicy of webhooks, each given by its place and name."""
+    changes: list[dict[str, str]] = []
+    for place, name in webhooks:
+        # Somebody may have changed the list since it was read.
+        changes.append({"op": "test", "path": f"/webhooks/{place}/name", "value": name})
+        changes.append({"op": "replace", "path": f"/webhooks/{place}/failurePolicy", "value": policy})
+    return json.dumps(changes)
+
+
+def note_patch(names: Sequence[str]) -> str:
+    """Return the patch that notes in a configuration which of its webhooks a repair has set to Ignore."""
+    return json.dumps({"metadata": {"annotations": {IGNORED: ",".join(names) or None}}})
+
+
+def _path(webhook: Webhook) -> str:
+    return f"{_GROUP}/{webhook.configuration}"
+
+
+def _noted(cluster: Cluster, path: str) -> list[str]:
+    return [each.name for each in hooks(cluster) if _path(each) == path and each.ignored]
+
+
 def _plan_ignore(node: Node, cluster: Cluster, findings: tuple[Finding, ...]) -> Planned:
-    dead = unanswered(cluster)
-    names = short_list(tuple(each.name for each in dead))
-    return Planned(
-        f"ignore the admission webhooks {names} until they answer again", _patches(node, dead, "Ignore", cluster)
+    """Plan the patches. The note comes before Ignore, so an interrupted run loses track of no webhook."""
+    dead, paths, bodies = unanswered(cluster), list[str](), list[str]()
+    for path in dict.fromkeys(map(_path, dead)):
+        own, before = [(each.place, each.name) for each in dead if _path(each) == path], _noted(cluster, path)
+        paths += [path, path]
+        bodies += [note_patch([*before, *sorted({name for __, name in own} - {*before})]), policy_patch(own, "Ignore")]
+    title = f"ignore the admission webhooks {short_list(tuple(each.name for each in dead))} until they answer again"
+    return Planned(title, {**admin_args(node), "paths": paths, "bodies": bodies})
+
+
+def _plan_restore(node: Node, cluster: Cluster, findings: tuple[Finding, ...]) -> Planned[RestoreArgs]:
+    ready = ready_again(cluster)
+    args = RestoreArgs(
+        webhooks=[{"path": _path(each), "place": each.place, "name": each.name} for each in ready],
+        noted={_path(each): _noted(cluster, _path(each)) for each in ready},
+        masters={each.name: admin_args(each) for each in (node, *serving(cluster))},
     )
-
-
-def _plan_restore(node: Node, cluster: Cluster, findings: tuple[Finding, ...]) -> Planned:
-    back = answered_again(cluster)
-    names = short_list(tuple(each.name for each in back))
-    return Planned(
-        f"set failurePolicy: Fail for the admission webhooks {names} again", _patches(node, back, "Fail", cluster)
-    )
-
-
-def _patches(node: Node, changed: Sequence[Webhook], policy: str, cluster: Cluster) -> dict[str, Any]:
-    """Return the arguments of api_patch.sh that set the webhooks' failurePolicy and track them in an annotation.
-
-    The annotation is added before Ignore and removed after Fail, so an interrupted run loses track of no webhook.
-    """
-    paths: list[str] = []
-    bodies: list[str] = []
-    for configuration in dict.fromkeys(each.configuration for each in changed):
-        names = {each.name for each in changed if each.configuration == configuration}
-        before = [each.name for each in hooks(cluster) if each.configuration == configuration and each.ignored]
-        noted = [*before, *sorted(names - set(before))] if policy == "Ignore" else [n for n in before if n not in names]
-        note = json.dumps({"metadata": {"annotations": {IGNORED: ",".join(noted) or None}}})
-        changes: list[dict[str, Any]] = []
-        for each in changed:
-            if each.configuration == configuration:
-                # Somebody may have changed the list since it was read.
-                changes.append({"op": "test", "path": f"/webhooks/{each.place}/name", "value": each.name})
-                changes.append({"op": "replace", "path": f"/webhooks/{each.place}/failurePolicy", "value": policy})
-        both = (note, json.dumps(changes))
-        paths += [f"{_GROUP}/{configuration}"] * 2
-        bodies += both if policy == "Ignore" else reversed(both)
-    return {**admin_args(node), "paths": paths, "bodies": bodies}
+    names = short_list(tuple(each.name for each in ready))
+    return Planned(f"call the admission webhooks {names}, and set failurePolicy: Fail again if they answer", args)
 
 
 StepKind(
@@ -78,17 +102,20 @@ added to each ReplicaSet, DaemonSet and StatefulSet that lacks pods, and removed
 Needs the consent C(apiserver.webhook_ignore), because objects are accepted meanwhile that the webhook would reject.
 """,
 ).register()
-StepKind(
+StepKind[RestoreArgs](
     "webhook_restore",
     "rbac",
     60,
     _plan_restore,
     answers=("apiserver.webhook_ignored",),
-    scripts="api.sh x509.sh admin.sh object_lib.sh api_patch.sh",
     limit=120,
     undo=Undoing("never", "to ignore a webhook needs the consent apiserver.webhook_ignore"),
     doc="""Stop ignoring admission webhooks that answer again.
 
 Sets C(failurePolicy) to C(Fail) again for webhooks that M(kuberevive.cluster.webhook_ignore) had changed.
+
+Each working API server must first get an answer from the webhook. For that, the dry run of a test object passes a copy
+of the webhook that matches nothing else. The copy is deleted again. If dry runs fail at the webhook once it has
+C(Fail), it is set back to C(Ignore).
 """,
 ).register()

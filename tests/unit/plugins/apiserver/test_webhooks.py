@@ -13,6 +13,7 @@ from builders.judged import judge
 
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._inspect.apiserver.webhooks import (
     IGNORED,
+    TEST_CONFIGURATION,
     blocked,
     conversions,
     endpoints,
@@ -76,14 +77,20 @@ def test_a_webhook_without_a_pod_is_ignored_only_with_consent(ready: str) -> Non
     ]
 
 
-def test_once_it_answers_its_policy_comes_back() -> None:
+def test_a_ready_pod_only_leads_to_a_call() -> None:
     subject = configured("Ignore", "10.244.1.5:9443", note="validate.kyverno.svc")
     (finding,) = judge(subject)[0]
-    assert finding.code == "apiserver.webhook_ignored"
+    assert (finding.code, "answer" in finding.summary) == ("apiserver.webhook_ignored", False)
     (step,), _ = plan(subject, (finding,))
-    # The note goes last: a run that is killed between the two leaves it, and it is found again.
-    assert json.loads(step.args["bodies"][0])[1]["value"] == "Fail"
-    assert json.loads(step.args["bodies"][1]) == {"metadata": {"annotations": {IGNORED: None}}}
+    assert [(each["place"], each["name"]) for each in step.args["webhooks"]] == [(1, "validate.kyverno.svc")]
+    assert list(step.args["masters"]) == ["m1", "m2", "m3"]
+    (finding,) = judge(replace(subject, attempts={("webhook_restore", "m1"): "refused"}))[0]
+    assert (finding.code, finding.repair) == ("apiserver.webhook_bypassed", "")
+
+
+def test_the_test_configuration_of_a_killed_run_is_no_webhook() -> None:
+    hook = {"name": "end", "clientConfig": {"service": {"namespace": "a", "name": "b"}}}
+    assert webhooks("mutating", [{"metadata": {"name": TEST_CONFIGURATION}, "webhooks": [hook]}], {}) == []
 
 
 @pytest.mark.parametrize(

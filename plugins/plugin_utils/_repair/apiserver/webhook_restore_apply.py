@@ -1,0 +1,57 @@
+"""Set failurePolicy: Fail again for each webhook that answers a call, and take that back if it breaks admission."""
+
+from __future__ import annotations
+
+import time
+from collections.abc import Iterator
+from dataclasses import replace
+from functools import partial
+
+from ..._transport.waiting import scaled
+from ...model import Step
+from ..step_report import Part
+from ..trial import Act, on_trial
+from ..work import Criterion, StepRefused, Work
+from .webhook_calls import Caller
+from .webhooks_plan import IgnoredWebhook, RestoreArgs, note_patch, policy_patch
+
+__all__ = ["apply"]
+
+_SCRIPTS = "api.sh x509.sh admin.sh object_lib.sh api_patch.sh"
+_LOADING = 3  # seconds for the API servers to load a changed configuration
+
+
+def apply(work: Work, step: Step[RestoreArgs]) -> Iterator[Part]:
+    """Call each webhook, and put its policy on trial if it answers. Refuse if none answers."""
+    caller, noted = Caller(work, step.args["masters"]), dict(step.args["noted"])
+    silent, failed = list[str](), list[str]()
+
+    def patch(path: str, body: str) -> Part:
+        args = {**step.args["masters"][step.host], "paths": [path], "bodies": [body]}
+        return work.outcome(work.pipe(_SCRIPTS, args), step.title)
+
+    def set_policy(webhook: IgnoredWebhook, policy: str, is_certain: bool = True) -> Iterator[Part]:
+        part = patch(webhook["path"], policy_patch([(webhook["place"], webhook["name"])], policy))
+        yield part if part.failed else replace(part, lines=(f"set failurePolicy: {policy} for {webhook['name']}",))
+
+    for each in step.args["webhooks"]:
+        path, name = each["path"], each["name"]
+        hook = caller.webhook(path, name)
+        if why := caller.why_silent(hook):
+            silent.append(f"{name} stays ignored: {why}")
+            continue
+        act = Act(partial(set_policy, each, "Fail"), partial(set_policy, each, "Ignore"), f"the policy Fail of {name}")
+        criterion = Criterion(partial(caller.why_rejected, hook), seconds=0, prepare=_await_loading)
+        part = on_trial(work, step, [act], criterion).part
+        failed += filter(None, [part.failed])
+        yield replace(part, failed="")
+        if not part.failed:  # the note goes last, so that a killed run loses track of no ignored webhook
+            noted[path] = [other for other in noted[path] if other != name]
+            yield patch(path, note_patch(noted[path]))
+    if len(silent) == len(step.args["webhooks"]):
+        raise StepRefused("no_answer", "; ".join(silent))
+    yield Part(lines=tuple(silent), failed="; ".join(failed))
+
+
+def _await_loading() -> None:
+    time.sleep(scaled(_LOADING))
