@@ -2,11 +2,11 @@
 
 import subprocess
 from dataclasses import replace
-from pathlib import Path
 
 import pytest
-from builders.captured import captured, changed
+from builders.captured import changed
 from builders.judged import judge
+from builders.recorded_kernels import BLACKHOLE, TO_API, TO_POD, broken, first, planned
 from builders.sh_files import sh_text
 from builders.work import Work
 
@@ -18,50 +18,15 @@ from ansible_collections.kuberevive.cluster.plugins.plugin_utils._diagnose.packe
 )
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._diagnose.packets.mending import mend
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._diagnose.packets.walk import walk
-from ansible_collections.kuberevive.cluster.plugins.plugin_utils._inspect.functions.questions import (
-    Asked,
-    Question,
-    Services,
-)
-from ansible_collections.kuberevive.cluster.plugins.plugin_utils._inspect.network.traces import Connection, Traces
-from ansible_collections.kuberevive.cluster.plugins.plugin_utils._inspect.packets.packets import parse
-from ansible_collections.kuberevive.cluster.plugins.plugin_utils._inspect.records import read_probe
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._inspect.network.traces import Connection
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._repair import registry, trial
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._repair.packets.packet_path_apply import apply
-from ansible_collections.kuberevive.cluster.plugins.plugin_utils._repair.plan import plan
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._repair.undo.undo import changes_of, undo_of
 
-FIXTURES = Path(__file__).parents[3] / "fixtures/packets"
-ADDRESSES = {"m1": "10.77.2.11", "w1": "10.77.2.21"}
-TO_POD = Question("pod_to_pod", "w1", "shop/web", 7, "10.244.1.4", "10.244.0.4", 80, "tcp", "timeout", "m1")
-TO_API = replace(TO_POD, function="service", destination="10.96.0.1", port=443, destination_host="")
-BLACKHOLE = ("routes", "10.244.0.0/24 via 10.77.2.11 dev eth0", "blackhole 10.244.0.0/24")
 CILIUM = (
     ("links", "", "8: cilium_host: <UP> mtu 1500\n9: cilium_vxlan: <UP> mtu 1500 \\    vxlan external dstport 8472\n"),
     ("routes", "via 10.77.2.11 dev eth0", "via 10.244.1.1 dev cilium_host"),
 )
-
-
-def first(*lines):
-    """Return the edit that puts these lines before the other rules of the filter table."""
-    return "nft.iptables", "-A INPUT", "\n".join((*lines, "-A INPUT"))
-
-
-def broken(*edits, question=TO_POD, login="10.77.2.1", networks=("10.244.0.0/16",)):
-    """Return a cluster in which the question has failed. Each edit replaces a text in a dump of w1."""
-    cluster = captured("current", "healthy")
-    for host, address in ADDRESSES.items():
-        cluster = changed(cluster, host, "kubelet", addresses=(("eth0", address),))
-    cluster = replace(cluster, asked={"w1": Asked((question,))}, services=Services("10.96.0.1", ("10.96.0.10",), ""))
-    traces = {}
-    for host, address in ADDRESSES.items():
-        dumps = parse(read_probe((FIXTURES / f"{host}.txt").read_text()).sections["packets"])
-        for name, old, new in edits * (host == "w1"):
-            assert old in dumps.texts.get(name, "")
-            dumps.texts[name] = dumps.texts.get(name, "").replace(old, new, 1)
-        dumps = replace(dumps, login=f"{login} 50000 {address} 22", pod_networks=networks)
-        traces[host] = Traces(failed_connections(cluster), packets=dumps)
-    return replace(cluster, nodes=tuple(replace(each, traces=traces.get(each.name)) for each in cluster.nodes))
 
 
 def roots(cluster):
@@ -70,11 +35,6 @@ def roots(cluster):
 
 def hops(cluster):
     return kernel_hops(cluster, failed_connections(cluster)[-1])
-
-
-def planned(cluster, allow=("network.open_path",)):
-    cluster = replace(cluster, allow=frozenset(allow))
-    return plan(cluster, judge(cluster)[0])
 
 
 @pytest.mark.parametrize("question", [TO_POD, TO_API])
@@ -175,29 +135,6 @@ def test_an_mtu_is_only_blamed_after_small_packets_have_passed():
     assert "eth0 on w1 is 576" in walk(world, replace(connection, error="TLS handshake timeout")).lost.says
 
 
-def test_the_consent_shows_all_hops_and_opens_only_for_the_cluster():
-    steps, (refusal,) = planned(broken(BLACKHOLE, first("-A FORWARD -j DROP")), ())
-    assert (steps, refusal.consent) == ((), "network.open_path")
-    assert [line.partition(" -m comment")[0] for line in refusal.diff if line[0] in "+-"] == [
-        "- route blackhole 10.244.0.0/24",
-        "+ ip route add 10.244.0.0/24 via 10.77.2.11 dev eth0",
-        "+ iptables -w -t filter -I FORWARD 1 -s 10.244.0.0/16 -d 10.244.0.0/16,10.77.2.11,10.77.2.21",
-        "+ iptables -w -t filter -I FORWARD 1 -s 10.77.2.11,10.77.2.21 -d 10.244.0.0/16",
-    ]
-
-
-@pytest.mark.parametrize(
-    ("lines", "words"),
-    [
-        ((":cali-x -", "-A FORWARD -j DROP", "-A FORWARD -j cali-x"), "-D FORWARD -j DROP"),
-        ((":ufw-x -", ":FORWARD DROP", "-A FORWARD -j ufw-x"), "ufw route prepend allow"),
-    ],
-)
-def test_no_exception_skips_network_policies_or_a_firewalls_tool(lines, words):
-    steps, (refusal,) = planned(broken(first(*lines)))
-    assert (steps, words in refusal.reason) == ((), True)
-
-
 @pytest.mark.parametrize(("login", "is_mended"), [("10.77.2.1", True), ("10.77.2.11", False)])
 def test_the_route_of_the_ssh_session_stays(login, is_mended):
     world = world_of(broken(("routes", "", "10.77.2.11 via 10.77.2.99 dev eth0\n"), login=login))
@@ -208,11 +145,6 @@ def test_the_route_of_the_ssh_session_stays(login, is_mended):
 def test_flushed_service_rules_replace_only_this_nodes_kube_proxy():
     (step,), __ = planned(broken(("nft.iptables", "-A PREROUTING", "#"), question=TO_API))
     assert [each["replaces"] for each in step.args["restarts"]] == [{"what": "proxy", "node": "w1"}]
-
-
-def test_without_a_cluster_cidr_the_subnets_of_the_nodes_count():
-    (step,), __ = planned(broken(BLACKHOLE, first("-A FORWARD -j REJECT"), networks=()))
-    assert [each["do"][2] for each in step.args["changes"]] == ["del", "add", "-t", "-t"]
 
 
 def test_firewall_open_includes_the_tunnel():
