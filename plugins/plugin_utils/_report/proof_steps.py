@@ -25,7 +25,7 @@ def way_to_prove(
         return None
     canary = cluster.pod_canaries.get(first.host)
     if canary and canary.untried:
-        text = f"No canary pod has started on {first.host}: {tidy(canary.untried).rstrip('.')}."
+        text = f"The canary pod on {first.host} has no result: {tidy(canary.untried).rstrip('.')}."
         text += f" Remove that reason, so that {_CANARIES} can run"
         if all(each.code == "node.canary_failed" for each in unproven):
             text += f", or go without this proof with -e {_SWITCH}=false"

@@ -109,7 +109,8 @@ class _Choice:
             return [(name_question(self.node, self.places[self.node.name], pod, 1), None)]
         if function == "service":
             return [(Due(1, pod, function, self.later.services.api, "443"), None)]
-        return [(Due(1, pod, function, to.address, str(port), host, to.name), to) for host, to, port in targets]
+        direct = [each for each in targets if each[2] == CLOSED or not self.policies.has_proxy(pod)]
+        return [(Due(1, pod, function, to.address, str(port), host, to.name), to) for host, to, port in direct]
 
     def _is_forbidden(self, due: Due, target: RunningPod | None) -> bool:
         """Tell whether a policy would excuse a timeout. A pod's own name servers are taken to be those of new pods."""

@@ -49,14 +49,16 @@ class Policies:
         """Tell whether any policy may apply to the pod in this direction."""
         return bool(self._of(pod.name, self._end(pod), way))
 
+    def has_proxy(self, pod: RunningPod) -> bool:
+        """Tell whether a proxy on the pod's own node may take its connections to DNS."""
+        return any(policy.filters_names for policy, __ in self._of(pod.name, self._end(pod), "egress"))
+
     def forbidding(self, question: Question, source: RunningPod, target: RunningPod | None) -> str:
         """Return the kind and name of a policy that may have caused the failure of the question, or ""."""
-        if not may_be_denial(question):
+        if not may_be_denial(question) or (question.outcome == "error" and not self.has_proxy(source)):
             return ""
         sender = self._end(source)
         leaving = self._of(source.name, sender, "egress")
-        if question.outcome == "error" and not any(policy.filters_names for policy, __ in leaving):
-            return ""
         for name, receiver, port in self._receivers(question, target):
             flow = Flow(sender, receiver, question.protocol, port, question.name)
             arriving = self._of(name, receiver, "ingress") if receiver.kind == "pod" else []
