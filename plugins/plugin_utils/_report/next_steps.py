@@ -16,7 +16,7 @@ from .._repair.consents import names_in
 from .._repair.step_report import StepReport
 from .._run import rerun
 from .._run.settling import expected
-from ..model import Cluster, Finding, Judgement, Refusal
+from ..model import Cluster, Finding, Judgement, Refusal, Step
 from .advice import advice_for
 from .consequences import with_consequences
 from .node_ranges import NodeNames
@@ -25,6 +25,7 @@ from .report import not_attempted, packages, skipped
 __all__ = ["NextStep", "first_of", "next_steps"]
 
 _REPAIR = "Run the planned repairs."
+_WAIT = "The cluster is still starting"
 
 
 class NextStep(NamedTuple):
@@ -42,10 +43,12 @@ def next_steps(
     done: Collection[StepReport] = (),
     inside: Collection[str] = (),
     again: Collection[str] = rerun.DEFAULT,
+    *,
+    is_after_run: bool = False,
 ) -> list[NextStep]:
     """Return what the operator should do next: one entry per kind of root cause that the planned repairs leave.
 
-    For the arguments, see report_text.as_text.
+    is_after_run: a run has tried to repair the cluster, even if `done` is empty. For the rest, see report_text.as_text.
     """
     if other := cluster.locked_by:
         killed = f"If it was killed, add {other.break_option}."
@@ -54,16 +57,23 @@ def next_steps(
     names = NodeNames(node.name for node in (*cluster.hosts, *cluster.unseen))
     planned = not_attempted(judgement, done)
     found = []
-    if any(not inside or step.host in inside for step in planned) or any(each.state == "would" for each in done):
+    left = {(each.code, each.host) for each in judgement.findings}
+    # The same command would do the same again, unless the problem of some step is gone.
+    is_in_vain = (is_after_run or bool(done)) and all(
+        each.state != "would" and any((code, each.host) in left for code in each.codes) for each in done
+    )
+    missed = [step for step in planned if not inside or step.host in inside]
+    if (missed and not is_in_vain) or any(each.state == "would" for each in done):
         found.append(NextStep(_REPAIR, tuple(again)))
-    elif planned:
+    elif planned and not missed:
         hosts = names.short(list(dict.fromkeys(step.host for step in planned)))
         words = tuple(word for word in again if not word.startswith(("-l ", "-l=")))
         found.append(NextStep(f"Repair {hosts}, too, which --limit has excluded:", words))
-    covered = {(code, step.host) for step in (*planned, *skipped(judgement, done)) for code in step.codes}
+    stopped = _stopped(judgement, done)
+    covered = {(code, step.host) for step in planned for code in step.codes}
+    covered |= {(code, step.host) for step in skipped(judgement, done) for code in step.codes} - stopped.keys()
     if planned:  # these refused repairs may become possible after the planned ones
         covered |= {(c, r.host) for r in (*judgement.refusals, *judgement.undecided) if r.later for c in r.codes}
-    stopped = _stopped(judgement, done)
     if restore := _from_backup(stopped, cluster, again):
         covered |= {key for key, no in stopped.items() if no.kind == "node_rebuild" and _lacks_backup(no, cluster)}
     # A master that does not answer may have newer data than the backup, so reaching that master comes first.
@@ -71,24 +81,59 @@ def next_steps(
     groups = _root_causes(judgement, cluster, covered, stopped)
     for same in groups:
         hosts = names.short(list(dict.fromkeys(tree[0].host for tree in same)))
-        found.append(_for_problem(same[0], hosts, stopped, cluster, again))
+        first = _for_problem(same[0], hosts, stopped, cluster, again)
+        found.append(_with_outcome(first, [each for tree in same for each in tree], done))
         found += _last_resort(same, stopped, cluster, again)
     found += restore
     told = covered | {(each.code, each.host) for same in groups for tree in same for each in tree}
-    left = {(each.code, each.host) for each in judgement.findings}
     refusals = set(judgement.refusals)
     others = {no.kind: no for key, no in stopped.items() if key not in told and (key in left or no in refusals)}
     found += [_for_refusal(no, cluster, again) for no in others.values()]
+    if missed and is_in_vain:
+        # A failure comes first. Otherwise, these steps are what is most likely to help.
+        found.insert(len(found) if any(each.undone for each in done) else 0, _for_missed(missed, names, again))
     if not judgement.critical:
         found += _for_unknown(judgement, names, again)
     if not found and skipped(judgement, done):
-        found.append(NextStep(_REPAIR, tuple(again)))
+        failed = (each for each in done if each.undone and is_in_vain)
+        step = next(
+            (NextStep(f"{_outcome(s)} Remove the cause of that, then run:", tuple(again)) for s in failed), None
+        )
+        found.append(step or NextStep(_REPAIR, tuple(again)))
     return list(dict.fromkeys(found))
 
 
 def first_of(steps: Sequence[NextStep]) -> list[NextStep]:
     """Return the first next step and its last resort, for an operator who cannot solve the problem by hand."""
     return [*steps[:1], *(each for each in steps[1:2] if each.is_last_resort)]
+
+
+def _for_missed(steps: Sequence[Step], names: NodeNames, again: Collection[str]) -> NextStep:
+    """Return the next step for planned repairs that a whole run has not begun."""
+    hosts = names.short([step.host for step in steps if step.kind == steps[0].kind])
+    text = (
+        f"This run has not tried {steps[0].kind} on {hosts}: it left out the phase {steps[0].phase}, or the node"
+        " did not answer or show the problem at that moment. Run all phases, without tags. If that has been done,"
+        f" solve {', '.join(steps[0].codes)} by hand:"
+    )
+    return NextStep(text, tuple(again))
+
+
+def _outcome(report: StepReport) -> str:
+    """Say how a step has ended whose problem is still there."""
+    if not report.undone:
+        return f"On {report.host}, {report.kind} has run, but the problem is left."
+    return f'On {report.host}, "{report.title}" did not succeed: {tidy(report.why).rstrip(".")}.'
+
+
+def _with_outcome(step: NextStep, findings: Sequence[Finding], done: Collection[StepReport]) -> NextStep:
+    """Begin the next step with what the run has tried in vain against these findings, unless it says that already."""
+    own = {(each.code, each.host) for each in findings}
+    tried = [s for s in done if s.state != "would" and any((code, s.host) in own for code in s.codes)]
+    last = next((each for each in reversed(tried) if each.undone), tried[-1] if tried else None)
+    if last is None or f'"{last.title}"' in step.text or (not last.undone and step.text.startswith(_WAIT)):
+        return step
+    return step._replace(text=f"{_outcome(last)} {step.text}")
 
 
 Stopped = dict[tuple[str, str], Refusal]  # by code and host
@@ -164,7 +209,7 @@ def _for_problem(
     no = stopped.get((root.code, root.host))
     advice = advice_for(root, cluster)
     if root.settling and (no is None or no.later) and not advice.is_exact and makes_progress(root, cluster):
-        return NextStep(f"The cluster is still starting ({what}). Wait two minutes, then run:", tuple(again))
+        return NextStep(f"{_WAIT} ({what}). Wait two minutes, then run:", tuple(again))
     text = tidy(no.reason) if no is not None and not advice.is_exact else advice.text
     return NextStep(
         f"Solve this by hand: {what}: {text}. Then run again. Begin on {root.host} with:", (advice.command,)

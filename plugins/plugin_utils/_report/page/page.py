@@ -121,6 +121,7 @@ def page_of(
         rows = ()
     kinds = {finding.repair for finding in judgement.findings if rerun.playbook_for(finding.repair)}
     words = verdict(judgement, cluster).removeprefix("Verdict: ")
+    to_do = next_steps(judgement, cluster, done or (), inside, again, is_after_run=done is not None)
     return Page(
         run=run_id,
         made=f"{cluster.now:%Y-%m-%d %H:%M} UTC",
@@ -129,7 +130,7 @@ def page_of(
         ending=end(judgement, would, done or (), repairs=done is not None)[1]
         .partition(" The report above")[0]
         .replace(" above)", " below)"),
-        to_do=[(s.text, _shell(s.command)) for s in next_steps(judgement, cluster, done or (), inside, again)],
+        to_do=[(s.text, _shell(s.command)) for s in to_do],
         functions=table(observed[1], observed[0].findings),
         cluster=overview(*observed, writer.names),
         problems=writer.problems(judgement),

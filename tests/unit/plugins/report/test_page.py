@@ -191,4 +191,5 @@ def test_at_the_end_the_page_says_why_the_run_has_failed_and_what_is_left() -> N
     refusal = Refusal("certs_renew", "m1", ("pki.cert_near_expiry",), "no key")
     page = page_of(Judgement((), judged(cluster).steps, (refusal,), ()), cluster, run_id="run1", done=[])
     assert page.ending == "certificates that expire soon could not be renewed: m1: no key"
-    assert [text.partition(":")[0] for text, __ in page.to_do] == ["Run the planned repairs.", "Solve this by hand"]
+    to_do = [text.partition(":")[0] for text, __ in page.to_do]
+    assert to_do == ["This run has not tried disk_space on m2", "Solve this by hand"]
