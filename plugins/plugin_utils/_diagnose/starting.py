@@ -15,7 +15,15 @@ from .edits.failure import COMPONENTS, RUNTIME, Failure, broken, failure_of
 from .pods.pods import obstacles
 from .runtime.runtime_programs import broken_program
 
-__all__ = ["exits", "has_recurred_since", "is_restarted_in_vain", "is_starting", "makes_progress"]
+__all__ = [
+    "exits",
+    "has_failed",
+    "has_recurred_since",
+    "is_restarted_in_vain",
+    "is_restarting",
+    "is_starting",
+    "makes_progress",
+]
 
 _API = "kube-apiserver"
 _BETWEEN = 60  # seconds for which a component that has stopped may be between two containers
@@ -26,6 +34,20 @@ def exits(cluster: Cluster, node: Node, component: str) -> Failure | None:
     """Return the component's failure if it would recur at the next start, else None."""
     failure = failure_of(cluster, node, component)
     return failure if failure is not None and failure.is_own else None
+
+
+def has_failed(node: Node, component: str) -> bool:
+    """Tell whether systemd has given up on the runtime or the kubelet, or keeps restarting it in vain."""
+    unit = _unit(node, component)
+    return unit is not None and (unit.active == "failed" or is_restarted_in_vain(node, component))
+
+
+def is_restarting(cluster: Cluster, node: Node, component: str) -> bool:
+    """Tell whether a component of the control plane has just worked, and nothing is known to keep it from returning."""
+    seen, since = failed_component(cluster, node, component), _silent_for(node, component)
+    if seen is None or seen.is_stopped or since is None or since >= _BETWEEN or _fails_again(cluster, node, component):
+        return False
+    return not set(broken(cluster, node)) & set(COMPONENTS[: COMPONENTS.index(component)])
 
 
 def is_restarted_in_vain(node: Node, component: str) -> bool:

@@ -6,7 +6,13 @@
 KR_CONF=
 
 # kr_with SECONDS METHOD PATH [CURL_ARG…]: send a request; set KR_BODY to the response and KR_CODE to its HTTP code.
+# If kube-apiserver is in the middle of a restart, the request is sent again after that.
 kr_with() {
+  kr_request "$@"
+  ! kr_awaits_api "$2" || kr_request "$@"
+}
+
+kr_request() {
   kr_secs_each=$1 kr_method=$2 kr_path=$3
   shift 3
   KR_BODY=$(kr_as "$KR_CONF" "$KR_ARG_CA" "$kr_secs_each" "$KR_URL$kr_path" -X "$kr_method" "$@")
@@ -14,15 +20,40 @@ kr_with() {
 }
 
 # kr_send SECONDS METHOD PATH TYPE BODY: as kr_with, for a body of the type application/TYPE that may be long or secret.
-# The body goes through a pipe: an argument can have 128 KiB, and every user can read it.
 kr_send() {
+  kr_request_piped "$@"
+  ! kr_awaits_api "$2" || kr_request_piped "$@"
+}
+
+# The body goes through a pipe: an argument can have 128 KiB, and every user can read it.
+kr_request_piped() {
   KR_BODY=$(printf %s "$5" | {
     exec 6<&0 </dev/null
-    kr_with "$1" "$2" "$3" -H "Content-Type: application/$4" --data @/proc/self/fd/6
+    kr_request "$1" "$2" "$3" -H "Content-Type: application/$4" --data @/proc/self/fd/6
     printf '%s %s' "$KR_CODE" "$KR_BODY"
   })
   KR_CODE=${KR_BODY%% *} KR_BODY=${KR_BODY#* }
 }
+
+# kr_awaits_api METHOD: if the last response in KR_BODY is that of a kube-apiserver that stops or starts, wait until it
+# is ready, and succeed. A write that may have arrived is not worth that, because it must not be repeated.
+kr_awaits_api() {
+  [ -z "${KR_API_GONE:-}" ] || return 1
+  case $1:$KR_BODY in
+    *:'curl: (7)'* | *@code=000*'curl: (7)'* | *:'curl: (35)'*'onnection reset'*) ;;
+    GET:'curl: (5'[26]')'* | GET:*@code=000*'curl: (5'[26]')'*) ;;
+    *'apiserver is shutting down'*@code=429* | *'apiserver is shutting down'*@code=503*) ;;
+    *) return 1 ;;
+  esac
+  kr_wait_for_api
+}
+
+# The caller may be polling with kr_wait itself, whose variables the subshell keeps apart.
+kr_wait_for_api() {
+  (kr_wait 120 "kube-apiserver to be back from its restart" kr_api_is_back) >/dev/null || KR_API_GONE=yes
+}
+
+kr_api_is_back() { kr_progress; kr_ready_at 3 "$KR_URL"; }
 
 # kr_answered: print the last response as one short line for the operator.
 kr_answered() {
@@ -55,11 +86,23 @@ kr_may() {
   case $KR_CODE$KR_BODY in 201*'"allowed":true'* | 201*'"allowed": true'*) return 0 ;; *) return 1 ;; esac
 }
 
+# kr_ask_readiness: set KR_BODY to the answer of /readyz. The CA to trust is known after that.
+kr_ask_readiness() {
+  # shellcheck disable=SC2016 # said when asked
+  kr_try 'kr_health "$KR_ARG_CA" 8 "$KR_ARG_CERT" "$KR_ARG_KEY" "$KR_URL/readyz"'
+  KR_BODY=$KR_SAID
+}
+
 # kr_admin: choose an administrator's credential for kr_with, or end the step with the reason why none works.
 kr_admin() {
   kr_no=
-  # shellcheck disable=SC2016 # said when asked
-  kr_try 'kr_health "$KR_ARG_CA" 8 "$KR_ARG_CERT" "$KR_ARG_KEY" "$KR_URL/readyz"' # the CA to trust is now known
+  kr_ask_readiness
+  # A new kube-apiserver listens before it has read the roles, and forbids every request until then.
+  case $KR_BODY in
+    *'[-]shutdown failed'*) kr_wait_for_api ;;
+    *'[-]poststarthook/'*) kr_since kube-apiserver && kr_is_new 120 && kr_wait_for_api ;;
+    *) kr_awaits_api GET ;;
+  esac && kr_ask_readiness
   for KR_CONF in "$KR_ARG_ADMIN_CONF" "$KR_ARG_CONF_DIR/super-admin.conf"; do
     [ -s "$KR_CONF" ] || continue
     kr_may && return 0
@@ -67,6 +110,8 @@ kr_admin() {
     kr_no="$kr_no; $KR_CONF: HTTP $KR_CODE, no administrator rights"
   done
   KR_CONF=
+  [ -z "${KR_API_GONE:-}" ] || [ "${KR_CODE:-000}" != 000 ] ||
+    kr_fail "kube-apiserver on this node has stopped, and was not back within $((120 * KR_FACTOR)) s"
   kr_no="no kubeconfig on this node has the rights for it$kr_no, and"
   [ -n "$KR_ARG_CA_KEY" ] && kr_have openssl ||
     kr_refuse no_admin "$kr_no the CA key that could sign a certificate of system:masters is missing"

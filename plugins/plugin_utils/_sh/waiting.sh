@@ -51,6 +51,13 @@ kr_wait_on() {
   done
 }
 
+# kr_await_kubelet: succeed if the kubelet runs, or does so after the restart that systemd is making.
+kr_await_kubelet() {
+  kr_find_own kubelet && return 0
+  case $(kr_unit_activity kubelet) in active | activating | deactivating) ;; *) return 1 ;; esac
+  kr_wait 45 "the kubelet to be back from its restart" kr_find_own kubelet
+}
+
 # kr_wait_unit SECONDS TEXT UNIT COMMAND…: wait like kr_wait for a unit that was just started. Restart the unit after
 # each exit, sooner than systemd would, and fail at its third exit.
 kr_wait_unit() {

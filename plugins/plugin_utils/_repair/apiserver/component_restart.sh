@@ -71,6 +71,9 @@ kr_unit_begin() {
     kr_fail "$1.service does not stop, not even after KILL"
 }
 
+# kr_has_ended NAME: succeed if the process that kr_begin has seen is gone.
+kr_has_ended() { ! kr_since "$1" || kr_newer "$1" "$kr_before"; }
+
 # kr_stop NAME UNIT: stop the component's container or restart its unit, and describe that in KR_HOW.
 kr_stop() {
   if [ "$2" != - ]; then
@@ -79,6 +82,11 @@ kr_stop() {
     return 0
   fi
   kr_id=$(kr_running "$1" | head -n 1)
+  if [ -z "$kr_id" ] && kr_wait 10 "$1 to end by itself" kr_has_ended "$1"; then
+    KR_HOW=
+    kr_note "$1 has just ended by itself; the kubelet starts it again"
+    return 0
+  fi
   [ -n "$kr_id" ] ||
     kr_refuse no_container "$1 is running, but $KR_CLIENT finds no container of it in kube-system: it is not stopped"
   kr_journal "end $1 $kr_id"
@@ -102,7 +110,7 @@ kr_begin() {
     kr_note "$1 is not running at the moment; the kubelet starts it"
   else
     kr_stop "$1" "$3"
-    kr_did "$KR_HOW"
+    [ -z "$KR_HOW" ] || kr_did "$KR_HOW"
   fi
   KR_BEGUN="$KR_BEGUN $1|$kr_before|$3"
 }
@@ -122,7 +130,8 @@ kr_await() {
 
 kr_alone control_plane 300
 if printf '%s\n' "${KR_ARG_UNITS:--}" | grep -qx -e -; then
-  kr_started kubelet >/dev/null || kr_refuse no_kubelet "the kubelet is not running, so it would not start them again"
+  kr_started kubelet >/dev/null || kr_await_kubelet ||
+    kr_refuse no_kubelet "the kubelet is not running, so it would not start them again"
   kr_rt_find_client || kr_refuse no_client "this node has neither crictl nor ctr nor docker to stop a container"
 fi
 # All on this node are stopped before waiting for the first: they start in parallel.

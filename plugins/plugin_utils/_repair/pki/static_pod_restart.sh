@@ -50,7 +50,7 @@ kr_renew_containers() {
 }
 
 kr_alone control_plane 300
-kr_find_own kubelet || kr_refuse no_kubelet "the kubelet is not running, so it would not start the containers again"
+kr_await_kubelet || kr_refuse no_kubelet "the kubelet is not running, so it would not start the containers again"
 kr_rt_find_client || kr_refuse no_client "this node has neither crictl nor ctr nor docker to stop a container"
 kr_each "$KR_ARG_PODS" kr_would_return
 kr_each "$KR_ARG_PODS" kr_renew_containers

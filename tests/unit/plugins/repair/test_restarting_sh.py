@@ -1,0 +1,61 @@
+"""A step that meets a component in the middle of its restart waits for it, and goes on."""
+
+from __future__ import annotations
+
+import pytest
+from builders.small_steps import AT_ONCE, Machine
+
+ADMIN = "api.sh x509.sh admin.sh"
+ROLES = "/apis/rbac.authorization.k8s.io/v1/clusterroles"
+REVIEW = "POST /apis/authorization.k8s.io/v1/selfsubjectaccessreviews"
+REFUSED = ("000", "curl: (7) Failed to connect to 10.0.0.1 port 6443: Connection refused")
+CUT_OFF = ("000", "curl: (56) OpenSSL SSL_read: Connection reset by peer")
+ROLE = {"paths": ROLES, "bodies": '{"metadata":{"name":"a"}}', "info": "", "kubelet_map": ""}
+
+
+@pytest.fixture
+def machine(shell, tmp_path):
+    return Machine(tmp_path, shell)
+
+
+@pytest.mark.parametrize(
+    ("request_", "answer"),
+    [
+        ("GET /readyz", REFUSED),
+        ("GET /readyz", (500, "[-]shutdown failed: reason withheld")),
+        (REVIEW, REFUSED),
+        (f"GET {ROLES}/a", REFUSED),
+        (f"GET {ROLES}/a", CUT_OFF),
+        (f"POST {ROLES}", REFUSED),
+        (f"POST {ROLES}", (429, "The apiserver is shutting down, please try again later.")),
+    ],
+)
+def test_the_api_server_may_end_before_any_request(machine, request_, answer):
+    machine.answers({f"GET {ROLES}/a": [(404, "{}")], f"POST {ROLES}": [(201, "{}")]})
+    machine.answers({request_: [answer, *machine.table[request_]]})
+    done = machine.run(f"{ADMIN} object_lib.sh rbac_objects.sh", **ROLE)
+    assert (done.done, done.lines) == (True, ["recreated clusterroles a"]), done
+    assert machine.asked("POST")[-1] == f"POST {ROLES} {ROLE['bodies']}"
+    assert len(machine.asked("GET /readyz")) > 1
+
+
+def test_a_write_that_may_have_arrived_is_not_sent_twice(machine):
+    machine.answers({f"GET {ROLES}/a": [(404, "{}")], f"POST {ROLES}": [CUT_OFF]})
+    assert machine.run(f"{ADMIN} object_lib.sh rbac_objects.sh", **ROLE).failure
+    assert len(machine.asked("POST")) == 1
+
+
+def test_an_api_server_that_stays_away_is_waited_for_once(machine):
+    machine.answers({"GET /readyz": [REFUSED], REVIEW: [REFUSED]})
+    answer = machine.run(f"{ADMIN} node_absent.sh", f"kr_wait() {{ echo >>{machine.root}/waits; false; }}", name="w1")
+    assert "was not back within 120 s" in answer.failure
+    assert (machine.root / "waits").read_text() == "\n"
+
+
+@pytest.mark.parametrize(("activity", "goes_on"), [("activating", True), ("inactive", False)])
+def test_a_kubelet_that_systemd_restarts_is_waited_for(machine, activity, goes_on):
+    machine.program("systemctl", f"echo {activity}")
+    later = f'{AT_ONCE}; kr_find_own() {{ [ -n "${{KR_SEEN:-}}" ] || {{ KR_SEEN=1; false; }}; }}'
+    later += "; kr_rt_find_client() { :; }"
+    answer = machine.run("api.sh static_pod_restart.sh", later, pods="", runtime="containerd")
+    assert (answer.done, bool(answer.refused)) == (goes_on, not goes_on), answer
