@@ -13,6 +13,8 @@ description:
   - Needs the consent C(config.revert), which shows the lines that change. Up to three ways are tried, first the one
     that keeps most of the edit. It corrects the syntax or a spelling, mounts a file, takes back the flag or setting
     that the component complains about, or returns to a configuration that is known to work.
+  - "If another command of a unit fails, such as C(ExecStartPre), or an C(EnvironmentFile) is missing, only that line is
+    changed: it is made optional, unless it guards data or a protection."
   - The files are saved on the node. If the component does not come up and stay up, they are restored. So they are if
     the component was running before, and the findings stay for a minute.
   - What protects the cluster or its data, such as authorization, encryption and the data directory of etcd, is only

@@ -5,7 +5,7 @@ from __future__ import annotations
 from collections import defaultdict
 from collections.abc import Collection, Iterator
 
-from .._diagnose.starting import exits, is_restarted_in_vain
+from .._diagnose.starting import exits, has_failed, is_restarted_in_vain
 from ..model import Cluster, Finding, Refusal, Step
 from . import registry
 from .restarts import guard_restart
@@ -30,6 +30,7 @@ def skip_futile_steps(
     for step in steps:
         after[step.host].pop(0)
         no = _without_prerequisite(step, cluster, known, planned, refused)
+        no = no or _before_its_cause(step, cluster, known, refused)
         if no is None and step.host not in changing:
             no = _in_vain(step, cluster)
         decided = no or guard_restart(step, cluster, before[step.host], after[step.host])
@@ -66,6 +67,21 @@ def _without_prerequisite(
         reason = f'"{step.title}" is skipped: {code} must be repaired first, and {stopped[0][0]} {how}'
         later = not failed and any(refused[each].later for each in stopped)
         return Refusal(step.kind, step.host, step.codes, reason, later=later)
+    return None
+
+
+def _before_its_cause(
+    step: Step, cluster: Cluster, known: dict[str, Finding], refused: dict[tuple[str, str], Refusal]
+) -> Refusal | None:
+    """Return a refusal if the step starts a unit that has failed, and the repair of the cause waits for a consent."""
+    component = registry.KINDS[step.kind].starts
+    if not component or not has_failed(cluster.node(step.host), component):
+        return None
+    for cause in (f for code in step.codes for f in _with_causes(known.get(f"{code}@{step.host}"), known)):
+        no = refused.get((cause.repair, step.host)) if cause.host == step.host else None
+        if no is not None and no.consent and cause.severity == "critical":
+            reason = f'"{step.title}" is skipped: {cause.code} must be repaired first, and {no.kind} is refused'
+            return Refusal(step.kind, step.host, step.codes, reason)
     return None
 
 

@@ -120,8 +120,8 @@ def _config(file: FileFact | None, is_manifest: bool = False) -> ConfigFile | No
     )
 
 
-def _is_stopped(held: str, service: Unit | None) -> bool:
-    return bool(held) or (service is not None and service.active == "inactive")
+def _is_stopped(held: str, service: Unit | None, ending: Ending) -> bool:
+    return bool(held) or (service is not None and service.active == "inactive" and not ending.is_skipped)
 
 
 def _runtime(node: Node) -> FailedComponent | None:
@@ -137,7 +137,7 @@ def _runtime(node: Node) -> FailedComponent | None:
         *(crash.said for crash in facts.crashes if crash.unit == facts.unit),
         *filter(None, [refusal]),
     )
-    runs, is_stopped = facts.active == "active", facts.active == "inactive"
+    runs, is_stopped = facts.active == "active", facts.active == "inactive" and not facts.ending.is_skipped
     return FailedComponent(facts.unit, False, runs, facts.ending, log, _config(facts.config), is_stopped)
 
 
@@ -145,7 +145,7 @@ def _kubelet(cluster: Cluster, facts: KubeletFacts) -> FailedComponent | None:
     """Return the kubelet's failure if it is unhealthy or cut off from working API servers, else None."""
     file = _config(facts.config)
     if not facts.healthy:
-        is_stopped = facts.active == "inactive" and facts.load != "bad-setting"
+        is_stopped = facts.active == "inactive" and facts.load != "bad-setting" and not facts.ending.is_skipped
         return FailedComponent("the kubelet", False, facts.running, facts.ending, facts.log_tail, file, is_stopped)
     said = [f"dial tcp {to.at}: {_GO_WORDS.get(to.how, to.how)}" for to in facts.unreached if to.how]
     line = next(iter(said), facts.needs.api_error and f"{facts.kubeconfig_server}: {facts.needs.api_error}")
@@ -173,7 +173,7 @@ def _etcd(node: Node) -> FailedComponent | None:
         return None
     container = node.runtime.container("etcd") if node.runtime is not None else None
     runs = facts.status is not None or (container is not None and container.running)
-    is_stopped = _is_stopped(facts.manifest_held, facts.service)
+    is_stopped = _is_stopped(facts.manifest_held, facts.service, facts.ending)
     file = _config(facts.manifest, is_manifest=True)
     since = node.apiserver.kubelet_started if node.apiserver is not None else 0
     return FailedComponent("etcd", not facts.unit, runs, facts.ending, (line,) if line else (), file, is_stopped, since)
@@ -184,7 +184,7 @@ def _apiserver(node: Node) -> FailedComponent | None:
     facts = node.apiserver
     if facts is None or not facts.present or (facts.listening and (facts.serves or not facts.asked or facts.tls_error)):
         return None
-    is_stopped = _is_stopped(facts.manifest_held, facts.service)
+    is_stopped = _is_stopped(facts.manifest_held, facts.service, facts.ending)
     file = _config(facts.manifest, is_manifest=True)
     since = facts.now - _UNIT_AGAIN if facts.unit else facts.kubelet_started
     log = facts.log_tail if facts.started or 0 < since < facts.log_written else ()
@@ -195,7 +195,7 @@ def _apiserver(node: Node) -> FailedComponent | None:
 
 def _controller(cluster: Cluster, node: Node, each: Controller) -> FailedComponent | None:
     """Return the controller's failure if it is down, cut off from the API or bound to exit again, else None."""
-    is_stopped = _is_stopped(each.held, each.service)
+    is_stopped = _is_stopped(each.held, each.service, each.ending)
     since = 0 if each.unit or node.controllers is None else node.controllers.kubelet_started
     log = each.log_tail if since < each.log_written else ()
     seen = FailedComponent(each.name, not each.unit, bool(each.started), each.ending, log, None, is_stopped, since)

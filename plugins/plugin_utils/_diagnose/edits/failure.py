@@ -138,7 +138,7 @@ def _explained(
     files: tuple[ConfigFile, ...],
 ) -> Failure:
     """Return the failure, completed with the matching rule, the lines at fault and the cause."""
-    found = match(said.line) or (Match(table()[said.end_rule], {}) if said.end_rule else None)
+    found = _matched(seen, said)
     failure = replace(failure, recurs=_recurs(node, seen, said, failure.message))
     if said.is_of_kubelet and "PodSandboxError" in said.line and not search(failure.message, "sandbox_setting"):
         return replace(failure, cause=failure.message, lacks_sandbox=True)
@@ -158,6 +158,18 @@ def _explained(
     return replace(failure, rule=rule, places=places, cause=cause, is_own=result.is_own)
 
 
+def _matched(seen: FailedComponent, said: LastWords) -> Match | None:
+    """Return the rule for the last message, or else for the way in which the run ended.
+
+    If a command before the component's own has failed, the message is not about the component's settings.
+    """
+    found = match(said.line)
+    is_of_another = said.end_rule and seen.ending.failed_command.startswith(("ExecCondition", "ExecStartPre"))
+    if found and is_of_another and found.rule.check != "nothing" and not found.rule.name.startswith("unit_"):
+        found = None
+    return found or (Match(table()[said.end_rule], {}) if said.end_rule else None)
+
+
 def _recurs(node: Node, seen: FailedComponent, said: LastWords, message: str) -> bool:
     """Tell whether the attempt before the last one failed with this message, too. Numbers and IDs may differ."""
     if not message or search(message, "passing"):
@@ -173,8 +185,9 @@ def _recurs(node: Node, seen: FailedComponent, said: LastWords, message: str) ->
 
 
 def _if_abnormal(said: LastWords) -> str:
-    """Return how the run ended if that was by a signal or a non-zero exit code, else ""."""
-    return said.ended if said.run is not None and (said.run.signal or said.run.code) else ""
+    """Return how the run ended if that was by a signal, a non-zero exit code or a failed condition, else ""."""
+    run = said.run or Run()
+    return said.ended if run.signal or run.code or run.reason == "exec-condition" else ""
 
 
 def _cause(

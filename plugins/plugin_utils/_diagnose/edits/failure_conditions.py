@@ -76,6 +76,22 @@ def _absent_path(case: Case) -> Result:
     return Result(True, tuple(reversed(absent)) if paths else case.places)
 
 
+def _command(case: Case) -> Result:
+    """Blame the unit's command that systemd says has failed, or else those that fit the message best."""
+    commands: dict[str, list[Place]] = {"ExecCondition": [], "ExecStartPre": [], "ExecStartPost": []}
+    for place in (p for file in case.files if file.form == "unit" for p in places_in(file) if p.key in commands):
+        commands[place.key] = [*commands[place.key], place] if place.value else []  # an empty value resets the list
+    for key, places in commands.items():
+        for number, place in enumerate(places, 1):
+            if re.fullmatch(rf"{key} {number} (\S*/)?{re.escape(place.value)}", case.seen.ending.failed_command):
+                return Result(True, (place,))
+    keys = ("ExecCondition",) if case.run.reason == "exec-condition" else tuple(commands)
+    required = [p for key in keys for p in commands[key] if not re.match(r"[^=]*=\s*[@:+!]*-", _line(case, p))]
+    said = set(re.findall(r"\w{3,}", case.message))
+    fit = {p: len(said.intersection(re.findall(r"\w{3,}", _line(case, p)))) for p in required}
+    return Result(True, tuple(p for p in required if fit[p] == max(fit.values())))
+
+
 def _line(case: Case, place: Place) -> str:
     return next(file.text for file in case.files if file.path == place.file).split("\n")[place.line - 1]
 
@@ -186,6 +202,7 @@ EXAMINATIONS: dict[str, Callable[[Case], Result]] = {
     "setting": _setting,
     "syntax": _syntax,
     "absent_path": _absent_path,
+    "command": _command,
     "file": _file,
     "access": _access,
     "port": _port,

@@ -101,8 +101,7 @@
   sample: >-
     kubelet.service: Service has more than one ExecStart= setting, which is only allowed for Type=oneshot services. Refusing.
 - name: unit_command_failed
-  check: setting
-  about: '^ExecStartP(?:re|ost)=.'
+  check: command
   cause: "{place} fails: {message}"
   advice: correct that command, or put a dash before it, then run systemctl daemon-reload
 

@@ -56,6 +56,7 @@ def last_words(node: Node, component: str, seen: FailedComponent, files: Sequenc
     is_crash = bool(run.code or run.signal) and run.code not in _AFTER_A_REQUEST and run.reason != _OF_A_REBOOT
     line = _reason(run.words, has_crashed=is_crash and not run.signal)
     is_refused = bool(line) and not seen.is_pod and (run.code is None or bool(run.reason))
+    is_refused = is_refused or run.reason in ("control", "exec-condition")
     verb = "is not started" if is_refused else "exits" if line else "ends"
     ended, rule = _end_of(run, seen)
     return LastWords(line, ended, verb, run, is_current=is_current and run.reason != "stopped", end_rule=rule)
@@ -150,6 +151,8 @@ def _end_of(run: Run, seen: FailedComponent) -> tuple[str, str]:
         return f"killed by systemd ({run.reason})", ""
     if run.signal:
         return f"killed by the signal {run.signal}", "out_of_memory" if run.signal == "KILL" else ""
+    if run.reason == "exec-condition":
+        return "systemd has skipped its start", "unit_command_failed"
     if run.code is None or run.reason == _OF_A_REBOOT:
         return "", ""
     if run.reason == "control":

@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from collections.abc import Iterator
+from collections.abc import Collection, Iterator
 from dataclasses import dataclass
 
 from ..._inspect.host.host import HostFacts, Unit
@@ -24,9 +24,13 @@ class UnitProblem:
     summary: str
 
 
-def startable(node: Node) -> bool:
-    """Return whether any unit with a problem may be started. A masked unit may not: it was masked on purpose."""
-    return any(not each.unit.masked for each in unit_problems(node))
+def startable(node: Node, failing: Collection[str] = ()) -> bool:
+    """Return whether any unit with a problem may be started or enabled. A masked unit was masked on purpose.
+
+    The units in `failing` wait for another repair, and can only be enabled.
+    """
+    units = (each.unit for each in unit_problems(node) if not each.unit.masked)
+    return any(unit.name not in failing or unit.enabled == "disabled" for unit in units)
 
 
 def unit_problems(node: Node) -> Iterator[UnitProblem]:

@@ -17,7 +17,10 @@ _PATH = re.compile(r"^(\d+) (\S{10}) (/.*)$", re.MULTILINE)
 # What systemd says of a unit, in versions 219 and newer.
 _STARTS = re.compile(r"Start(ing|ed) \S")
 _EXITED = re.compile(r"process exited, code=(\w+),? status=(\d+)(?:/(\w+))?")
-_RESULT = re.compile(r"Failed with result '([\w-]+)'|entered failed state|: (?:Deactivated successfully|Succeeded)\.$")
+_RESULT = re.compile(
+    r"(?:Failed with result|Skipped due to) '([\w-]+)'|entered failed state|: (?:Deactivated successfully|Succeeded)\.$"
+)
+_FRESH = 300  # seconds for which the end of a run is taken to show what the next start would do
 _ROUTINE = re.compile(
     r"^Stopped |^Failed to start .*\.$|Scheduled restart job|hold-?off time over|RestartSec=\S+ expired"
     r"|: Consumed .* CPU time|[Ss]tart request repeated too quickly|\.service failed\.$"
@@ -40,7 +43,7 @@ class Run:
     # the signal that killed the process, as systemd names it: KILL
     signal: str = ""
     # The runtime's or systemd's word: OOMKilled, oom-kill, EXEC, timeout. "stopped" means that somebody stopped the
-    # unit, "control" that another command of the unit failed.
+    # unit, "control" that another command of the unit failed, "exec-condition" that its ExecCondition did.
     reason: str = ""
 
 
@@ -71,6 +74,18 @@ class Ending:
     now: int = 0
     # the process that listens on the port which the component found in use
     port_holder: str = ""
+    # the unit's command that has failed, such as "ExecStartPre 2 /sbin/sysctl"; empty if systemd does not say
+    failed_command: str = ""
+
+    @property
+    def is_fresh(self) -> bool:
+        """Tell whether the last run has ended a short while ago."""
+        return bool(self.runs) and self.now - self.runs[0].ended < _FRESH
+
+    @property
+    def is_skipped(self) -> bool:
+        """Tell whether the unit is only inactive because its ExecCondition has just failed."""
+        return self.is_fresh and self.runs[0].reason == "exec-condition"
 
 
 def ending_of(section: Section, name: str, is_unit: bool) -> Ending:
@@ -81,7 +96,8 @@ def ending_of(section: Section, name: str, is_unit: bool) -> Ending:
     else:
         runs = tuple(_of_container(section, each) for each in (name, f"{name}.before") if each in section.outputs)
     paths = {path: PathState(int(at), mode) for at, mode, path in _PATH.findall(section.text(f"{prefix}paths"))}
-    return Ending(runs, paths, section.number(f"{prefix}ending_at"), holder(section.value(f"{prefix}port_holder")))
+    port_holder, command = holder(section.value(f"{prefix}port_holder")), section.value(f"{prefix}failed_command")
+    return Ending(runs, paths, section.number(f"{prefix}ending_at"), port_holder, command)
 
 
 def _of_container(section: Section, name: str) -> Run:
@@ -133,7 +149,7 @@ def _of_unit(journal: tuple[Line, ...]) -> Iterator[Run]:
             else:
                 run = replace(run, signal=word or str(number))
         elif result := _RESULT.search(line.text):
-            reason = result[1] if result[1] in ("oom-kill", "timeout", "watchdog") else ""
+            reason = result[1] if result[1] in ("oom-kill", "timeout", "watchdog", "exec-condition") else ""
             if run.words or run.code is not None or run.signal or reason or run.began:
                 yield replace(run, ended=_second(line) or 1, reason=run.reason or reason)
             run, is_starting = Run(), False

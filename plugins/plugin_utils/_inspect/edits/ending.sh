@@ -11,6 +11,7 @@ kr_ending() {
     KR_END_WORDS=$(kr_log_end 4 "$3.service" 6000 0 | kr_last_words)
     kr_text "$kr_end_name" "$KR_END_WORDS"
     kr_end_files=$(kr_unit_sources "$3")
+    case $KR_END_WORDS in *'ontrol process exited'* | *exec-condition*) kr_ending_command "$3" ;; esac
   else
     kr_ending_containers "$2"
   fi
@@ -21,6 +22,22 @@ kr_ending() {
     kr_end_port=${KR_END_WORDS%': bind: address already in use'*}
     kr_port_holder "${kr_end_key}port_holder" "${kr_end_port##*:}" ;;
   esac
+}
+
+# kr_ending_command UNIT: report the first of the unit's other commands that has failed: its key, its number among those
+# of that key, and its program. Its arguments may be secret, and only serve to find the files that it uses.
+kr_ending_command() {
+  kr_end_command=$(kr_limit 3 systemctl show --no-pager -p ExecCondition -p ExecStartPre -p ExecStartPost \
+    "$1.service" </dev/null 2>/dev/null | awk -F '[= ]' '
+    !/^Exec(Condition|StartPre|StartPost)=[{] path=/ { next }
+    { number[$1]++ }
+    / ignore_errors=no .* status=[1-9]/ && !($1 in failed) { failed[$1] = $1 " " number[$1] " " $4 "\n" $0 }
+    END {
+      split("ExecCondition ExecStartPre ExecStartPost", keys, " ")
+      for (i = 1; i <= 3; i++) if (keys[i] in failed) { print failed[keys[i]]; exit }
+    }')
+  kr_val "${kr_end_key}failed_command" "${kr_end_command%%"$NL"*}"
+  kr_end_files=$kr_end_files$NL$kr_end_command
 }
 
 # kr_ending_containers COMPONENT: report the pod's two newest containers, because the newest may still be on its way to

@@ -13,6 +13,7 @@ from ..._diagnose.kubelet.static_pods import upgraded
 from ..._diagnose.network.lost_addresses import former_addresses, lost, moves_to, unfinished_move
 from ..._diagnose.nodes.node_names import may_be_taken, reported_names
 from ..._diagnose.start_needs import is_running
+from ..._diagnose.starting import exits
 from ..._inspect.runtime.runtimes import abilities
 from ...model import Cluster, Finding, Node, once
 from ..apiserver.apiserver_plan import asking_args, kubelet_reset_args, refuse_if_last_keys
@@ -25,7 +26,7 @@ from .config_ways import ConfigProblem, RevertCandidate, revert_candidates
 from .hand_written import CONSENT, is_torn
 from .line_changes import Hunk, hunks, shown
 
-__all__ = ["ComponentRevert", "OnNode", "RevertArgs", "RevertWay", "check_start", "on_node"]
+__all__ = ["ComponentRevert", "OnNode", "RevertArgs", "RevertWay", "check_start", "on_node", "units_to_revert"]
 
 _API = "kube-apiserver"
 _GENERATED = "kubelet.manifest_generated"  # a consent
@@ -122,12 +123,30 @@ def _may_start(cluster: Cluster, node: Node, trouble: ConfigProblem) -> bool:
     return failure.rule is not None or (seen is not None and seen.is_stopped)
 
 
+def units_to_revert(node: Node, cluster: Cluster) -> dict[str, str]:
+    """Map each unit that must fail until config_revert has changed its files to its component.
+
+    A failure of long ago may have passed. So without the consent, a start is what shows whether it is needed.
+    """
+    found = {}
+    for component in (each for each in COMPONENTS if unit_of(node, each) and exits(cluster, node, each)):
+        seen = failed_component(cluster, node, component)
+        is_certain = CONSENT in cluster.allow or (seen is not None and seen.ending.is_fresh)
+        if is_certain and _ways(cluster, node.name, component):
+            found[unit_of(node, component)] = component
+    return found
+
+
 def _components(finding: Finding, cluster: Cluster) -> list[str]:
     """Return the components whose files explain the finding; none if the finding has another cause."""
     code, __, host = finding.cause.partition("@")
     about = _ABOUT.get(finding.code, ())
+    if finding.code == "host.service_disabled" and code in _ABOUT:  # systemd has given up on that component
+        about = tuple(units_to_revert(cluster.node(finding.host), cluster).values())
     if finding.code == "kubelet.named_file_missing" and len(cluster.masters) > 1:
         return []  # another control plane node may have the file
+    if code == "host.service_disabled":  # enabling the unit does not help if it fails, too
+        return [each for each in about if each in units_to_revert(cluster.node(finding.host), cluster).values()]
     if code and code not in _BACK_OFF:
         about = tuple(each for each in about if host == finding.host and each in _ABOUT.get(code, ()))
         return [each for each in about if _is_suspect(cluster, finding, each)]
@@ -310,6 +329,9 @@ StepKind[RevertArgs](
 Needs the consent C(config.revert), which shows the lines that change. Up to three ways are tried, first the one that
 keeps most of the edit. It corrects the syntax or a spelling, mounts a file, takes back the flag or setting that the
 component complains about, or returns to a configuration that is known to work.
+
+If another command of a unit fails, such as C(ExecStartPre), or an C(EnvironmentFile) is missing, only that line is
+changed: it is made optional, unless it guards data or a protection.
 
 The files are saved on the node. If the component does not come up and stay up, they are restored.
 So they are if the component was running before, and the findings stay for a minute.

@@ -5,6 +5,7 @@ from __future__ import annotations
 import re
 from collections.abc import Iterable, Iterator, Mapping
 from dataclasses import dataclass, replace
+from itertools import islice
 
 from ..._diagnose.edits.changes import Changes, ConfigFile, Difference, Reference
 from ..._diagnose.edits.failure import Failure, Place
@@ -12,6 +13,7 @@ from ..._inspect.text.manifests import ManifestUnreadable, pod_of
 from . import config_guesses as guesses
 from .config_guards import is_about_data, is_alike, risky_changes
 from .config_harmless import PROTECTION
+from .config_optional import OPTIONAL_KEYS, with_optional
 from .config_syntax import mended, parses, without_broken_lines
 from .line_changes import lines_of, text_of
 
@@ -39,6 +41,8 @@ class RevertCandidate:
     texts: Mapping[str, str | None]
     # false for a guess
     is_known_to_work: bool = False
+    # a guess that has been tested for harm already
+    is_harmless: bool = False
 
 
 @dataclass(frozen=True)
@@ -67,9 +71,8 @@ def revert_candidates(trouble: ConfigProblem) -> tuple[RevertCandidate, ...]:
             path: text for path, text in texts.items() if text is None or lines_of(text) != lines_of(files[path].text)
         }
         is_whole = all(text is None or _is_whole(files[path].form, text) for path, text in texts.items())
-        is_safe = way.is_known_to_work or not any(
-            _risks(trouble, files[path], text or "") for path, text in texts.items()
-        )
+        risks = (_risks(trouble, files[path], text or "") for path, text in texts.items())
+        is_safe = way.is_known_to_work or way.is_harmless or not any(risks)
         if texts and is_whole and is_safe and all(_meaning(texts) != _meaning(each.texts) for each in found):
             found.append(replace(way, texts=texts))
     surest = [each for each in found if each.is_known_to_work][-1:]
@@ -110,6 +113,9 @@ def _all_reverts(trouble: ConfigProblem) -> Iterator[RevertCandidate]:
     ]
     for file in suspect:
         yield from _guess(f"correct the syntax of {file.path}", file, mended(file.form, file.text))
+    if failure and places and all(each.key in OPTIONAL_KEYS for each in places):
+        yield from _without_failing_line(trouble, failure.component, places)
+        return
     for place in places:
         yield from _keep_flag(trouble, files[place.file], place)
     for place in places:
@@ -125,6 +131,23 @@ def _all_reverts(trouble: ConfigProblem) -> Iterator[RevertCandidate]:
         yield from _guess(
             f"remove what cannot be read from {file.path}", file, without_broken_lines(file.form, file.text)
         )
+
+
+def _without_failing_line(trouble: ConfigProblem, component: str, places: list[Place]) -> Iterator[RevertCandidate]:
+    """Yield the ways to start a unit in spite of a line that fails. The rest of its file stays in force."""
+    files = trouble.files
+    reverts = [way for place in places for way in islice(_revert_setting(trouble, place), 1)]
+    # A line that a reference has in another form was mistyped, and is needed.
+    yield from (
+        way
+        for way in reverts
+        if all(len(lines_of(text or "")) >= len(lines_of(files[path].text)) for path, text in way.texts.items())
+    )
+    for place, and_later in (*((each, False) for each in places), (places[0], True)):
+        if text := with_optional(component, files.values(), place, and_later=and_later):
+            what = f"{place.key} in line {place.line} of {place.file}{' and those below it' * and_later}"
+            yield RevertCandidate(f"make {what} optional", {place.file: text}, is_harmless=True)
+    yield from reverts
 
 
 def _is_in(place: Place, files: Mapping[str, ConfigFile]) -> bool:
