@@ -5,6 +5,7 @@ from __future__ import annotations
 from collections.abc import Collection
 
 from .._diagnose.addons.addons import unserved
+from .._diagnose.causes import causes_of
 from .._diagnose.controllers.leases import heartbeats
 from .._diagnose.functions.answers import failed_questions
 from .._diagnose.functions.functions import broken_by, shown_by
@@ -14,10 +15,14 @@ from .._repair.registry import KINDS
 from ..model import Cluster, Finding, Judgement, Step
 from . import settling
 
-__all__ = ["LAST_PHASE", "awaited", "canary_hosts", "failing_hosts", "late_steps", "patience"]
+__all__ = ["LAST_PHASE", "awaited", "canary_hosts", "failing_hosts", "late_steps", "patience", "steps_of"]
 
 # What the option `phases` of judge calls the repairs that follow the canaries.
 LAST_PHASE = "functions"
+# With this word in that option, only the repairs of what has made a step fail are due.
+_CAUSES = "causes"
+# What these repair may only show once an API server or a kubelet is back, after their phase.
+_OF_OBJECTS = ("rbac_objects", "node_mark")
 # The other phases change etcd or keys, which is only safe in the order of their plays.
 _REPEATABLE = ("host", "runtime", "kubelet", "apiserver", "rbac", "controllers", "kubelet_serving")
 _SAMPLE = 5  # nodes that get a canary although nothing is known against them
@@ -27,7 +32,7 @@ _ESSENTIAL_POD = "node.essential_pod_down"  # declares no function, because that
 
 
 def canary_hosts(judgement: Judgement, cluster: Cluster, inside: Collection[str]) -> list[str]:
-    """Return the nodes that were repaired or have a finding, and a sample of the others.
+    """Return the nodes that were repaired, have a finding or are not proven, and a sample of the others.
 
     Unless it was repaired, a node is left out if it is cordoned, or if its kubelet or runtime is down.
     """
@@ -37,7 +42,8 @@ def canary_hosts(judgement: Judgement, cluster: Cluster, inside: Collection[str]
     idle |= {n.name for n in cluster.nodes if beats and (there := beats.object(n)) and there.is_cordoned}
     idle -= repaired
     hosts = [n.name for n in cluster.nodes if n.name in inside and n.reachable and not n.distribution]
-    by_urgency = (*(f.host for f in judgement.critical), *sorted(repaired), *(f.host for f in judgement.findings))
+    doubted = (each.host for each in (*judgement.critical, *judgement.unproven))
+    by_urgency = (*doubted, *sorted(repaired), *(f.host for f in judgement.findings))
     wanted = [host for host in dict.fromkeys(by_urgency) if host not in idle and host in inside][:_MOST]
     return sample([host for host in hosts if host not in idle], wanted, _SAMPLE)
 
@@ -54,8 +60,15 @@ def failing_hosts(cluster: Cluster, findings: Collection[Finding] = ()) -> list[
     return list(dict.fromkeys((*closed_hosts(cluster), *hosts)))
 
 
+def steps_of(judgement: Judgement, cluster: Cluster, phases: Collection[str]) -> list[Step]:
+    """Return the steps that the option `phases` of judge asks for."""
+    late = late_steps(judgement, cluster) if LAST_PHASE in phases else []
+    steps = _with_starts(_cause_steps(judgement, cluster), judgement) if _CAUSES in phases else judgement.steps
+    return [step for step in steps if not phases or step.phase in phases or step in late]
+
+
 def late_steps(judgement: Judgement, cluster: Cluster) -> list[Step]:
-    """Return the steps against failed functions and their causes. Only a partial repair is made twice."""
+    """Return the steps against the causes of failed functions and failed steps. Only a partial repair is made twice."""
     known = {each.id: each for each in judgement.findings}
     chain = {each.id for each in judgement.critical if shown_by(each) or broken_by(each)}
     while causes := {known[each].cause for each in chain} & known.keys() - chain:
@@ -66,11 +79,38 @@ def late_steps(judgement: Judgement, cluster: Cluster) -> list[Step]:
         for step in judgement.steps
         if step.phase in _REPEATABLE
         and step.host not in stopped
-        and any(f"{code}@{step.host}" in chain for code in step.codes)
+        and (step.kind in _OF_OBJECTS or any(f"{code}@{step.host}" in chain for code in step.codes))
         and (KINDS[step.kind].is_partial or (step.kind, step.host) not in cluster.attempts)
     ]
     following = {(KINDS[step.kind].then, step.host) for step in due}
+    due += _with_starts(_cause_steps(judgement, cluster), judgement)
     return [step for step in judgement.steps if step in due or (step.kind, step.host) in following]
+
+
+def _cause_steps(judgement: Judgement, cluster: Cluster) -> list[Step]:
+    """Return the untried steps that repair the cause of what a step has failed to repair on the same host.
+
+    A start that fails may show its own cause, so that the same finding has another repair afterwards.
+    """
+    known = {each.id: each for each in judgement.findings}
+    chain: set[str] = set()
+    for kind, host in (key for key, state in cluster.attempts.items() if state != "done" and key[0] in KINDS):
+        for finding in filter(None, (known.get(f"{case.code}@{host}") for case in KINDS[kind].cases)):
+            chain |= {each.id for each in causes_of(finding, known) if each.host == host}
+            chain |= {finding.id} if KINDS[kind].starts else set()
+    return [
+        step
+        for step in judgement.steps
+        if step.phase in _REPEATABLE
+        and (step.kind, step.host) not in cluster.attempts
+        and any(f"{code}@{step.host}" in chain for code in step.codes)
+    ]
+
+
+def _with_starts(steps: Collection[Step], judgement: Judgement) -> list[Step]:
+    """Return these steps and the planned starts on their hosts, which can succeed after them."""
+    hosts = {step.host for step in steps}
+    return [step for step in judgement.steps if step in steps or (step.host in hosts and KINDS[step.kind].starts)]
 
 
 def awaited(findings: Collection[Finding]) -> list[Finding]:
