@@ -23,7 +23,6 @@
     - runtime.down
 - reason: Only arises during or after a repair, or because the operator asks for something.
   codes:
-    - apiserver.webhook_ignored
     - etcd.replacement_unfinished
     - host.run_in_progress
     - node.cache_outdated
