@@ -6,11 +6,12 @@ import os
 import shutil
 import textwrap
 from collections import Counter
-from collections.abc import Collection, Sequence
+from collections.abc import Collection, Mapping, Sequence
 from dataclasses import dataclass, field
 from typing import NamedTuple, Protocol
 
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._repair.binding import (
+    bind,
     is_bound,
     is_covered,
     name_of,
@@ -140,7 +141,9 @@ class _Asked:
 def _wanted(result: Result, asked: _Asked) -> dict[str, list[_Request]]:
     """Map each consent that this playbook's repairs lack to those repairs, except what was allowed or asked before."""
     refused = [(each, each["reason"]) for each in result.report.get("refused", ()) if each["kind"] in result.kinds]
-    stopped = [(each, f"{each['title']}: {each['msg']}") for each in result.report.get("done", ())]
+    stopped = [
+        (each, f"{each['title']}: {each['msg']}") for each in result.report.get("done", ()) if _asks_for_itself(each)
+    ]
     known = {*_allowed(result), *asked.consents}
     digests, found = parsed(known), dict[str, list[_Request]]()
     for each, reason in (*refused, *stopped):
@@ -148,8 +151,14 @@ def _wanted(result: Result, asked: _Asked) -> dict[str, list[_Request]]:
         if not all(name_of(name) in known or is_covered(name, digests) for name in bound):
             repair = each["kind"], each["host"], each["consent"]
             request = _Request(f"{each['host']}: {reason}", each.get("diff", ()), bound, repair)
-            found.setdefault(each["consent"], []).append(request)
+            same = (other for other in found if set(names_in(other)) == set(names_in(each["consent"])))
+            found.setdefault(next(same, each["consent"]), []).append(request)
     return found
+
+
+def _asks_for_itself(step: Mapping[str, str]) -> bool:
+    """Tell whether a step's consent is its own. That of another repair is asked for with that repair's diff."""
+    return step.get("bound_consent", "") in ("", bind(step["consent"], step.get("kind", ""), step["host"]))
 
 
 def _consents(result: Result, asked: _Asked, terminal: Terminal) -> list[str]:

@@ -13,7 +13,7 @@ from .._inspect.pods.listed_pods import ListedPod
 from .._repair.binding import bind_more, is_covered, parsed
 from .._repair.consents import names_in
 from .._repair.plan import if_allowed
-from .._repair.pod_counts import restarting
+from .._repair.pod_counts import added, restarting
 from .._repair.pods.pod_network_plan import ReplaceArgs
 from .._repair.pods.pod_replacement import Replacer, choice_of
 from .._repair.registry import KINDS
@@ -67,9 +67,8 @@ def with_obstacles(judgement: Judgement, found: Obstacles) -> Judgement:
         obstacle, pods, count, covered = found.get((refusal.host, refusal.consent), _Found())
         if obstacle:
             return replace(refusal, reason=obstacle, consent="", bound_consent="", diff=(), repeats=())
-        reason = f"{refusal.reason}. {count}" if count else refusal.reason
         bound = bind_more(refusal.bound_consent, refusal.kind, refusal.host, covered)
-        return replace(refusal, reason=reason, diff=(*refusal.diff, *pods), bound_consent=bound)
+        return replace(refusal, reason=added(refusal.reason, [count]), diff=(*refusal.diff, *pods), bound_consent=bound)
 
     return replace(judgement, refusals=tuple(map(told, judgement.refusals)))
 

@@ -10,9 +10,10 @@ import hashlib
 import re
 from collections.abc import Collection, Iterable, Iterator, Sequence
 
+from ..model import Cluster
 from .consents import OF_THE_HOST, is_of_the_cluster, names_in
 
-__all__ = ["Bound", "bind", "bind_more", "for_host", "is_bound", "is_covered", "name_of", "parsed"]
+__all__ = ["Bound", "allows_unshown", "bind", "bind_more", "for_host", "is_bound", "is_covered", "name_of", "parsed"]
 
 # NAME@HOST -> all digests that were allowed for it.
 Bound = dict[str, frozenset[str]]
@@ -74,10 +75,16 @@ def is_covered(consent: str, given: Bound) -> bool:
     )
 
 
-def parsed(consents: Iterable[str]) -> Bound:
-    """Collect the bound ones among the consents."""
+def allows_unshown(cluster: Cluster, name: str, kind: str, host: str) -> bool:
+    """Tell whether a step may do what only its node can show. A yes to a repair that it waits for is not enough."""
+    is_plain = name not in for_host(cluster.bound, host)
+    return name in cluster.allow and (is_plain or is_covered(bind(name, kind, host), cluster.bound))
+
+
+def parsed(consents: Collection[str]) -> Bound:
+    """Collect the bound ones among the consents, unless their plain name is there, too."""
     found: Bound = {}
-    for key, __, digests in (each.rpartition(":") for each in consents if is_bound(each)):
+    for key, __, digests in (each.rpartition(":") for each in consents if name_of(each) not in consents):
         found[key] = found.get(key, frozenset()) | frozenset(digests.split("."))
     return found
 

@@ -9,7 +9,7 @@ from .._diagnose.addons.suspects import reader
 from .._diagnose.object_edits import ObjectEdit
 from .._inspect.addons.addon_facts import ApiObject
 from ..model import Cluster, Step
-from .registry import KINDS
+from . import registry
 
 __all__ = ["for_question", "warnings"]
 
@@ -33,7 +33,7 @@ def for_question(cluster: Cluster, step: Step) -> Iterator[str]:
 
 def _objects(cluster: Cluster, step: Step) -> Iterator[tuple[str, tuple[ApiObject, ...] | None]]:
     """Yield the name of each edited object with what was read: nothing if it does not exist, None if it is unread."""
-    edits, master = KINDS[step.kind].edits, reader(cluster) if KINDS[step.kind].edits else None
+    edits, master = registry.KINDS[step.kind].edits, reader(cluster) if registry.KINDS[step.kind].edits else None
     known = master.addons.objects if master is not None and master.addons is not None else {}
     for path in dict.fromkeys(edits(step.args) if edits else ()):
         listing, __, name = path.rpartition("/")

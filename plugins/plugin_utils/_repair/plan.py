@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from collections.abc import Iterable
+from collections.abc import Iterable, Iterator
 from dataclasses import asdict, replace
 
 from .._diagnose.etcd.etcd_split import wrong_cluster
@@ -88,12 +88,9 @@ def _decide_bound(
         try:
             step = _decide(kind, node, allowed, findings)
         except Refuse as first:
-            no, then = _with_consent(first, kind, node, allowed, findings)
-            bound = no.bound_consent or bind(no.consent, kind.kind, node.name, no.reason, no.diff)
-            # A consent to the step as such covers any reason, but no diff.
-            forms = (*names_in(bound), *names_in("" if no.diff else bind(no.consent, kind.kind, node.name)))
-            if not (more := _covered(forms, allowed)):
-                no = replace(no, reason=". ".join((no.reason, *_effects(no, then, allowed))), bound_consent=bound)
+            if not (more := _covered(_forms(first, kind.kind, node, cluster), allowed)):
+                no, then = _with_consent(_bound(first, kind.kind, node), kind, node, allowed, findings)
+                no = replace(no, reason=pod_counts.added(no.reason, _effects(no, then, allowed)))
                 return Refusal(kind.kind, node.name, _codes(findings), **asdict(no))
         else:
             # An earlier try of this step may have stopped on the node for a consent that no plan asks for.
@@ -101,6 +98,23 @@ def _decide_bound(
             if not (more := _covered((bind(name, kind.kind, node.name) for name in names), allowed)):
                 return replace(step, bound_consent=" ".join(used))
         used += more
+
+
+def _bound(no: Refuse, kind: str, node: Node) -> Refuse:
+    """Return the refusal with the bound form of its consent."""
+    reason = next(iter(no.repeats), no.reason)
+    return replace(no, bound_consent=no.bound_consent or bind(no.consent, kind, node.name, reason, no.diff))
+
+
+def _forms(no: Refuse, kind: str, node: Node, cluster: Cluster) -> Iterator[str]:
+    """Yield the bound consents that would answer the refusal."""
+    if not for_host(cluster.bound, node.name):
+        return
+    # A repair that only waits for another one passes that one's question on, and has its answer.
+    for asking in registry.KINDS if no.repeats else (kind,):
+        yield from names_in(_bound(no, asking, node).bound_consent)
+        # A consent to the step as such covers any reason, but no diff.
+        yield from names_in("" if no.diff else bind(no.consent, asking, node.name))
 
 
 def _covered(forms: Iterable[str], cluster: Cluster) -> list[str]:
@@ -143,6 +157,7 @@ def _with_consent(
         if not then.consent:
             return then, None
         both = Refuse(f"{no.reason}; {then.reason}", f"{no.consent} {then.consent}", diff=(*no.diff, *then.diff))
+        both.bound_consent = f"{no.bound_consent} {_bound(then, kind.kind, node).bound_consent}"
         both.wants_backup = no.wants_backup or then.wants_backup
         return _with_consent(both, kind, node, cluster, findings)
 

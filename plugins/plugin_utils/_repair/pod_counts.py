@@ -2,22 +2,30 @@
 
 from __future__ import annotations
 
-from collections.abc import Collection
+from collections.abc import Collection, Iterable
 
 from .._diagnose.edits.components import unit_of
 from .._diagnose.sizes import counted
-from ..model import Cluster, Step
+from ..model import Cluster, Node, Step
+from . import registry
 from .consents import names_in
-from .registry import KINDS
 
-__all__ = ["followers", "of_addons", "of_step", "restarting"]
+__all__ = ["added", "followers", "of_addons", "of_step", "restarting"]
 
 _STATIC = ("etcd", "kube-apiserver", "kube-controller-manager", "kube-scheduler")
+_OF_KEYS = {"pki.ca_renew_same_key", "pki.new_keys", "pki.old_keys"}
 # A consent to a change that add-ons follow in a later step -> those add-ons.
 _FOLLOWED = {
     **dict.fromkeys(("host.address_move", "host.addresses_move"), ("kube-proxy",)),
     **dict.fromkeys(("pki.new_keys", "pki.old_keys"), ("kube-proxy", "coredns")),
 }
+
+
+def added(reason: str, sentences: Iterable[str]) -> str:
+    """Return the reason of a question, followed by the sentences."""
+    for each in filter(None, sentences):
+        reason += f"{'' if reason.endswith(('?', '.')) else '.'} {each}"
+    return reason
 
 
 def restarting(count: int, what: str = "") -> str:
@@ -27,20 +35,31 @@ def restarting(count: int, what: str = "") -> str:
 
 def of_step(cluster: Cluster, step: Step) -> list[str]:
     """Return the sentences on the pods that the step restarts, except those that the precheck lists."""
-    kind, found = KINDS[step.kind], []
+    kind, found = registry.KINDS[step.kind], list[str]()
     if kind.restarts and kind.restarts.when(step.args):
         components = kind.restarts.components
         names = [each for each in (components(step.args) if callable(components) else [components]) if each in _STATIC]
         nodes = cluster.control_plane if kind.restarts.everywhere else (cluster.node(step.host),)
-        if pods := [name for node in nodes for name in names if not unit_of(node, name)]:
-            found.append(restarting(len(pods), f"of the control plane ({', '.join(dict.fromkeys(pods))})"))
+        found = _of_control_plane(nodes, names)
     return [*found, *(kind.counts(cluster, step.args) if kind.counts else ())]
 
 
 def followers(cluster: Cluster, consent: str) -> list[str]:
-    """Return the sentence on the add-ons that are restarted after the change that needs this consent, if any."""
-    names = next(filter(None, (_FOLLOWED.get(each.partition("=")[0]) for each in names_in(consent))), ())
-    return [of_addons(cluster, names)] if names else []
+    """Return the sentences on the pods that later steps restart, after the change that needs this consent."""
+    names = {each.partition("=")[0] for each in names_in(consent)}
+    static = _of_control_plane(cluster.masters, _STATIC) if names & _OF_KEYS else []
+    addons = max((_FOLLOWED.get(each, ()) for each in names), key=len, default=())
+    return [*static, of_addons(cluster, addons)] if addons else static
+
+
+def _of_control_plane(nodes: Iterable[Node], names: Collection[str]) -> list[str]:
+    """Return the sentence on those of the components that run as pods, if any do."""
+    pods = [name for node in nodes for name in names if not unit_of(node, name) and (name != "etcd" or _has_etcd(node))]
+    return [restarting(len(pods), f"of the control plane ({', '.join(dict.fromkeys(pods))})")] if pods else []
+
+
+def _has_etcd(node: Node) -> bool:
+    return node.etcd is None or node.etcd.here
 
 
 def of_addons(cluster: Cluster, names: Collection[str]) -> str:

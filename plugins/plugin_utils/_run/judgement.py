@@ -25,7 +25,15 @@ from .run_lock import locked_by
 from .store import RunStore
 from .variables import setting
 
-__all__ = ["cluster_of", "findings_before_and_after", "findings_of", "judge_and_plan", "judged", "settings_of"]
+__all__ = [
+    "cluster_of",
+    "findings_before_and_after",
+    "findings_of",
+    "judge_and_plan",
+    "judged",
+    "settings_of",
+    "with_consents",
+]
 
 
 def judge_and_plan(
@@ -92,8 +100,6 @@ def cluster_of(
         node = seen[name]
         if node.controllers is not None:
             seen[name] = replace(node, controllers=after_renewal(node.controllers))
-    # A report writes ? for the spaces in a path.
-    allow = ["?".join(str(name).split()) for name in settings.get("kuberevive_allow") or []]
     wanted = boolean(settings.get("kuberevive_renew_all") or False, strict=False)
     services, asked = store.asked()
     observed = Cluster(
@@ -101,8 +107,6 @@ def cluster_of(
         etcd_only=tuple(node for node in seen.values() if node.is_etcd_only),
         unseen=tuple(Node(n, roles_of(n, groups)) for n in names if n not in seen),
         now=datetime.now(timezone.utc),
-        allow=frozenset(name for name in allow if not is_bound(name)),
-        bound=parsed(allow),
         settings=settings,
         canaries=store.proofs(),
         canary_messages=store.proof_messages(),
@@ -117,7 +121,14 @@ def cluster_of(
         attempts={(s.kind, s.host): s.state for s in store.steps() if s.state != "would"},
         locked_by=locked_by(seen.values(), store, str(settings.get("kuberevive_break_lock") or "")),
     )
+    observed = with_consents(observed, settings.get("kuberevive_allow") or [])
     return predict(observed, store.effects()) if check_mode else observed
+
+
+def with_consents(cluster: Cluster, given: Iterable[object]) -> Cluster:
+    """Return the cluster with these consents of the operator, plain and bound."""
+    names = {"?".join(str(name).split()) for name in given}  # as a report writes the spaces in a path
+    return replace(cluster, allow=frozenset(name for name in names if not is_bound(name)), bound=parsed(names))
 
 
 def _failed(name: str, groups: Mapping[str, list[str]]) -> Node:

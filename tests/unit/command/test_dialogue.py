@@ -6,6 +6,7 @@ from collections.abc import Sequence
 
 import pytest
 
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._repair.binding import bind, is_covered, parsed
 from kuberevive.commands import UsageError
 from kuberevive.dialogue import Terminal, repair
 from kuberevive.playbooks import Result
@@ -116,3 +117,61 @@ def test_a_question_shows_its_diff_unwrapped(
     monkeypatch.setattr(operator, "_screen", 2)
     repair(run, [], operator)
     assert "".join(f"    {line}\n" for line in diff).replace("\x1b", "?") in capfd.readouterr().err
+
+
+class Changing:
+    """Each look finds the next of these states, and then the last again. A state maps hosts to their diffs."""
+
+    def __init__(self, *states: dict[str, str], is_late: bool = False) -> None:
+        self.states, self.is_late = list(states), is_late
+        self.repaired: list[tuple[str, str]] = []
+
+    def __call__(self, allow: Sequence[str], *, check: bool = False) -> Result:
+        state = self.states.pop(0) if len(self.states) > 1 else self.states[0]
+        report: dict[str, list[dict[str, object]]] = {"refused": [], "done": []}
+        for host, line in () if self.is_late and check else state.items():
+            entry = {"kind": "ours", "host": host, "title": "edit", "msg": "", "consent": ""}
+            bound = bind("config.revert", "ours", host, diff=[line])
+            if (host, line) in self.repaired:
+                continue
+            if "config.revert" in allow or is_covered(bound, parsed(allow)):
+                report["done"].append({**entry, "state": "would" if check else "done"})
+                self.repaired += [(host, line)] * (not check)
+            else:
+                more = {"consent": "config.revert", "bound_consent": bound, "reason": "why", "diff": [line]}
+                report["refused"].append({**entry, **more})
+        return Result(2, report, [], {"preflight": {"localhost": {"allow": list(allow)}}}, ["ours"])
+
+
+ONE, BOTH, OTHER = {"w1": "- a"}, {"w1": "- a", "w7": "- a"}, {"w1": "- b"}
+
+
+@pytest.mark.parametrize(
+    ("states", "given", "answers", "repaired"),
+    [
+        ((BOTH,), [], ["yes", "y"], BOTH),
+        ((ONE, ONE, BOTH), [], ["yes", "y", "no"], ONE),
+        ((ONE, ONE, BOTH), [], ["yes", "y", "yes", "y"], BOTH),
+        ((ONE, ONE, OTHER), [], ["yes", "y", "no"], {}),
+        ((ONE, OTHER), [], ["yes", "yes", "y"], OTHER),
+        ((ONE, BOTH), [], ["yes", "no", "y"], ONE),
+        ((ONE, BOTH), ["config.revert"], ["y"], BOTH),
+        (tuple({"w1": f"- {n}"} for n in range(9)), [], ["yes"] * 3, {}),
+    ],
+)
+def test_a_yes_covers_what_was_shown_and_more_is_asked_for_once(states, given, answers, repaired) -> None:
+    cluster, operator = Changing(*states), Operator(*answers)
+    repair(cluster, given, operator)
+    assert (dict(cluster.repaired), operator.answers) == (repaired, [])
+
+
+def test_what_only_the_canaries_reveal_is_repaired_after_its_consent() -> None:
+    cluster = Changing(ONE, is_late=True)
+    results = iter([Result(0, {"done": []})])
+    repair(
+        lambda allow, check=False: next(results, None) or cluster(allow, check=check),
+        [],
+        Operator("y", "yes", "y"),
+        has_canaries=True,
+    )
+    assert dict(cluster.repaired) == ONE

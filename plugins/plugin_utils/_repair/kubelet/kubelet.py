@@ -19,6 +19,7 @@ from ..._inspect.records import FileFact
 from ..._inspect.text.kubeconfig import Kubeconfig, read_kubeconfig
 from ...model import Cluster, Finding, Node, facts_of, once
 from ..apiserver.apiserver_plan import loopback, own_url, same_host
+from ..binding import allows_unshown
 from ..edits.hand_written import CONSENT, need_consent
 from ..etcd.etcd_start import StartArgs
 from ..registry import Planned, Refuse
@@ -60,7 +61,7 @@ def plan_kubeconfig(node: Node, cluster: Cluster, findings: tuple[Finding, ...])
                 "ca_file": kubelet.ca.path if kubelet.ca else "",
                 "node_name": name,
                 "pem": kubelet.current_pem,
-                "may_replace": CONSENT in cluster.allow,
+                "may_replace": allows_unshown(cluster, CONSENT, "kubelet_kubeconfig", node.name),
             }
             return Planned(
                 f"recreate {path} with the server and CA of {source} and this node's certificate", args, sh=sh
