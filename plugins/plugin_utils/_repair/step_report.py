@@ -30,12 +30,14 @@ class Part:
     diff: tuple[str, ...] = ()
     # The consent with which the part would not have failed.
     consent: str = ""
+    # Its bound form, if the consent is for another step than this one.
+    bound_consent: str = ""
 
     def then(self, part: Part) -> Part:
         """Combine this result with that of the next part."""
         changed, lines = self.changed or part.changed, (*self.lines, *part.lines)
-        diff = (*self.diff, *part.diff)
-        return Part(changed, lines, part.backup or self.backup, part.failed or self.failed, diff, part.consent)
+        backup, failed, diff = part.backup or self.backup, part.failed or self.failed, (*self.diff, *part.diff)
+        return Part(changed, lines, backup, failed, diff, part.consent, part.bound_consent)
 
 
 @dataclass(frozen=True)
@@ -72,7 +74,8 @@ class StepReport:
             msg = f"would {step.title}"
         whole = cls(step.kind, step.host, step.title, step.codes, state, done.lines, done.backup, msg)
         undoable = state == "done" and done.changed and step.kind in KINDS and KINDS[step.kind].undo.is_due(step.args)
-        whole = replace(whole, consent=done.consent, bound_consent=bind(done.consent, step.kind, step.host))
+        bound = done.bound_consent or bind(done.consent, step.kind, step.host)
+        whole = replace(whole, consent=done.consent, bound_consent=bound)
         warnings = step.warnings if state == "done" and done.changed else ()
         return replace(whole, lines=(*done.lines, *warnings), diff=done.diff, undoable=undoable)
 
