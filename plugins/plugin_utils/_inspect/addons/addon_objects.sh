@@ -34,6 +34,11 @@ kr_addon_lists() (
 # stays:            {"object":{"data":{"Corefile":"  credentials me hunter2","password":"hunter2"}}}
 # stays:            {"object":{"data":{"a":"{\"token\": \"hunter2\"}"},"binaryData":{"b":"hunter2"}}}
 # stays:            {"object":{"data":{"a":"neighbor 10.0.0.1 password hunter2"}}}
+# stays:            {"object":{"data":{"a":"  key-string hunter2","b":" ip ospf message-digest-key 1 md5 hunter2"}}}
+# stays:            {"object":{"data":{"a":" ip ospf authentication-key hunter2","b":" isis password md5 hunter2"}}}
+# stays:            {"object":{"data":{"a":" ip rip authentication string hunter2","b":"auth_pass hunter2"}}}
+# stays:            {"object":{"data":{"a":"area-password clear hunter2","b":"snmp-server community hunter2 ro"}}}
+# stays:            {"object":{"data":{"a":"ipv6 ospf6 authentication key-id 1 hash-algo hmac-sha-256 key hunter2"}}}
 # stays:            {"object":{"a/last-applied-configuration":"{\"env\":[{\"name\":\"A\",\"value\":\"hunter2\"}]}"}}
 # stays:            {"object":{"metadata":{"annotations":{"note":"hunter2"}}}}
 # stays:            {"object":{"data":{"a":"bgpPeers: 10.0.0.1:65000:hunter2:false"},"args":["10.0.0.1:1:hunter2"]}}
@@ -43,12 +48,18 @@ kr_safe_objects() {
       while ((at = index(text, from))) { out = out substr(text, 1, at - 1) to; text = substr(text, at + length(from)) }
       return out text
     }
+    # Tell whether a key follows this word in the configuration of FRR, BIRD, keepalived or snmpd.
+    function is_routers_secret(word, i) {
+      return word[i] ~ /^(key-string|(hmac-|keyed-)?(md5|sha-?[0-9]+)|r[ow]community6?)$/ ||
+        word[i] == "string" && word[i - 1] == "authentication" || word[i] == "community" && word[i - 1] ~ /^snmp/ ||
+        word[i] == "key" && word[i + 2] == "" && word[i + 1] !~ /^([0-9]+|[{=:])$/
+    }
     # Blank what follows a directive such as "password".
     function of_directives(text,   word, n, i, kept) {
       n = split(text, word, " ")
       for (i = 1; i < n; i++) {
         kept = kept word[i] " "
-        if (word[i] ~ /^[a-z_]+$/ && is_secret(word[i])) return kept "blanked"
+        if (word[i] ~ /^[a-z_][a-z0-9_-]*$/ && is_secret(word[i]) || is_routers_secret(word, i)) return kept "blanked"
       }
       return text
     }
