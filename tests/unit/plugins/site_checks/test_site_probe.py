@@ -1,10 +1,12 @@
 """A site's checks, run by the real probe in each shell."""
 
 import os
+import re
 import subprocess
 
 import pytest
 from builders.probe_functions import tool
+from builders.sh_files import OF_PROBE, OF_STEPS
 
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._inspect.site.definitions import read_checks
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._inspect.site.site import parse, site_probe
@@ -22,7 +24,7 @@ def answer(shell, tmp_path):
     def run(checks):
         script = site_probe(checks, {}, 1).replace("/var/log/pods", str(tmp_path))
         script = script.replace("\n  kr_discover\n  kr_distribution\n", "\nKR_RUNTIME_UNIT=crio\n")
-        script = script.replace('excerpt sh -c "$1"', f'excerpt {" ".join(shell)} -c "$1"')
+        script = script.replace("| sh -c 'eval", f"| {' '.join(shell)} -c 'eval")
         env = {"PATH": f"{tmp_path}:{os.environ['PATH']}"}
         return subprocess.check_output([*shell, "-s"], input=script, text=True, env=env, timeout=90)
 
@@ -46,6 +48,23 @@ def test_a_command_that_cannot_run_has_no_result(answer):
     assert {each.error.partition(":")[0] for each in parse(checks, answer(checks))} == {"the command could not run"}
 
 
+def test_no_command_line_has_the_text_of_a_command(answer):
+    command = """word=hunter2 pid=$$
+    for _ in own parent grandparent; do
+      grep -ac "$word" /proc/$pid/cmdline
+      pid=$(cut -d ' ' -f 4 /proc/$pid/stat)
+    done"""
+    checks = defined({"command": command})
+    (result,) = parse(checks, answer(checks))
+    assert result.lines == ("0", "0", "0")
+
+
+def test_no_script_selects_the_lines_of_a_unit_in_its_own_way():
+    calls = re.compile(r'(?<!")\bjournalctl\b.* (-u|--unit)\b|--unit=')
+    lines = [line for path in (*OF_PROBE, *OF_STEPS) for line in path.read_text().splitlines()]
+    assert [line for line in lines if calls.search(line) and not line.lstrip().startswith("#")] == []
+
+
 def test_a_hanging_command_costs_only_its_own_result(answer):
     checks = defined({"command": "trap 'exit 0' TERM; sleep 200; true", "timeout": 1}, {"command": "true"})
     assert [each.error for each in parse(checks, answer(checks))] == ["the check was stopped at its time limit", ""]
@@ -55,7 +74,7 @@ def test_logs_are_searched_and_an_unread_log_has_no_result(answer, tmp_path):
     log = tmp_path / f"kube-system_etcd-m1_{'0' * 32}/etcd/0.log"
     log.parent.mkdir(parents=True)
     log.write_text("slow token=hunter2\nfine\n")
-    journal = "case $1 in *=crio) echo slow ;; -k) echo '-- No entries --' ;; *) echo damaged >&2; exit 1 ;; esac"
+    journal = "case $* in *=crio*) echo slow ;; -k*) echo '-- No entries --' ;; *) echo damaged >&2; exit 1 ;; esac"
     tool(tmp_path, "journalctl", journal)
     entries = [{"log": name, "pattern": "sl.w"} for name in ("etcd", "runtime", "kernel", "kubelet", "kube-scheduler")]
     checks = defined(*entries, entries[0] | {"lines": 1})
