@@ -12,6 +12,9 @@ from .retention import before_losses, is_same_cluster
 __all__ = ["chosen"]
 
 _LOSSES = 2  # how many of the latest data losses are named; list-backups marks all
+# A drop is clear from this share and number of objects on, or if any of these kinds has become fewer.
+_DROP_SHARE, _DROP_OBJECTS = 0.1, 3
+_WEIGHTY = ("namespaces", "persistentvolumes", "persistentvolumeclaims", "statefulsets")
 
 
 def chosen(stored: Sequence[Receipt], traits: Traits, location: str) -> tuple[str, dict[str, str]]:
@@ -76,13 +79,26 @@ def _alternatives(
     lacking = set(traits.hosts) - set(best.hosts)
     for each in [each for each in own if each.is_proven and lacking & set(each.hosts)][-1:]:
         yield each, f"is older, but has the files of {', '.join(sorted(lacking & set(each.hosts)))}"
-    for each in before_losses(own)[-_LOSSES:]:
+    emptied = before_losses(own)
+    earlier = (each for each in own if each.is_proven and each.made < best.made)
+    since = [each for each in earlier if not emptied or each.made > emptied[-1].made]
+    yield from [(each, f"is older, but has {more}") for each in since if (more := _surplus(each, best))][-1:]
+    for each in emptied[-_LOSSES:]:
         then, now = ((one.proof or Proof()).own for one in (each, best))
         yield each, f"is from before the cluster was emptied, restored or copied ({then} objects instead of {now})"
     newest = {_doubt(each, own): each for each in fitting if each.made > best.made}
     for doubt, each in newest.items():
         problem = f" ({each.proof.problems[0]})" if each.proof and each.proof.problems else ""
         yield each, f"is newer, but {doubt}{problem}"
+
+
+def _surplus(earlier: Receipt, best: Receipt) -> str:
+    """Say of what the earlier backup has clearly more, as before a namespace was deleted, or return ""."""
+    then, now = (each.proof or Proof() for each in (earlier, best))
+    counts = [(kind, then.objects.get(kind, 0), now.objects[kind]) for kind in _WEIGHTY if kind in now.objects]
+    if then.own - now.own >= max(_DROP_OBJECTS, _DROP_SHARE * then.own):
+        counts.insert(0, ("objects", then.own, now.own))
+    return ", ".join(f"{more} {kind} instead of {fewer}" for kind, more, fewer in counts if more > fewer)
 
 
 def _doubt(receipt: Receipt, own: list[Receipt]) -> str:

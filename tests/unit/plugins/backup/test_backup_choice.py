@@ -48,6 +48,13 @@ CASES = {
     "master replaced": ([on(0), on(1, "abd")], "", None, 1, {}),
     "master down": ([on(0), on(1, "ab", hosts=MASTERS[:2])], "", None, 1, {0: "files of m3"}),
     "emptied": ([on(0), on(1, proof=replace(GOOD, own=3))], "abc", 1, 1, {0: "100 objects instead of 3"}),
+    "dropped": ([on(0), on(1, proof=replace(GOOD, own=55))], "abc", 1, 1, {0: "100 objects instead of 55"}),
+    "dropped earlier": ([on(0), on(1), *(on(n, proof=replace(GOOD, own=85)) for n in (2, 3))], "", 3, 3, {1: "100"}),
+    "a few less": ([on(0), on(1, proof=replace(GOOD, own=96))], "abc", 1, 1, {}),
+    "namespace deleted": (
+        [on(n, proof=replace(GOOD, own=900 - n, objects={"namespaces": 9 - n})) for n in (0, 1)],
+        *("abc", 1, 1, {0: "9 namespaces instead of 8"}),
+    ),
     "unproven": ([on(0), *(on(n, proof=Proof(("why",))) for n in (1, 200))], "", 0, 0, {200: "not proven (why)"}),
     "no receipt": ([on(0), on(1, "", None, ())], "", None, 0, {1: "no receipt"}),
     "no receipts": ([on(n, "", None, ()) for n in (0, 1)], "", None, 1, {}),
