@@ -56,7 +56,7 @@ def risky_changes(form: Form, old: str, new: str, error: str = "", existing: Col
     before, after = list(_settings(form, old)), list(_settings(form, new))
     added, risky = _only_in(after, before), []
     for lost in _only_in(before, after):
-        successor = next((each for each in added if _may_replace(lost, each, existing)), None)
+        successor = next((each for each in added if _may_replace(lost, each, existing, error)), None)
         if successor:
             added.remove(successor)
         elif not _may_remove(form, lost, after, error):
@@ -65,7 +65,7 @@ def risky_changes(form: Form, old: str, new: str, error: str = "", existing: Col
     return list(dict.fromkeys(".".join((*each.parents, each.name)) for each in risky))
 
 
-def _may_replace(old: _Setting, new: _Setting, existing: Collection[str]) -> bool:
+def _may_replace(old: _Setting, new: _Setting, existing: Collection[str], error: str) -> bool:
     """Return whether the new setting corrects a typo of the old one, or only lacks harmless items of its list."""
     if old.values == new.values:
         return _is_typo(old.name, new.name)
@@ -75,7 +75,8 @@ def _may_replace(old: _Setting, new: _Setting, existing: Collection[str]) -> boo
         dropped = tuple(Counter(old.values) - Counter(new.values))
         items = next((each for names, each in harmless.REMOVABLE_ITEMS.items() if _is_listed(old.name, names)), "")
         is_stricter = _is_listed(old.name, harmless.OPENING) or all(_is_listed(each, items) for each in dropped)
-        return is_stricter or _is_tuning(replace(old, values=dropped))
+        lost = replace(old, values=dropped)
+        return is_stricter or _is_tuning(lost) or _are_rejected_switches(lost, error)
     return _is_typo(old.words, new.words) and not any(value in existing for value in old.values)
 
 
@@ -86,7 +87,23 @@ def _may_remove(form: Form, setting: _Setting, remaining: list[_Setting], error:
         return bool(re.search(rf"(unknown flag|not defined): -+{re.escape(setting.name)}(?![\w-])", error))
     if form == "manifest" and setting.name == "config":  # only the scheduler has this flag, for its profiles
         return True
+    if _are_rejected_switches(setting, error):
+        return True
     return _is_tuning(setting) or any(_is_listed(each, harmless.OPENING) for each in (*setting.parents, setting.name))
+
+
+def _are_rejected_switches(setting: _Setting, error: str) -> bool:
+    """Return whether these are switches, such as feature gates, that the error names and that suggest no protection."""
+    if _resembles(setting.name, harmless.SWITCHES):
+        words = setting.values
+    elif any(_resembles(each, harmless.SWITCHES) for each in setting.parents):
+        words = (setting.name,)
+    else:
+        return False
+    said = re.sub(r"invalid argument \S+ for", "", error)  # this part repeats the whole list
+    names = (each for each in words if each.lower() not in ("true", "false"))
+    is_named = all(re.search(rf"(?<![\w/.-]){re.escape(each)}(?![\w/-])", said) for each in names)
+    return is_named and not harmless.PROTECTION.search(setting.words)
 
 
 def _may_add(setting: _Setting) -> bool:

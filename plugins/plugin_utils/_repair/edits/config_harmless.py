@@ -9,7 +9,7 @@ import re
 
 # Tuning, logging and the choice of local programs. A guess may remove these settings, with all that is nested in them.
 REMOVABLE = """
-    v vmodule debug logging* log-* logger *logtostderr stderrthreshold feature-gates runtime-config
+    v vmodule debug logging* log-* logger *logtostderr stderrthreshold
     *-timeout *-interval *-period *-frequency *-qps *-burst cloud-provider cloud-config
 
     resources liveness-probe startup-probe readiness-probe priority priority-class-name image-pull-policy
@@ -36,6 +36,10 @@ REMOVABLE = """
     limit-nofile limit-nproc limit-core limit-memlock tasks-max memory-max memory-limit cpu-quota restart
     restart-sec timeout-*sec start-limit-* working-directory description documentation
 """
+
+# Lists of switches, of which any may be a protection or keep an API alive. A guess only removes those that the
+# component complains about by name.
+SWITCHES = "feature-gates runtime-config"
 
 # Each of these settings lets somebody in or turns a protection off, so the cluster is stricter without the setting.
 OPENING = """

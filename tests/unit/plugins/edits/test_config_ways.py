@@ -114,7 +114,7 @@ def test_a_slip_is_corrected_although_nothing_shows_what_worked(component, old, 
         ("--secure-port=6443", "--secure-port=https", "--secure-port", ""),
         (FIRST, f"{FIRST}    - --evnet-ttl=1h\n", "--evnet-ttl", ""),
         (FIRST, f"{FIRST}    - --insecure-port=0\n", "--insecure-port", "unknown flag: --insecure-port"),
-        (FIRST, f"{FIRST}    - --feature-gates=RemoveSelfLink=false\n", "--feature-gates", ""),
+        (FIRST, f"{FIRST}    - --feature-gates=RemoveSelfLink=false\n", "--feature-gates", "gate: RemoveSelfLink"),
         (FIRST, f"{FIRST}    - --event-ttl=1\n", "--event-ttl", ""),
         (FIRST, f"{FIRST}    - --event-ttl\n    - '1'\n", "--event-ttl", ""),
     ],
@@ -209,6 +209,32 @@ def test_a_guess_only_removes_a_flag_that_is_known_to_be_harmless(component, fla
 )
 def test_no_guess_weakens_a_setting_that_stays_or_is_nested(component, old, new, key):
     assert ways(component, edited(component, old, new), key, 'plugin "AlwaysPulImages" is unknown') == []
+
+
+@pytest.mark.parametrize(
+    ("flag", "message", "left"),
+    [
+        (
+            "--feature-gates=Old=true,UserNamespacesSupport=true",
+            "unrecognized feature gate: Old",
+            ["UserNamespacesSupport"],
+        ),
+        ("--feature-gates=Old=true,Kept=true", 'invalid argument "Old=true,Kept=true" for flag: gate: Old', ["Kept"]),
+        ("--feature-gates=Old=true,Kept=true", "invalid feature gates", []),
+        ("--runtime-config=api/alpha=false,batch/v9=true", "batch/v9 has not been registered", ["api/alpha"]),
+        ("--runtime-config=api/alpha=false", "invalid runtime-config", []),
+        ("--feature-gate=Kept=true", "unknown flag: --feature-gate", []),
+    ],
+)
+def test_a_guess_only_removes_the_switches_that_are_complained_about(flag, message, left):
+    name = flag.partition("=")[0]
+    found = ways(API, with_flags(API, flag)[0], name, message)
+    assert [text.partition(f"{name}=")[2].partition("=")[0] for text in found] == left
+
+
+def test_a_guess_keeps_the_other_feature_gates_of_the_kubelet():
+    text = edited("kubelet", "kind:", "featureGates:\n  Old: true\n  Kept: false\nkind:")
+    assert all("Kept: false" in each for each in ways("kubelet", text, "featureGates", "unrecognized gate: Old"))
 
 
 def test_a_ca_file_that_exists_is_no_typo():
