@@ -18,6 +18,7 @@ from builders.real_etcd import RECIPES, Etcd, files_of, restored, running
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._salvage import log as wal
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._salvage.salvage import examine
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._salvage.stream import Unsalvageable
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._salvage.wire import coded
 
 PAGE = 4096
 EVENT, ENDED = b"/registry/events/shop/e", b"/registry/events/shop/ended"
@@ -143,6 +144,24 @@ def test_a_log_that_ends_early_does_not_cover_a_later_gap(member):
     copies = [found.start() // PAGE + 1 for found in re.finditer(re.escape(value[:40]), member.database)]
     found, summary = saved(destroyed(member.database, copies), member.log[: len(member.log) // 2])
     assert (value in found.values(), summary.gaps > 0) == (False, True)
+
+
+def test_a_large_value_without_a_copy_in_the_log_is_named_as_unverified(tmp_path):
+    chance = random.Random(2)
+    release = chance.randbytes(14000)
+    with running("3.5", tmp_path / "data") as etcd:
+        for name, data in ((b"small", b"x" * 3000), (b"release", release)):
+            secret = coded(1, coded(1, name)) + coded(2, coded(1, b"data") + coded(2, data))
+            value = b"k8s\0" + coded(1, coded(1, b"v1") + coded(2, b"Secret")) + coded(2, secret)
+            etcd.write(b"/registry/secrets/shop/" + name, value)
+    database = (tmp_path / "data/member/snap/db").read_bytes()
+    log = next((tmp_path / "data/member/wal").glob("*.wal")).read_bytes().rstrip(b"\0") + bytes(PAGE)
+    pages = [found.start() // PAGE + 1 for found in re.finditer(re.escape(release[:40]), database)]
+    damaged = destroyed(database, pages, lambda: chance.randbytes(PAGE))
+    assert saved(damaged)[1].unverified == ("secrets/shop/release",)
+    assert saved(database, log)[1].unverified == ()
+    found, summary = saved(damaged, log)
+    assert (found == etcd.expected, summary.unverified) == (True, ())
 
 
 def test_the_previous_tree_does_not_hide_what_only_the_damaged_last_transaction_had(tmp_path):

@@ -58,6 +58,13 @@ class State:
     has_end: bool = False
     # Values of the database that differ from their copy in the log, which has checksums.
     altered: set[Value] = field(default_factory=set)
+    # The checksums of the values in the log, by key and size.
+    sums: dict[tuple[bytes, int], set[int]] = field(default_factory=dict)
+
+    def is_verified(self, key: bytes) -> bool:
+        """Return whether the log has a copy of the object's value."""
+        value = self.items[key].value
+        return value is not None and value.checksum in self.sums.get((key, value.size), ())
 
 
 def replayed(tree: Tree, log: Log) -> State:
@@ -85,6 +92,7 @@ def replayed(tree: Tree, log: Log) -> State:
     # A log that ends before the database does says nothing about the revisions after its last anchor.
     reach = anchors[-1][1] if anchors and entries[-1][0] < applied else END
     unlogged = Gaps([(0, covered), *[(reach + 1, END)] * (reach < tree.revision), *[(END, END)] * is_cut])
+    sums = _sums(entries)
     return State(
         items=dict(machine.objects()),
         leases=machine.leases,
@@ -93,15 +101,20 @@ def replayed(tree: Tree, log: Log) -> State:
         changes=machine.changes(),
         left_out=machine.unknown + sum(index > last and bool(any(_changes(request))) for index, request in log.entries),
         has_end=has_end,
-        altered=_altered([each for each in tree.versions if covered < each.revision <= reach], entries),
+        altered=_altered([each for each in tree.versions if covered < each.revision <= reach], sums),
+        sums=sums,
     )
 
 
-def _altered(versions: Sequence[Version], entries: Sequence[tuple[int, Request | None]]) -> set[Value]:
-    """Return the values that the log has only with other bytes. versions: those whose requests must be in the log."""
+def _sums(entries: Sequence[tuple[int, Request | None]]) -> dict[tuple[bytes, int], set[int]]:
     sums: dict[tuple[bytes, int], set[int]] = {}
     for put in (each for __, request in entries for each in _changes(request) if isinstance(each, Put)):
         sums.setdefault((put.key, put.value.size), set()).add(put.value.checksum)
+    return sums
+
+
+def _altered(versions: Sequence[Version], sums: dict[tuple[bytes, int], set[int]]) -> set[Value]:
+    """Return the values that the log has only with other bytes. versions: those whose requests must be in the log."""
     pairs = ((each.value, sums.get((each.key, each.value.size))) for each in versions if each.value)
     return {value for value, logged in pairs if logged and value.checksum not in logged}
 

@@ -25,6 +25,7 @@ __all__ = ["Remains", "blank", "examine"]
 
 _LISTED = 200
 _TRANSIENT = ("", "events", "leases", "masterleases", "peerserverleases")  # kinds whose loss matters to nobody
+_OPAQUE = ("secrets/", "configmaps/")  # listed first: any bytes are valid content of these
 _EMPTY = (b"alarm", b"members", b"members_removed")  # the restore writes the members
 _KEPT = (b"auth", b"authRoles", b"authUsers", b"cluster")
 # Each attempt at an earlier version of a damaged value reads the files once more.
@@ -42,6 +43,8 @@ class Remains:
     state: State
     protection: Protection = field(default_factory=Protection)
     keys: Keys = field(default_factory=Keys)
+    # The keys of the values in which a wrong page would not be noticed.
+    unverified: set[bytes] = field(default_factory=set)
 
     def summary(self) -> Salvage:
         """Summarize for the operator what is saved, lost and changed."""
@@ -71,6 +74,7 @@ class Remains:
             lost=_some([*self.protection.lost, *_names(named - set(state.items))]),
             older=_some(_names(key for key in named if key in state.items and not self._is_of_log(key))),
             doubtful=_some(_names(doubtful)),
+            unverified=_some(sorted(_names(self.unverified), key=lambda name: not name.startswith(_OPAQUE))),
             orphans=len(self.protection.orphans),
             volumes=_some(_names(self.protection.volumes)),
             retained=len(self.protection.retained),
@@ -207,6 +211,7 @@ def _without_garbage(files: Files, pages: Pages, log: wal.Log, keys: Keys) -> Re
         found.tree.lost |= given_up
         files.read(check)
         if not keys.fetch() and not sieve.garbage:
+            found.unverified = {key for key in sieve.spanning if not state.is_verified(key)}
             return found
         pages.discard({state.items[key].value for key in sieve.garbage})
         attempts.update(sieve.garbage)

@@ -16,6 +16,8 @@ _LANDMARKS = (b"/namespaces/kube-system", b"/namespaces/default", b"/ranges/serv
 _PAGE = 4096
 # Bytes at the beginning of an encrypted value by which its key is found.
 _HEAD = 96
+# These ciphers notice every change of a value.
+_AUTHENTICATED = tuple(ENCRYPTED + name for name in (b"aesgcm:", b"secretbox:", b"kms:v2:"))
 
 
 class Sieve:
@@ -26,6 +28,8 @@ class Sieve:
         self._sound: set[Value] = set()
         # The keys of the damaged values of the last pass.
         self.garbage: set[bytes] = set()
+        # The keys of the values that would also parse if one of their pages were wrong.
+        self.spanning: set[bytes] = set()
 
     def sift(self, items: Mapping[bytes, Item], values: Iterable[tuple[bytes, bytes]]) -> Iterator[tuple[bytes, bytes]]:
         """Yield the objects of Kubernetes, decrypted where a key is known, and note the damaged ones in garbage."""
@@ -33,7 +37,7 @@ class Sieve:
         found = {key.removesuffix(each) + b"/" for key in items for each in _LANDMARKS if key.endswith(each)}
         prefixes = (b"/registry/", *(found - {b"/"}))
         closed: dict[bytes, bool] = {}
-        self.garbage, has_decrypted = set(), False
+        self.garbage, self.spanning, has_decrypted = set(), set(), False
         for key, data in values:
             value, is_ours = items[key].value, key.startswith(prefixes) and kind_of(key)
             if value is None or not (is_ours or data.startswith((b"k8s", b'{"apiVersion"', b'{"kind"'))):
@@ -49,6 +53,8 @@ class Sieve:
                 plain = b""
             if value in self._sound or parses(plain):
                 self._sound.add(value)
+                if value.size >= -value.at % _PAGE + _PAGE and not data.startswith(_AUTHENTICATED):
+                    self.spanning.add(key)
                 has_decrypted = has_decrypted or data.startswith(ENCRYPTED)
                 yield key, plain
             elif is_ours:

@@ -39,6 +39,7 @@ def losses(found: Salvage) -> Iterator[str]:
         (found.lost, "lost, unless they had been deleted"),
         (found.older, "in an earlier state"),
         (found.doubtful, "they come back although they may have been deleted"),
+        (found.unverified, "unverified, because no checksum covers these large values"),
         (found.volumes, "these get the policy Retain, because their claim is lost"),
     ):
         if names:

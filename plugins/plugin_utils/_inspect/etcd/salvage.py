@@ -42,6 +42,8 @@ class Salvage:
     older: tuple[str, ...] = ()
     # objects from pages that may have been freed, so they may have been deleted
     doubtful: tuple[str, ...] = ()
+    # objects whose value covers a whole page and has no copy in the log, so that damage within it is not noticed
+    unverified: tuple[str, ...] = ()
     # objects from which a lost owner is removed
     orphans: int = 0
     # those that get the policy Retain, because their claim is lost
