@@ -46,7 +46,10 @@ _KNOWN_LOG = re.compile(
 class _DiskArgs(TypedDict):
     # mount -> bytes and inodes that may be freed
     estimates: dict[str, list[int]]
+    # the logs that cause DiskPressure
     blamed: list[str]
+    # single files that may go
+    also: list[str]
 
 
 @dataclass(frozen=True)
@@ -236,13 +239,10 @@ def _plan_disk(node: Node, cluster: Cluster, findings: tuple[Finding, ...]) -> P
         estimates[need.disk.mount] = [sum(pair) for pair in pairs]
     args: _DiskArgs = {
         "estimates": estimates,
-        "blamed": [each.path for need, way in chosen for each in need.pressing if each in way.files],
-    }
-    sh = {
-        "wants": [_wanted(need, way) for need, way in chosen],
+        "blamed": [each.path for need, __ in chosen for each in need.pressing],
         "also": [each.path for __, way in chosen for each in way.files],
-        "audit": facts_of(node, HostFacts).audit_log,
     }
+    sh = {"wants": [_wanted(need, way) for need, way in chosen], "audit": facts_of(node, HostFacts).audit_log}
     if node.etcd is not None and node.etcd.unit and etcd_membership.may_start_empty(cluster, node.name):
         sh["stop"] = node.etcd.unit  # only the full disk keeps systemd from starting it without its data
     return Planned(title, args, _CONSENT if asked else "", sh=sh)
@@ -314,7 +314,7 @@ def _effect_disk(node: Node, args: _DiskArgs) -> Node:
     if node.kubelet is None or not args["blamed"]:
         return node
     needs = node.kubelet.needs
-    logs = tuple(each for each in needs.pods.placement.overgrown if each.path not in args["blamed"])
+    logs = tuple(each for each in needs.pods.placement.overgrown if each.path not in args["also"])
     pods = replace(needs.pods, placement=replace(needs.pods.placement, overgrown=logs))
     return replace(node, kubelet=replace(node.kubelet, needs=replace(needs, pods=pods)))
 

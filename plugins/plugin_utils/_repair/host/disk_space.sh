@@ -6,8 +6,8 @@
 #   LEAST          nothing is deleted unless that can leave so many bytes free
 #   ENOUGH         with fewer free bytes the finding stays, and the step fails
 #   RUNGS          the rungs of the ladder that may be used, separated by commas
-# KR_ARG_BLAMED lists the logs that the finding names as its cause, which are all emptied first. KR_ARG_ALSO lists files
-# of other rungs that may go if they are needed.
+# KR_ARG_ALSO lists files of other rungs that may go. KR_ARG_BLAMED lists the logs that the finding names as its cause:
+# those that may go are all emptied first, and the step fails if any stays.
 # Requires: wants
 # Optional: stop blamed also
 KR_BIG=10485760
@@ -89,7 +89,7 @@ kr_take() {
 kr_allowed() {
   KR_FILES=${KR_ARG_ALSO:-} KR_BLAMED=${KR_ARG_BLAMED:-} awk -F '\t' -v rungs=",$kr_rungs," -v inodes="$kr_iwant" '
     function has(list) { return !inodes && index("\n" ENVIRON[list] "\n", "\n" $4 "\n") }
-    has("KR_BLAMED") { print; next }
+    has("KR_BLAMED") && has("KR_FILES") { print; next }
     $3 == "look" || has("KR_FILES") || index(rungs, "," substr($1, 3) ",") { rest[++n] = $0 }
     END { for (i = 1; i <= n; i++) print rest[i] }'
 }

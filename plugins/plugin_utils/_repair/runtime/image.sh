@@ -41,8 +41,8 @@ kr_pack() {
     /var/lib/kuberevive/*) ;;
     *) kr_refuse no_room "there is no disk space for a copy of $KR_ARG_IMAGE" ;;
   esac
-  # Remove the exports that killed runs have left.
-  find /var/lib/kuberevive -name 'image-*.tar' -mmin +60 -exec rm -f {} + 2>/dev/null
+  # Remove the exports that killed runs have left. Saved files lie deeper, and may have any name.
+  find /var/lib/kuberevive -maxdepth 2 -name 'image-*.tar' -mmin +60 -exec rm -f {} + 2>/dev/null
   # Require half a GiB, and leave a tenth of the disk free: below that, the kubelet evicts pods.
   kr_room "$kr_v" 524288 "$(($(kr_df "$kr_v" 2) / 10))" "a copy of $KR_ARG_IMAGE"
   kr_file=$kr_v/image-$$.tar

@@ -253,8 +253,17 @@ def test_the_script_tests_again_whether_it_can_help(lab):
 def test_a_full_disk_that_stays_low_is_made_writable_and_the_step_fails(lab):
     planned = lab.fill({**{f"log/syslog.{number}": 140 - number for number in range(1, 6)}, **EVIDENCE}, free=0).plan()
     assert planned.title.endswith("which is not enough")
-    assert "@failed only 414 MiB are free" in lab.sh(SCRIPTS, **planned.args).stdout
+    assert lab.apply(planned).failure.startswith("only 414 MiB are free")
     assert lab.lost() == {"log/syslog.1", "log/syslog.2", "log/syslog.3"}
+
+
+@pytest.mark.parametrize("log", ["log/shop/app.log", "log/ufw.log"])
+def test_a_full_disk_is_freed_beside_a_log_that_must_stay_and_the_step_fails(lab, log):
+    lab.fill({log: 3500, "log/syslog.2": 2500, **EVIDENCE}, free=0)
+    if "shop" in log:
+        lab.hold(log)
+    assert lab.apply(lab.plan(pressure=True)).failure == f"{lab.root}/var/{log} was not emptied"
+    assert lab.lost() == {"log/syslog.2"}
 
 
 def test_a_lack_of_inodes_empties_no_log_and_takes_the_many_files_first(lab):
