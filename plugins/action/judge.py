@@ -79,8 +79,7 @@ class ActionModule(ActionBase):
         phases = [str(p) for p in args.get("phases") or []]
         evaluate = partial(judge_and_plan, store, groups, settings, bool(self._task.check_mode), inside)
         judgement, cluster = self._settled(variables, partial(self._judged, variables, evaluate, phases))
-        late = proving.late_steps(judgement, cluster) if proving.LAST_PHASE in phases else []
-        steps = [s for s in judgement.steps if s.host in inside and (not phases or s.phase in phases or s in late)]
+        steps = [s for s in proving.steps_of(judgement, cluster, phases) if s.host in inside]
         show = _shown(args)
         done = list(store.steps())
         again = rerun.repair_command(context.CLIARGS)
