@@ -20,6 +20,6 @@ shows: ['/etc/iptables/rules\.v4:\d']
 prove:
   - at: m2
     sh: |
-      iptables -S INPUT | grep -q 'REJECT --reject-with icmp-host-prohibited'
+      iptables -S | grep -q 'REJECT --reject-with icmp-host-prohibited'
       grep -q -- '-A INPUT -s 10.77.*/32 -p tcp -m multiport --dports .*2380.* -j ACCEPT' /etc/iptables/rules.v4
-      iptables -S INPUT | grep -q -- '-s 10.244.* --dport 6443 .*-j ACCEPT'
+      iptables -S | grep -q -- '-A KUBEREVIVE-.* -s 10.244.* --dport 6443 .*-j RETURN'

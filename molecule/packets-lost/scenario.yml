@@ -19,5 +19,5 @@ shows: ['/etc/iptables/rules\.v4:2']
 prove:
   - at: w1
     sh: |
-      ip route | grep -q '^10.244.0.0/24 via' && iptables -w 10 -C FORWARD -j REJECT &&
+      ip route | grep -q '^10.244.0.0/24 via' && iptables -w 10 -S | grep -q '^-A KUBEREVIVE-[0-9a-f]* -j REJECT' &&
         iptables -w 10 -t nat -S KUBE-SERVICES | grep -q 10.96.0.1/32

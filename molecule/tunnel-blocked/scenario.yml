@@ -15,4 +15,4 @@ steps:
   packet_path: [w1]
 prove:
   - {at: m1, sh: 'curl -fsm 5 "http://$(kubectl --kubeconfig $ADMIN -n shop get service web -o jsonpath={.spec.clusterIP})/"'}
-  - {at: w1, sh: "iptables -w 10 -C INPUT -p udp --dport 8472 -j DROP"}
+  - {at: w1, sh: "iptables -w 10 -S | grep -q '^-A KUBEREVIVE-[0-9a-f]* -p udp -m udp --dport 8472 -j DROP'"}

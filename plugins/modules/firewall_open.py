@@ -9,9 +9,12 @@ module: firewall_open
 short_description: Open the ports of Kubernetes on a node for the nodes of the cluster
 version_added: 1.0.0
 description:
-  - Adds rules that accept connections from the nodes and their load balancer to the ports of etcd, kube-apiserver and
-    the kubelet, with firewalld, ufw, iptables or nftables, whichever is in charge, now and after a reboot. The UDP port
-    of the network plugin's VXLAN or Geneve tunnel is opened, too.
+  - Adds rules that accept connections from the control plane to etcd, from the nodes to kube-apiserver and the kubelet,
+    and from their load balancer to kube-apiserver. It uses firewalld, ufw, iptables or nftables, whichever is in
+    charge, now and after a reboot. The UDP port of the network plugin's VXLAN or Geneve tunnel is opened, too.
+  - The question lists each rule that these packets would skip. A port stays closed to a node if a rule that has not
+    caused the finding singles it out, if a comment marks the rule as deliberate, or if fail2ban or its like manages the
+    rule.
   - With nftables, the rules come first in each chain that refuses connections. They are added again after a reboot if
     nftables.service loads the file that creates the chain; otherwise the result says so.
   - Nothing is removed, flushed or turned off. If none of them closes ports on this node, no consent is asked for.

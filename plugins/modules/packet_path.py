@@ -9,12 +9,13 @@ module: packet_path
 short_description: Change the interface, route, sysctl or rule that loses the cluster's packets
 version_added: 1.2.0
 description:
-  - Changes each broken hop of the failed connections, in the running kernel only, and takes all back unless a
-    connection works then. A rule that only concerns the cluster is deleted. A wider one gets an exception for the
-    cluster's addresses.
-  - Nothing is removed that a network policy, firewalld, ufw or another component manages, and the route of the SSH
-    session is not changed. If the rules of kube-proxy or the routes of the network plugin are wrong, its pod is
-    replaced.
+  - "Changes each broken hop of the failed connections, in the running kernel only, and takes all back unless a
+    connection works then. A rule that only stops what the cluster needs is deleted. A wider one gets an exception,
+    which skips that rule and no other: the rule is moved into a chain of its own. Pods only get the port of a node that
+    they need."
+  - Nothing is changed that a network policy, firewalld, ufw or another component manages, or that a comment marks as
+    deliberate, and neither is the route of the SSH session. If the rules of kube-proxy or the routes of the network
+    plugin are wrong, its pod is replaced.
   - Needs the consent C(network.open_path).
   - C(rollback.yml) undoes this repair only if C(kuberevive_undo) names it, because the node would lose the cluster's
     packets again.

@@ -3,8 +3,11 @@
 from __future__ import annotations
 
 import ctypes
+import errno
+import select
 import socket
 import subprocess
+from collections.abc import Collection, Iterable
 from concurrent.futures import ThreadPoolExecutor
 from contextlib import ExitStack
 
@@ -88,7 +91,7 @@ class Network:
     """The nodes a and b. Each lives as long as a process that waits for the end of its input."""
 
     def __init__(self, stack: ExitStack) -> None:
-        self._pids = {}
+        self._pids, self._stack = {}, stack
         for host in "ab":
             command = ["unshare", "--net", "--mount", "sh", "-c", "mount -t tmpfs none /run && echo && exec cat"]
             holder = stack.enter_context(subprocess.Popen(command, stdin=subprocess.PIPE, stdout=subprocess.PIPE))
@@ -99,9 +102,14 @@ class Network:
         for host in "ab":
             self.sh(host, f"set -e; {_NODE}")
         for host, pod, port in (("a", "", 6443), ("a", "10.244.1.2", 80), ("b", "10.244.2.2", 80)):
-            server = stack.enter_context(self._socket(host, pod))
-            server.bind(("", port))
-            server.listen(100)
+            self.listen(host, pod, port)
+
+    def listen(self, host: str, pod: str, port: int) -> None:
+        """Accept connections of both IP versions on a node, or in its pod with that IPv4 address."""
+        server = self._stack.enter_context(self._socket(host, pod, socket.AF_INET6))
+        server.setsockopt(socket.IPPROTO_IPV6, socket.IPV6_V6ONLY, 0)
+        server.bind(("", port))
+        server.listen(1000)
 
     def sh(self, host: str, script: str, *args: str) -> str:
         """Run a script on a node, and return its output."""
@@ -120,7 +128,8 @@ class Network:
         script = sh_text("probe_lib.sh") + sh_text("packets.sh").replace("/etc/cni", "/run/etc/cni") + _PROBE
         kernels = {host: read_kernel(parse(read_probe(self.sh(host, script)).sections["packets"])) for host in "ab"}
         pods = {each.source: each.host for each in CONNECTIONS if each.source}
-        return World(kernels, {"10.0.0.1": "a", "10.0.0.2": "b"}, pods, ("10.244.0.0/16",), ("10.96.0.0/12",))
+        nodes = {"10.0.0.1": "a", "10.0.0.2": "b"}
+        return World(kernels, nodes, pods, ("10.244.0.0/16",), ("10.96.0.0/12",), api_ports=("6443",))
 
     def connects(self, connection: Connection, seconds: float) -> bool:
         """Tell whether the kernel makes the connection in time."""
@@ -128,11 +137,27 @@ class Network:
             client.settimeout(seconds)
             return client.connect_ex((connection.address, connection.port)) == 0
 
-    def _socket(self, host: str, pod: str) -> socket.socket:
+    def reached(self, connections: Iterable[Connection], awaited: Collection[Connection] = ()) -> set[Connection]:
+        """Try the connections at once, and return those that are made. Only the awaited ones get much time."""
+        with ExitStack() as stack:
+            waiting, made = {}, set()
+            for each in connections:
+                family = socket.AF_INET6 if ":" in each.address else socket.AF_INET
+                client = stack.enter_context(self._socket(each.host, each.source, family))
+                client.setblocking(False)
+                if client.connect_ex((each.address, each.port)) in (0, errno.EINPROGRESS):
+                    waiting[client] = each
+            while ready := select.select([], [*waiting], [], 0.1 if made >= {*awaited} else 20)[1]:
+                for client in ready:
+                    each = waiting.pop(client)
+                    made |= set() if client.getsockopt(socket.SOL_SOCKET, socket.SO_ERROR) else {each}
+            return made
+
+    def _socket(self, host: str, pod: str, family: int = socket.AF_INET) -> socket.socket:
         def inside() -> socket.socket:
             with open(f"/proc/{self._pids[host]}/" + (f"root/run/netns/{pod}" if pod else "ns/net"), "rb") as space:
                 assert ctypes.CDLL(None).setns(space.fileno(), 0) == 0
-            return socket.socket()
+            return socket.socket(family)
 
         with ThreadPoolExecutor(1) as thread:
             return thread.submit(inside).result()

@@ -1,5 +1,7 @@
 """Walk a packet through the dumped kernels of the nodes, and work out the change that lets it pass.
 
 walk.py leads the packet through interfaces.py, routing.py and filtering.py. Each raises Lost with a change from
-changes.py. mending.py applies that change to the dump and walks again. kernel_hops.py connects all this to a Cluster.
+changes.py or rule_changes.py; scopes.py says which packets an exception covers. mending.py applies that change to the
+dump and walks again. kernel_hops.py connects all this to a Cluster.
+openings.py judges the ports that firewall_open would open.
 """

@@ -1,20 +1,16 @@
-"""The changes that a repair can make in a kernel, each with its undo and its effect on the dump."""
+"""The changes of interfaces, routes and settings, each with its undo and its effect on the dump."""
 
 from __future__ import annotations
 
-import shlex
-import zlib
-from collections.abc import Callable, Mapping
+from collections.abc import Callable
 from dataclasses import replace
 from typing import Any
 
 from ..._inspect.packets.ip_text import Address, Link, Route, RouteRule, network_of, read_route, version_of, word_after
-from ..._inspect.packets.netfilter import Act, Chain, Match, Rule, match
 from ..._inspect.packets.packets import Kernel
 from .trip import Change
 
 __all__ = [
-    "accept",
     "add_address",
     "add_bridge",
     "add_route",
@@ -24,12 +20,9 @@ __all__ = [
     "delete_qdisc",
     "delete_route",
     "delete_route_rule",
-    "delete_rule",
     "set_link",
     "set_sysctl",
 ]
-
-_OPTIONS = {"saddr": "-s", "daddr": "-d", "protocol": "-p", "sport": "--sport", "dport": "--dport"}
 
 
 def _with(kernel: Kernel, **fields: Any) -> Kernel:
@@ -135,54 +128,3 @@ def set_sysctl(path: str, new: str, old: str) -> Change:
         return replace(kernel, sysctls={**kernel.sysctls, **dict.fromkeys((path, *also), new)})
 
     return Change(("sysctl", "-w", f"{path}={new}"), ("sysctl", "-w", f"{path}={old}"), after, f"{path}={old}")
-
-
-def _spliced(chain: Chain, first: int, end: int, *rules: Rule) -> Callable[[Kernel], Kernel]:
-    def changed(each: Chain) -> Chain:
-        return replace(each, rules=(*each.rules[:first], *rules, *each.rules[end:])) if each.key == chain.key else each
-
-    return lambda kernel: replace(kernel, chains=tuple(map(changed, kernel.chains)))
-
-
-def _inserting(chain: Chain, at: int, text: str, before: tuple[Rule, ...]) -> tuple[str, ...]:
-    """Return the command that puts a rule at an index, before the given rules."""
-    if chain.tool != "nft":
-        place = ("-I", chain.name, str(at + 1)) if before else ("-A", chain.name)
-        return (chain.tool, "-w", "-t", chain.table, *place, *_words(text))
-    if handle := next((each.handle for each in before if each.handle), 0):
-        return ("nft", "insert", "rule", *chain.key[1:], "position", str(handle), text)
-    return ("nft", "add", "rule", *chain.key[1:], text)
-
-
-def _words(text: str) -> list[str]:
-    return shlex.split(text.replace("\\'", "'"))  # iptables-save escapes an apostrophe inside double quotes
-
-
-def delete_rule(chain: Chain, at: int) -> Change:
-    """Delete a rule of iptables or nftables."""
-    rule, rest = chain.rules[at], chain.rules[at + 1 :]
-    do: tuple[str, ...] = ("nft", "delete", "rule", *chain.key[1:], "handle", str(rule.handle))
-    if chain.tool != "nft":
-        do = (chain.tool, "-w", "-t", chain.table, "-D", chain.name, *_words(rule.text))
-    after = _spliced(chain, at, at + 1)
-    return Change(do, _inserting(chain, at, rule.text, rest), after, f"{chain.table} {chain.name}: {rule.text}")
-
-
-def accept(chain: Chain, at: int, scope: Mapping[str, tuple[str, ...]]) -> Change:
-    """Insert a rule that accepts the packets whose fields have these values."""
-    steps: tuple[Match | Act, ...] = (*(match(name, *values) for name, values in scope.items()), Act("accept"))
-    undo: tuple[str, ...]
-    if chain.tool == "nft":
-        ip = "ip6" if version_of(scope["saddr"][0]) == 6 else "ip"
-        heads = {"saddr": f"{ip} saddr", "daddr": f"{ip} daddr", "state": "ct state", "protocol": "meta l4proto"}
-        heads |= {name: f"{scope['protocol'][0]} {name}" for name in scope if name.endswith("port")}
-        text = " ".join(f"{heads[name]} {{ {', '.join(values)} }}" for name, values in scope.items())
-        comment = f"kuberevive-{zlib.crc32(text.encode()):08x}"
-        text, undo, count = f'{text} accept comment "{comment}"', ("nft-delete", *chain.key[1:], comment), 1
-    else:
-        text = " ".join(f"{_OPTIONS.get(name, '-m conntrack --ctstate')} {','.join(it)}" for name, it in scope.items())
-        text += " -m comment --comment kuberevive -j ACCEPT"
-        undo = (chain.tool, "-w", "-t", chain.table, "-D", chain.name, *text.split())
-        count = len(scope["saddr"]) * len(scope["daddr"])  # iptables makes a rule for each pair
-    rules = [Rule(text, lambda: steps)] * count
-    return Change(_inserting(chain, at, text, chain.rules[at:]), undo, _spliced(chain, at, at, *rules))

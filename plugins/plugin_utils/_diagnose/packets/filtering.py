@@ -4,25 +4,23 @@ from __future__ import annotations
 
 import ipaddress
 import re
-import shlex
 from dataclasses import replace
 
 from ..._inspect.packets.ip_text import version_of
 from ..._inspect.packets.netfilter import Act, Chain, Match
 from ..._inspect.packets.packets import Kernel
-from . import changes
 from .interfaces import wrong_sysctl
 from .matching import every, holds
-from .owners import FIREWALLS, POLICY, PROXY, advice, owner_of, restart
+from .owners import FIREWALLS, PROXY, advice, is_deliberate, owner_of, restart
 from .routing import is_local, source_for
-from .trip import NO_RULES, Ends, Lost, Packet, Trip, Unknown
+from .rule_changes import PAYLOAD, can_move, delete_rule, exempt
+from .scopes import covers, may_meet, needed, own_scope
+from .trip import NO_RULES, Ends, Lost, Packet, Trip, Unknown, as_typed
 
-__all__ = ["Passage"]
+__all__ = ["Passage", "all_hold", "shown"]
 
 _CONNTRACK, _DNAT, _SNAT = -200, -100, 100  # priorities
 _TABLE = "net/netfilter/nf_conntrack"
-# What a rule looks for in the payload may be a password, as in port knocking.
-_PAYLOAD = re.compile(r'(--(?:hex-)?string|--\w*secret) +(?:"(?:\\.|[^"\\])*"|\S+)')
 _TCP_FLAGS = (0x02, 0x12, 0x10)  # by the packet's turn
 
 
@@ -39,6 +37,8 @@ class Passage:
         self._leaves, self._first = trip.tracked.get((host, packet.ends), (packet.ends, packet.ends))
         # The owners of the chains that the current base chain has led to.
         self._met: set[str] = set()
+        # The rules that have led to the current chain.
+        self._callers: list[str] = []
         self._is_tracked, self._hook = False, ""
         # A rule that has kept the packet from the NAT rules, and belongs to no component.
         self._bypass: tuple[Chain, int] | None = None
@@ -138,32 +138,25 @@ class Passage:
         return ""
 
     def _applies(self, chain: Chain, at: int) -> bool:
-        packet = self._packet
-        fields = {
-            **vars(packet),
-            **{"family": self._family, "flags": _TCP_FLAGS[packet.turn]},
-            **{"first_daddr": self._first[2], "first_dport": self._first[3]},
-        }
         conditions = [each for each in chain.rules[at].steps if isinstance(each, Match)]
-        for name, address in (("stype", packet.saddr), ("dtype", packet.daddr)):
-            if any(name in each.fields for each in conditions):
-                fields[name] = "local" if is_local(self._kernel, address) else "unicast"
         certain = [each for each in conditions if each.fields != ("chance",)]
-        answer = every(holds(each, fields) for each in certain)
+        answer = all_hold(certain, self._kernel, self._packet, self._first)
         if answer is False or (answer and certain == conditions):
             return answer
         return self._trip.choose((self._host, chain.key, at), None if answer else self._doubt(chain, at))
 
     def _doubt(self, chain: Chain, at: int) -> Unknown:
-        rule = _PAYLOAD.sub(r"\1 blanked", _shown(chain, at))
-        return Unknown(self._host, "filter", f"a rule on {self._host} cannot be evaluated: {rule}")
+        return Unknown(self._host, "filter", f"a rule on {self._host} cannot be evaluated: {shown(chain, at)}")
 
     def _act(self, chain: Chain, at: int, act: Act) -> str:
         packet = self._packet
         if act.kind in ("drop", "reject"):
             raise self._dropped(chain, at, act.kind)
         if act.kind in ("jump", "goto") and (target := self._chains.get((*chain.key[:3], act.value))):
-            return self._run(target)
+            self._callers.append(chain.rules[at].text)
+            verdict = self._run(target)
+            self._callers.pop()
+            return verdict
         if act.kind in ("dnat", "snat"):
             (self._redirect if act.kind == "dnat" else self._disguise)(chain, at, act)
             packet.state |= {act.kind}
@@ -220,79 +213,66 @@ class Passage:
         owner = owner_of(chain, text or "")
         if chain.hook and at >= len(chain.rules) - 1:
             owner = owner or next((each for each in FIREWALLS if each in self._met), "")
-        command = advice(owner, self._world, self._packet) if owner else ""
-        return Lost(self._host, kind, says, (), _shown(chain, at), tuple(words), elsewhere, owner, command)
+        command = advice(owner, self._world, self._host, self._packet, chain) if owner else ""
+        return Lost(self._host, kind, says, (), shown(chain, at), tuple(words), elsewhere, owner, command)
 
     def _misled(self, chain: Chain, at: int, does: str) -> Lost:
-        """Blame a NAT rule. Delete it only if it is for the cluster's addresses, as others may need a wider rule."""
-        lost, removal = self._blamed(chain, at, "NAT", does), changes.delete_rule(chain, at)
-        if lost.owner:
-            return lost
-        if "daddr" in self._confined(chain, at):
-            return replace(lost, changes=(removal,))
-        if (chain.is_nat or chain.table == "nat") and self._world.is_service(self._packet.daddr):
-            return replace(lost, command=shlex.join(removal.do))  # an exception would skip kube-proxy's rules, too
-        return self._excepted(lost, chain, at)
+        """Blame a NAT rule. Only the cluster has a use for a rule about the addresses of pods or Services."""
+        world, lost = self._world, self._blamed(chain, at, "NAT", does)
+        is_inner = covers({"daddr": (*world.pod_networks, *world.service_networks, *world.services)}, chain.rules[at])
+        return self._with_changes(lost, chain, at, is_inner)
 
     def _dropped(self, chain: Chain, at: int, verb: str) -> Lost:
-        """Blame a rule or policy. Delete a rule that only concerns the cluster; otherwise add an exception."""
+        """Blame a rule or a policy that drops the packet."""
         # A hop of the kind "filter" closes a port of the node, which firewall_open can open.
         is_port = self._hook == "input" and chain.table != "mangle" and "-" not in chain.tool
         lost = self._blamed(chain, at, "filter" if is_port else f"{self._hook} filter", f"{verb}s {self._packet}")
+        return self._with_changes(lost, chain, at)
+
+    def _with_changes(self, lost: Lost, chain: Chain, at: int, is_useless: bool = False) -> Lost:
+        """Exempt the needed packets from the rule. Delete a rule that has no comment and no other use."""
+        packet, world, rule = self._packet, self._world, chain.rules[at] if at < len(chain.rules) else None
         if lost.owner:
             return lost
-        own_end = {"input": {"daddr"}, "output": {"saddr"}}.get(chain.hook, set())
-        if at < len(chain.rules) and self._confined(chain, at) | own_end == {"saddr", "daddr"}:
-            return replace(lost, changes=(changes.delete_rule(chain, at),))
-        return self._excepted(lost, chain, at)
-
-    def _confined(self, chain: Chain, at: int) -> set[str]:
-        """Return the ends, saddr and daddr, that a rule limits to the cluster. A verdict map has none."""
-        rule = chain.rules[at]
-        return {
-            each.fields[0]
-            for each in (rule.steps if rule.text and "vmap" not in rule.text else ())
-            if isinstance(each, Match) and each.fields in (("saddr",), ("daddr",)) and not each.is_negated
-            if all(self._world.is_own(row[0]) for row in each.rows) and not re.search("@|--match-set", rule.text)
-        }
-
-    def _excepted(self, lost: Lost, chain: Chain, at: int) -> Lost:
-        """Accept the cluster's packets just before the rule, unless they would then skip the network policies."""
-        packet, world = self._packet, self._world
-        has_policies = any(key[:3] == chain.key[:3] and owner_of(each) == POLICY for key, each in self._chains.items())
-        if has_policies and POLICY not in self._met and at < len(chain.rules):
-            return replace(lost, command=shlex.join(changes.delete_rule(chain, at).do))
-        pods = [each for each in (packet.saddr, packet.daddr) if world.is_pod(each)]
-        if any(world.group(each) == (each,) for each in pods):  # an exception for one pod would only hide the fault
+        if rule and not can_move(chain, at):
+            return replace(lost, command=f"change that rule so that it spares {packet}")
+        is_nat = chain.is_nat or chain.table == "nat"
+        scopes = [own_scope(world, self._host, packet)] if is_nat else needed(world, self._host, packet)
+        own_end = {"input": ("daddr",), "output": ("saddr",)}.get(self._hook, ())
+        if rule and "comment " not in rule.text and (is_useless or any(covers(each, rule, own_end) for each in scopes)):
+            lost = replace(lost, changes=(delete_rule(chain, at),))
+        elif any(world.is_pod(each) and world.group(each) == (each,) for each in (packet.saddr, packet.daddr)):
+            # An exception for one pod would only hide the fault.
             return replace(lost, command=f"accept the network of the pods in the chain {chain.name}")
-        if pods and packet.iif and not is_local(self._kernel, packet.daddr) and not chain.is_nat:
-            # Pods also talk to nodes on ports that no question has tried, and API servers to webhooks.
-            inner, services, nodes = (
-                tuple(each for each in group if version_of(each) == version_of(packet.daddr))
-                for group in (world.pod_networks, () if packet.oif else world.service_networks, world.nodes)
-            )
-            out = changes.accept(chain, at, {"saddr": inner, "daddr": (*inner, *services, *nodes)})
-            back = [changes.accept(chain, at, {"saddr": nodes, "daddr": inner})] if nodes else []
-            return replace(lost, changes=(out, *back))
-        scope = {
-            name: (address,) if world.nodes.get(address) == self._host else world.group(address)
-            for name, address in (("saddr", packet.saddr), ("daddr", packet.daddr))
-        }
-        if packet.turn == 1 and "established" in packet.state:
-            scope["state"] = ("established",)
-        elif not (world.is_pod(packet.daddr) or world.is_service(packet.daddr)) or is_local(self._kernel, packet.daddr):
-            scope["protocol"] = (packet.protocol,)
-            scope |= {name: (str(port),) for name, port in (("sport", packet.sport), ("dport", packet.dport)) if port}
-        return replace(lost, changes=(changes.accept(chain, at, scope),))
+        else:
+            scopes = [each for each in scopes if not rule or may_meet(each, rule)]
+            lost = replace(lost, changes=exempt(self._kernel, chain, at, scopes), stays=True)
+        if is_deliberate(chain, *self._callers, rule.text if rule else ""):
+            says = f"{lost.says}, and is marked as deliberate"
+            return replace(lost, says=says, changes=(), command=as_typed(lost.changes))
+        return lost
+
+
+def all_hold(conditions: list[Match], kernel: Kernel, packet: Packet, first: Ends) -> bool | None:
+    """Tell whether the packet meets the conditions, or return None. `first` is how its connection began."""
+    fields = {
+        **vars(packet),
+        **{"family": "ip6" if version_of(packet.daddr) == 6 else "ip", "flags": _TCP_FLAGS[packet.turn]},
+        **{"first_daddr": first[2], "first_dport": first[3]},
+    }
+    for name, address in (("stype", packet.saddr), ("dtype", packet.daddr)):
+        if any(name in each.fields for each in conditions):
+            fields[name] = "local" if is_local(kernel, address) else "unicast"
+    return every(holds(each, fields) for each in conditions)
 
 
 def _reversed(ends: Ends) -> Ends:
     return ends[2], ends[3], ends[0], ends[1]
 
 
-def _shown(chain: Chain, at: int) -> str:
+def shown(chain: Chain, at: int) -> str:
     """Return a rule, or after the last rule the policy, in the words of its tool."""
-    text = chain.rules[at].text if at < len(chain.rules) else None
+    text = PAYLOAD.sub(r"\1 blanked", chain.rules[at].text) if at < len(chain.rules) else None
     if chain.tool == "nft":
         return f"nft chain {' '.join(chain.key[1:])}: {'policy drop' if text is None else text}"
     return f"{chain.tool} -t {chain.table} " + (f"-P {chain.name} DROP" if text is None else f"-A {chain.name} {text}")

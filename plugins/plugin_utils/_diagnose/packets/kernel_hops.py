@@ -17,10 +17,10 @@ from .mending import at_boot, by_hand
 from .trip import LOST, Lost, World
 from .walk import walk
 
-__all__ = ["kernel_hops", "world_of"]
+__all__ = ["INNER", "kernel_hops", "world_of"]
 
 # Interfaces whose addresses other nodes do not connect to.
-_INNER = re.compile(r"lo$|docker|br-[0-9a-f]{12}|virbr|cni|flannel|tunl|vxlan|cilium|kube-|nodelocaldns|weave|dummy")
+INNER = re.compile(r"lo$|docker|br-[0-9a-f]{12}|virbr|cni|flannel|tunl|vxlan|cilium|kube-|nodelocaldns|weave|dummy")
 
 
 @once
@@ -38,13 +38,14 @@ def world_of(cluster: Cluster) -> World:
         (address, node.name)
         for node in cluster.hosts
         for device, address in (node.kubelet.addresses if node.kubelet is not None else (("", node.login),))
-        if address not in pods and not _INNER.match(device) and is_within(address, "0.0.0.0/0", "::/0")
+        if address not in pods and not INNER.match(device) and is_within(address, "0.0.0.0/0", "::/0")
         if not is_within(address, "fe80::/10", "127.0.0.0/8")
     )
     holders = Counter(address for address, __ in held)
     nodes = {address: host for address, host in held if holders[address] == 1}
     known = (cluster.services.api, *cluster.services.dns)
-    return World(kernels, nodes, pods, tuple(dict.fromkeys(ranges)), tuple(dict.fromkeys(services)), known)
+    ports = tuple(sorted({str(n.apiserver.port) for n in cluster.masters if n.apiserver and n.apiserver.port}))
+    return World(kernels, nodes, pods, tuple(dict.fromkeys(ranges)), tuple(dict.fromkeys(services)), known, ports)
 
 
 def kernel_hops(cluster: Cluster, connection: Connection) -> tuple[Hop, ...]:

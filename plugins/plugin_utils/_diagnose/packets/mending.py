@@ -3,14 +3,13 @@
 from __future__ import annotations
 
 import re
-import shlex
 from collections.abc import Iterable
 from dataclasses import dataclass, replace
 
 from ..._inspect.network.traces import Connection
 from ..._inspect.packets.packets import Kernel
 from .routing import is_local, look_up
-from .trip import Fork, Lost, Packet, Trip, World
+from .trip import Fork, Lost, Packet, Trip, World, as_typed
 from .walk import walk
 
 __all__ = ["Mending", "at_boot", "by_hand", "mend"]
@@ -73,7 +72,7 @@ def _may_cut_login(before: World, after: World, lost: Lost) -> bool:
 
 def by_hand(lost: Lost) -> str:
     """Return what the operator would do about a hop."""
-    return " && ".join(shlex.join(each.do) for each in lost.changes) or lost.command
+    return as_typed(lost.changes) or lost.command
 
 
 def at_boot(kernel: Kernel, lost: Lost) -> str:

@@ -4,10 +4,12 @@ from __future__ import annotations
 
 import re
 
+from ..._inspect.packets.ip_text import version_of
 from ..._inspect.packets.netfilter import Chain
+from .scopes import Scope, needed
 from .trip import Packet, World
 
-__all__ = ["FIREWALLS", "PLUGIN", "POLICY", "PROXY", "advice", "owner_of", "restart"]
+__all__ = ["FIREWALLS", "PLUGIN", "POLICY", "PROXY", "advice", "is_deliberate", "owner_of", "restart"]
 
 POLICY = "the network plugin's policy engine"
 PLUGIN = "the network plugin"
@@ -22,10 +24,24 @@ _OWNERS = {
     "firewalld": r"firewalld|(IN|FWD[IO]?)_[a-z]|\w+_(ZONES|direct)",
     "ufw": r"ufw6?-",
     "fail2ban": r"f2b-",
+    "CrowdSec": r"CROWDSEC|crowdsec|CrowdSec",
+    "SSHGuard": r"sshguard",
     "Docker": r"DOCKER(?!-USER)",
     "Tailscale": r"ts-",
     "libvirt": r"LIBVIRT_|libvirt",
 }
+# How a comment or the name of a chain says that somebody wants a rule: in words, or with the number of a ticket.
+_DELIBERATE = re.compile(
+    r"(?i:(do.?n.{0,2}t|never|must.not)[ _-](be.)?(remov|delet|touch|chang|edit|modif|open|disabl)|quarantin|isolat"
+    r"|deliberat|intention|on.purpose|\bkeep\b|incident|compromis|forensic|complian|\bpci\b|approved|security.team)"
+    r"|\b(?!KUBEREVIVE)[A-Z]{2,}-\d{2,}\b|\b(INC|CHG)\d+"
+)
+
+
+def is_deliberate(chain: Chain, *rules: str) -> bool:
+    """Tell whether the chain's name, or a comment in one of these rules, marks a rule as wanted."""
+    comments = (each for text in rules for each in re.findall(r'comment ("(?:\\.|[^"\\])*"|(?!--)\S+)', text))
+    return any(_DELIBERATE.search(each) for each in (chain.table, chain.name, *comments))
 
 
 def owner_of(chain: Chain, text: str = "") -> str:
@@ -41,20 +57,54 @@ def restart(owner: str) -> str:
     return "delete this node's pod of the network plugin: kubectl get pods -A -o wide"
 
 
-def advice(owner: str, world: World, packet: Packet) -> str:
-    """Say how the owner of a rule is made to let the packet pass."""
-    sources, port, protocol = world.group(packet.saddr), packet.dport, packet.protocol
-    is_to_node = bool(port) and not packet.oif
-    if owner == "firewalld":
-        rich = f"rule family=ipv{6 if ':' in packet.saddr else 4} source address=$s port {port=} protocol={protocol}"
-        what = f'--add-rich-rule="{rich} accept"' if is_to_node else "--zone=trusted --add-source=$s"
-        return f"for s in {' '.join(sources)}; do firewall-cmd --permanent {what}; done; firewall-cmd --reload"
-    if owner == "ufw":
-        what = f"prepend allow proto {protocol} from $s to any port {port}"
-        if not is_to_node:
-            what = f"{'route prepend allow' if packet.iif else 'prepend allow out'} from $s"
-        return f"for s in {' '.join(sources)}; do ufw {what}; done"
+def advice(owner: str, world: World, host: str, packet: Packet, chain: Chain) -> str:
+    """Say how the owner of a rule in the chain is made to let the packet pass, behind the operator's own refusals."""
     if owner in (PROXY, PLUGIN):
         return restart(owner)
-    known = {POLICY: "kubectl get networkpolicies -A", "fail2ban": f"fail2ban-client unban {packet.saddr}"}
+    if owner in FIREWALLS and re.search(r"ufw6?-user-|_(deny|pre|direct)$", chain.name):
+        listing = "ufw status numbered" if owner == "ufw" else "firewall-cmd --list-all-zones"
+        return f"change that rule so that it spares {packet}: {listing}"
+    # Both firewalls let replies pass.
+    scopes = [each for each in needed(world, host, packet) if not each.keys() & {"state", "sport"}]
+    if owner in FIREWALLS and scopes:
+        way = "out" if not packet.iif else "in" if not packet.oif else "route"
+        return _by_ufw(scopes, way) if owner == "ufw" else _by_firewalld(scopes, way)
+    known = {
+        POLICY: "kubectl get networkpolicies -A",
+        "fail2ban": f"fail2ban-client unban {packet.saddr}",
+        "CrowdSec": f"cscli decisions list --ip {packet.saddr}",
+    }
     return known.get(owner, f"allow {packet} in the configuration of {owner}")
+
+
+def _for_each_pair(scope: Scope, command: str) -> str:
+    return f"for s in {' '.join(scope['saddr'])}; do for d in {' '.join(scope['daddr'])}; do {command}; done; done"
+
+
+def _by_ufw(scopes: list[Scope], way: str) -> str:
+    """Return commands that add rules after all others."""
+    verb, commands = {"in": "allow", "out": "allow out", "route": "route allow"}[way], []
+    for each in scopes:
+        port = f" port {each['dport'][0]} proto {each['protocol'][0]}" if "dport" in each else ""
+        if "protocol" in each and not port:
+            return f"accept the IP protocol {each['protocol'][0]} between the nodes in /etc/ufw/before.rules"
+        commands.append(_for_each_pair(each, f"ufw {verb} from $s to $d{port}"))
+    return "; ".join(commands)
+
+
+def _by_firewalld(scopes: list[Scope], way: str) -> str:
+    """Return commands that add rich rules. Zones only filter for the node itself, so other packets need a policy."""
+    tool, commands = "firewall-cmd --permanent", []
+    if way != "in":
+        name, ingress = ("pods", "ANY") if way == "route" else ("node-out", "HOST")
+        commands.append(f"{tool} --new-policy={name}")
+        tool += f" --policy={name}"
+        # With a positive priority, the policy comes after the rules of the zones.
+        commands += [f"{tool} --{each}" for each in ("set-priority=30000", f"add-ingress-zone={ingress}")]
+        commands.append(f"{tool} --add-egress-zone=ANY")
+    for each in scopes:
+        what = "".join(f" protocol value={protocol}" for protocol in each.get("protocol", ()))
+        what = f" port port={each['dport'][0]} protocol={each['protocol'][0]}" if "dport" in each else what
+        rule = f"rule family=ipv{version_of(each['saddr'][0])} source address=$s destination address=$d{what} accept"
+        commands.append(_for_each_pair(each, f'{tool} --add-rich-rule="{rule}"'))
+    return "; ".join((*commands, "firewall-cmd --reload"))

@@ -167,7 +167,7 @@ def _wanted(world: World, host: str, address: str, device: str) -> str:
 
 
 def _wrong_rule(world: World, host: str, packet: Packet, rule: RouteRule, route: Route | None) -> Lost:
-    """Blame an ip rule. Delete it if it only concerns the cluster; otherwise add an exception before it."""
+    """Blame an ip rule. Delete it if it only concerns the cluster; otherwise let the needed packets jump over it."""
     does = f"sends {packet} to table {route.table}, which has the route {route.text}" if route else f"discards {packet}"
     lost = Lost(
         *(host, "ip rule", f"an ip rule on {host} {does}", (), f"ip rule {rule.priority}: {rule.text}"),
@@ -175,11 +175,33 @@ def _wrong_rule(world: World, host: str, packet: Packet, rule: RouteRule, route:
         elsewhere=lambda kernel: "no such rule" * all(each.text != rule.text for each in kernel.own.rules),
         command=" ".join(changes.delete_route_rule(rule).do),
     )
-    is_for_cluster = world.is_own(word_after(rule.text, "to")) and not rule.text.startswith("not ")
+    to, is_refusal = word_after(rule.text, "to"), route is None or route.kind != "unicast"
+    # A refusal for the address of a node also protects that node's other ports.
+    is_for_cluster = world.is_own(to) and not rule.text.startswith("not ") and not (is_refusal and to in world.nodes)
     if is_for_cluster and word_after(rule.text, "proto") in _BY_HAND:
         return replace(lost, changes=(changes.delete_route_rule(rule),))
+    rules = [each for each in world.kernels[host].own.rules if each.version == rule.version]
+    others = [each.priority for each in rules if each.priority >= rule.priority and each.text != rule.text]
     targets = world.group(packet.daddr)
-    if not rule.priority or (world.is_pod(packet.daddr) and targets == (packet.daddr,)):
+    # A packet that has jumped to this rule needs a longer jump, before the first one.
+    jumps = [each for each in rules if word_after(each.text, "goto") == str(rule.priority) and _selects(each, packet)]
+    first = jumps[0] if jumps else rule
+    # A jump skips all rules of a priority.
+    is_shared = any(each.priority == first.priority and " goto " not in each.text for each in rules if jumps)
+    if is_shared or not 0 < first.priority <= rule.priority < min(others, default=0):
         return lost
-    added = (RouteRule(rule.version, rule.priority - 1, f"to {each} lookup main") for each in targets)
-    return replace(lost, changes=tuple(map(changes.add_route_rule, added)))
+    if world.is_pod(packet.daddr) and targets == (packet.daddr,):
+        return lost
+    selectors = _narrowed(world, packet) if is_refusal or jumps else ["from all to {}"]
+    texts = (f"{each.format(target)} goto {min(others)}" for each in selectors for target in targets)
+    added = (RouteRule(rule.version, first.priority - 1, text) for text in texts)
+    return replace(lost, changes=tuple(map(changes.add_route_rule, added)), stays=True)
+
+
+def _narrowed(world: World, packet: Packet) -> list[str]:
+    """Return the selectors of an exception from a refusal, with {} for the destination."""
+    if not packet.iif:
+        return ["from all to {} iif lo"]
+    port = f"dport {packet.dport}" if packet.dport else f"sport {packet.sport}"
+    only = f" ipproto {packet.protocol} {port}" * (not world.is_pod(packet.daddr))
+    return [f"from {each} to {{}}{only}" for each in world.group(packet.saddr)]

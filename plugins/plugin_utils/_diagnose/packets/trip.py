@@ -2,7 +2,8 @@
 
 from __future__ import annotations
 
-from collections.abc import Callable, Mapping
+import shlex
+from collections.abc import Callable, Iterable, Mapping
 from dataclasses import dataclass, field
 from typing import Literal
 
@@ -10,7 +11,7 @@ from ..._inspect.packets.ip_text import Space, is_within, version_of
 from ..._inspect.packets.packets import Kernel
 from ..network.hops import Hop
 
-__all__ = ["LOST", "NO_RULES", "Change", "Ends", "Fork", "Lost", "Packet", "Trip", "Unknown", "World"]
+__all__ = ["LOST", "NO_RULES", "Change", "Ends", "Fork", "Lost", "Packet", "Trip", "Unknown", "World", "as_typed"]
 
 LOST = "network.packets_lost"
 NO_RULES = "network.service_rules_missing"
@@ -30,6 +31,8 @@ class World:
     service_networks: tuple[str, ...] = ()
     # The addresses of Services that are known to exist.
     services: tuple[str, ...] = ()
+    # The ports on which the API servers listen.
+    api_ports: tuple[str, ...] = ()
 
     def pod(self, host: str, address: str) -> Space | None:
         """Return the namespace of the node's pod with this address, or None."""
@@ -101,6 +104,15 @@ class Change:
     after: Callable[[Kernel], Kernel] = field(compare=False)
     # What the command removes or overwrites.
     was: str = ""
+    # The rules that the command adds. Without them, a diff shows the command.
+    now: tuple[str, ...] = ()
+    # What the operator would type, if only packet_path.sh knows the command.
+    typed: str = ""
+
+
+def as_typed(changes: Iterable[Change]) -> str:
+    """Return the changes as one line for a shell."""
+    return " && ".join(each.typed or shlex.join(each.do) for each in changes)
 
 
 @dataclass(eq=False)
@@ -123,6 +135,8 @@ class Lost(Exception):
     code: str = LOST
     # Other nodes on which the owner has the same fault. The packets only pass once it is repaired on all of them.
     also_on: tuple[str, ...] = ()
+    # The changes only exempt some packets from the culprit.
+    stays: bool = False
 
 
 @dataclass(eq=False)

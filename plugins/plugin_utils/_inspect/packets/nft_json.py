@@ -20,6 +20,7 @@ _FIELDS = {
     **{f"payload {name}": name for name in ("saddr", "daddr", "sport", "dport")},
 }
 _MARK = {"meta": {"key": "mark"}}
+_FLAGS = {"payload": {"protocol": "tcp", "field": "flags"}}
 
 
 def read_nftables(dumped: str, listed: str, known: Iterable[Chain]) -> tuple[list[Chain], list[str]]:
@@ -123,6 +124,9 @@ def _conditions(operator: str, left: Any, members: list[Any]) -> Iterator[Match]
             yield match("family" if header.startswith("ip") else "protocol", header)
     if operator not in ("==", "!=", "in"):
         yield match(operator)
+        return
+    if (left, operator, members) == (_FLAGS, "in", ["ack"]):
+        yield match("flags", "16/16")
         return
     rows = tuple(tuple(word + mask for word in _row(each)) for each in members)
     yield Match(tuple(map(_field, parts)), rows, operator == "!=")

@@ -1,16 +1,26 @@
 # shellcheck shell=sh
 # Accept TCP connections from KR_ARG_SOURCES (IPv4 addresses) to KR_ARG_PORTS, with the tool that is in charge of this
 # node's firewall, also after the next boot. Nothing is removed, flushed, stopped or restarted.
-# KR_ARG_TUNNELS are UDP ports to open as well.
+# KR_ARG_TUNNELS are UDP ports to open as well. KR_ARG_CLOSED has words SOURCE/PROTOCOL:PORT that are left out.
 # Writes only: the rules that are read at boot.
 # Requires: ports sources
-# Optional: tunnels
+# Optional: tunnels closed
 kr_ignore_changes # this script decides by the present content of the files
 KR_LIST=$(printf %s "$KR_ARG_PORTS" | tr ' \n' ',,')
 KR_UDP=$(printf %s "${KR_ARG_TUNNELS:-}" | tr ' \n' ',,')
-# The words of KR_SETS are PROTOCOL:PORTS, and those of KR_WANTED are SOURCE/PROTOCOL:PORTS.
-KR_SETS="tcp:$KR_LIST ${KR_UDP:+udp:$KR_UDP}"
-KR_WANTED=$(for kr_set in $KR_SETS; do for kr_s in $KR_ARG_SOURCES; do echo "$kr_s/$kr_set"; done; done)
+# The words of KR_WANTED are SOURCE/PROTOCOL:PORTS, and those of KR_SETS are PROTOCOL:PORTS.
+KR_WANTED=$(printf '%s\n' "${KR_ARG_CLOSED:-}" "$KR_ARG_SOURCES" | awk -v tcp="$KR_LIST" -v udp="$KR_UDP" '
+  function show(protocol, list,    count, ports, i, j, left) {
+    count = split(list, ports, ",")
+    for (i = 1; i <= total; i++) {
+      left = ""
+      for (j = 1; j <= count; j++) if (!((sources[i] "/" protocol ":" ports[j]) in closed)) left = left "," ports[j]
+      if (left != "") print sources[i] "/" protocol ":" substr(left, 2)
+    }
+  }
+  { for (w = 1; w <= NF; w++) if (index($w, "/")) closed[$w]; else sources[++total] = $w }
+  END { show("tcp", tcp); show("udp", udp) }')
+KR_SETS=$(printf '%s\n' "$KR_WANTED" | awk -F / '!seen[$2]++ { print $2 }')
 KR_COMMENT='Kubernetes, by Kuberevive'
 
 # kr_opening WORD: set kr_from, kr_by and kr_to to the source, the protocol and the ports of a word of KR_WANTED.
@@ -143,7 +153,8 @@ kr_chain_rules() { kr_limit 20 nft list chain $(kr_chain_words) 2>/dev/null; }
 
 # kr_nft_rule PROTOCOL:PORTS: set kr_new to the rule, and kr_mark to a comment that tells it from any other rule.
 kr_nft_rule() {
-  kr_new="ip saddr { $(printf %s "$KR_ARG_SOURCES" | tr ' \n' ',,') } ${1%:*} dport { ${1#*:} } accept"
+  kr_new=$(printf '%s\n' "$KR_WANTED" | awk -F / -v set="$1" '$2 == set { printf "%s%s", comma, $1; comma = "," }')
+  kr_new="ip saddr { $kr_new } ${1%:*} dport { ${1#*:} } accept"
   kr_sum=$(printf %s "$kr_new" | cksum)
   kr_mark="comment \"$KR_COMMENT ${kr_sum%% *}\""
 }
@@ -215,5 +226,5 @@ for kr_tool in $kr_tools; do
   "kr_by_$kr_tool"
   [ "$kr_tool" != nftables ] || kr_tool="nftables, $(printf %s "$kr_chains" | tr ':\n' ' ,')"
   kr_journal "$kr_tool: ports $KR_LIST${KR_UDP:+ and UDP $KR_UDP} opened"
-  kr_did "opened ports $KR_LIST${KR_UDP:+ and UDP $KR_UDP} for the nodes of the cluster ($kr_tool)"
+  kr_did "opened ports $KR_LIST${KR_UDP:+ and UDP $KR_UDP} for the nodes that need them ($kr_tool)"
 done

@@ -101,7 +101,8 @@ def _diff(lost: Lost) -> Iterator[str]:
     yield f"{lost.host}: {lost.kind}"
     for each in lost.changes:
         yield from [f"- {each.was}"] * bool(each.was)
-        yield from [f"+ {shlex.join(each.do)}"] * (not {"del", "delete", "-D"} & set(each.do[:5]))
+        is_removal = {"del", "delete-rule", "-D"} & set(each.do[:5])
+        yield from (f"+ {line}" for line in each.now or [shlex.join(each.do)] * (not is_removal))
 
 
 def _notes(cluster: Cluster, lost: Lost) -> Iterator[str]:
@@ -109,8 +110,8 @@ def _notes(cluster: Cluster, lost: Lost) -> Iterator[str]:
         yield f"the fault of the {lost.kind} returns at the next boot of {lost.host}: correct {line}"
     else:
         yield f"the change of the {lost.kind} lasts until {lost.host} boots; no file was found with that fault"
-    if lost.kind.endswith(("filter", "NAT", "ip rule")) and not lost.changes[0].was:
-        yield f"other packets, such as those between pods and the internet, still meet: {lost.culprit}"
+    if lost.stays:
+        yield f"other packets, as from pods to the internet or to other ports of nodes, still meet: {lost.culprit}"
 
 
 StepKind[PacketPathArgs](
@@ -125,10 +126,12 @@ StepKind[PacketPathArgs](
     doc="""Change the interface, route, sysctl or rule that loses the cluster's packets.
 
 Changes each broken hop of the failed connections, in the running kernel only, and takes all back unless a connection
-works then. A rule that only concerns the cluster is deleted. A wider one gets an exception for the cluster's addresses.
+works then. A rule that only stops what the cluster needs is deleted. A wider one gets an exception, which skips that
+rule and no other: the rule is moved into a chain of its own. Pods only get the port of a node that they need.
 
-Nothing is removed that a network policy, firewalld, ufw or another component manages, and the route of the SSH session
-is not changed. If the rules of kube-proxy or the routes of the network plugin are wrong, its pod is replaced.
+Nothing is changed that a network policy, firewalld, ufw or another component manages, or that a comment marks as
+deliberate, and neither is the route of the SSH session.
+If the rules of kube-proxy or the routes of the network plugin are wrong, its pod is replaced.
 
 Needs the consent C(network.open_path).
 """,
