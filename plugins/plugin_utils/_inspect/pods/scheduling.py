@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 import json
-from collections.abc import Iterable, Iterator
+from collections.abc import Collection, Iterable, Iterator
 from dataclasses import dataclass, field
 from datetime import datetime
 
@@ -38,6 +38,8 @@ class Placement:
     taints: tuple[Taint, ...] | None = None
     # When the taints were last written; empty if the API does not say.
     changed: str = ""
+    # Whether the Node has a field that kubeadm writes, unlike one that has registered anew. None: not read.
+    is_by_kubeadm: bool | None = None
     # The keys that the node's applications tolerate by name. None: not read, as on a node without a special taint.
     tolerated: tuple[str, ...] | None = None
     # The kubelet's reason -> the number of pods.
@@ -72,7 +74,7 @@ class DoomedNamespace:
     message: str
 
 
-def placement(section: Section, node_lines: Iterable[str]) -> Placement:
+def placement(section: Section, node_lines: Collection[str]) -> Placement:
     """Parse the records of kr_pods. `node_lines` are the lines that kr_rows prints for the Node."""
     row = next(_rows(node_lines, "taints", 2), None)
     if row is None:
@@ -82,6 +84,7 @@ def placement(section: Section, node_lines: Iterable[str]) -> Placement:
     return Placement(
         tuple(Taint(t["key"], t["effect"], t.get("value", ""), t.get("timeAdded") or "") for t in json.loads(row[0])),
         changed=row[1],
+        is_by_kubeadm=next((word == "yes" for (word,) in _rows(node_lines, "kubeadm", 1)), None),
         tolerated=None if tenants.why else tuple(sorted(key for (key,) in _rows(tenants.lines, "tolerates", 1))),
         evicted={why: int(count) for count, why in _rows(tenants.lines, "evicted", 2)},
         overgrown=candidates(logs.splitlines()),

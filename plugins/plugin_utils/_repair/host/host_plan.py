@@ -12,6 +12,7 @@ from ..._diagnose.pods.pod_needs import RESOLVER_UNIT, resolver_stopped
 from ..._diagnose.runtime.runtime import is_masked, is_off, is_restorable
 from ..._inspect.host.host import HostFacts, Unit
 from ...model import LAYERS, Cluster, Finding, Node, facts_of
+from ..edits.config_revert_plan import units_to_revert
 from ..etcd.etcd_start import unheld, unheld_of_kubelet
 from ..registry import Case, Conditions, Planned, Refuse, StepKind, Undoing
 
@@ -118,16 +119,19 @@ def _plan_services(node: Node, cluster: Cluster, findings: tuple[Finding, ...]) 
     attempt += [u.name for u in stopped_balancers(node, cluster)]
     start = [RESOLVER_UNIT] if resolver_stopped(node) else []
     enable: list[str] = []
+    failing = units_to_revert(node, cluster)
     runtime = host.unit(host.runtime_unit) if host.runtime_unit else None
     if runtime is not None and runtime.enabled == "disabled":
         # With a broken configuration it would not start: that is repaired in the phase of the runtime.
         broken = node.runtime is not None and bool(node.runtime.config_problem)
-        (enable if broken else start).append(runtime.name)
+        (enable if broken or runtime.name in failing else start).append(runtime.name)
     kubelet = host.unit("kubelet")
-    limit = kubelet is not None and kubelet.given_up
+    limit = kubelet is not None and kubelet.given_up and "kubelet" not in failing
     if kubelet is not None and kubelet.load != "masked" and (kubelet.enabled == "disabled" or limit):
         enable.append("kubelet")
     begin = _plane_units_to_start(node, cluster)
+    enable += [u.name for u in plane_units(node) if u.name in begin and u.name in failing and u.enabled == "disabled"]
+    begin = [name for name in begin if name not in failing]
     done = [f"enable and start {name}" for name in (*start, *begin)]
     done += [f"start {name}" for name in attempt]
     done += [f"enable {name}" for name in enable if name != "kubelet" or not limit]
@@ -136,11 +140,12 @@ def _plan_services(node: Node, cluster: Cluster, findings: tuple[Finding, ...]) 
         raise Refuse("all services are enabled, or are started after etcd was repaired")
     waits = unheld(node, cluster) if {host.runtime_unit, RESOLVER_UNIT} & set(start) else ""
     args: _ServiceArgs = {"start": start, "enable": enable, "begin": begin, "attempt": attempt}
-    return Planned(", ".join(done), {**args, "unheld": waits, "lost": unheld_of_kubelet(node, cluster)})
+    args |= {"unheld": waits, "lost": unheld_of_kubelet(node, cluster)}
+    return Planned(", ".join(done), args, sh={"failing": list(failing)} if failing else {})
 
 
 def _may_start(finding: Finding, node: Node, cluster: Cluster) -> bool:
-    return startable(node)
+    return startable(node, units_to_revert(node, cluster))
 
 
 def _runtime_disabled(finding: Finding, node: Node, cluster: Cluster) -> bool:
@@ -148,7 +153,8 @@ def _runtime_disabled(finding: Finding, node: Node, cluster: Cluster) -> bool:
 
     If a broken configuration can be restored, runtime_config starts the runtime instead.
     """
-    return is_off(node) and not is_masked(node) and not is_restorable(node, cluster)
+    is_failing = "runtime" in units_to_revert(node, cluster).values()
+    return is_off(node) and not is_masked(node) and not is_restorable(node, cluster) and not is_failing
 
 
 def _resolver_stopped(finding: Finding, node: Node, cluster: Cluster) -> bool:
