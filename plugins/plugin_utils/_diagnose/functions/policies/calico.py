@@ -4,6 +4,7 @@ from __future__ import annotations
 
 import math
 from collections.abc import Iterator, Sequence
+from functools import lru_cache
 
 from .calico_selector import holds
 from .matching import (
@@ -59,16 +60,19 @@ def of_calico(title: str, namespace: str, spec: Json, way: Way, sets: Sequence[J
         yield Policy(title, str(spec.get("tier") or DEFAULT), order, applies, rules, isolates=True)
 
 
+@lru_cache(maxsize=4)
 def _labels(end: End) -> Labels:
     own = {"namespace": end.namespace, "orchestrator": "k8s"} | ({"serviceaccount": end.account} if end.account else {})
     labels = end.labels.with_those(Labels(own, ("serviceaccount",)), _OWN)
     return labels.with_those(_of_namespace(end), "pcns.").with_those(_of_account(end), "pcsa.")
 
 
+@lru_cache(maxsize=4)
 def _of_namespace(end: End) -> Labels:
     return end.namespace_labels.with_those(Labels({"name": end.namespace}), _OWN)
 
 
+@lru_cache(maxsize=4)
 def _of_account(end: End) -> Labels:
     return end.account_labels.with_those(Labels({"name": end.account} if end.account else {}), _OWN)
 

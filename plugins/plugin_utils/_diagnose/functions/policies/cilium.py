@@ -5,6 +5,7 @@ from __future__ import annotations
 import math
 import re
 from collections.abc import Iterator
+from functools import lru_cache
 from typing import Any
 
 from .kubernetes import ORDER
@@ -64,6 +65,7 @@ def _key(key: str) -> str:
     return key.removeprefix("k8s:").removeprefix("any:")
 
 
+@lru_cache(maxsize=4)
 def _labels(end: End) -> Labels:
     derived = Labels({"serviceaccount": end.account} if end.account else {}, ("",))
     labels = end.labels.with_those(Labels({_NAMESPACE: end.namespace}), "").with_those(derived, "io.cilium.k8s.policy.")

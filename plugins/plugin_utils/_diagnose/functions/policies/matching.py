@@ -63,7 +63,7 @@ class Labels:
         return Labels(known, (*self.unread, *(prefix + each for each in others.unread)))
 
 
-@dataclass(frozen=True)
+@dataclass(frozen=True, eq=False)  # hashed by its identity, so that the labels that a plugin derives can be cached
 class End:
     """The sender or the receiver of a packet, after a Service's address was translated."""
 
@@ -117,13 +117,22 @@ class Policy:
 
 def every(answers: Iterable[Maybe]) -> Maybe:
     """Return whether all answers are true."""
-    found = set(answers)
-    return False if False in found else None if None in found else True
+    found: Maybe = True
+    for each in answers:
+        if each is False:
+            return False
+        found = found and each
+    return found
 
 
 def some(answers: Iterable[Maybe]) -> Maybe:
     """Return whether any answer is true."""
-    return negated(every(map(negated, answers)))
+    found: Maybe = False
+    for each in answers:
+        if each:
+            return True
+        found = None if each is None else found
+    return found
 
 
 def negated(answer: Maybe) -> Maybe:
