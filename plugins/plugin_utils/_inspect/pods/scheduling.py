@@ -38,14 +38,14 @@ class Placement:
     taints: tuple[Taint, ...] | None = None
     # When the taints were last written; empty if the API does not say.
     changed: str = ""
-    # Whether the Node has a field that kubeadm writes, unlike one that has registered anew. None: not read.
-    is_by_kubeadm: bool | None = None
     # The keys that the node's applications tolerate by name. None: not read, as on a node without a special taint.
     tolerated: tuple[str, ...] | None = None
     # The kubelet's reason -> the number of pods.
     evicted: dict[str, int] = field(default_factory=dict)
     # The large logs on the file system of a kubelet that reports DiskPressure.
     overgrown: tuple[Candidate, ...] = ()
+    # Whether the Node has a field that kubeadm writes, unlike one that has registered anew. None: not read.
+    is_by_kubeadm: bool | None = None
 
 
 @dataclass(frozen=True)
