@@ -15,6 +15,7 @@ from ..._diagnose.packets.trip import LOST, NO_RULES, Lost
 from ..._diagnose.pods.pod_needs import has_network_pods
 from ..._inspect.network.traces import Connection
 from ...model import Cluster, Finding, Node
+from ..pod_counts import restarting
 from ..registry import KINDS, Case, Planned, Refuse, StepKind, Undoing
 
 __all__ = ["KernelChange", "PacketPathArgs"]
@@ -120,6 +121,7 @@ StepKind[PacketPathArgs](
     95,
     _plan,
     answers=tuple(Case(code, when=_is_root, consent=_CONSENT, asks=_is_root) for code in (LOST, NO_RULES)),
+    counts=lambda cluster, args: [restarting(len(args["restarts"]))],
     alone=True,
     is_partial=True,
     undo=Undoing("if_named", "the node would lose the cluster's packets again"),
