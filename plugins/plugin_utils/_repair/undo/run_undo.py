@@ -187,6 +187,14 @@ def _certificates(work: Work, step: Step[UndoArgs], cluster: Cluster) -> Iterato
         work.KIND = own
 
 
+def _in_kernel(row: str) -> str:
+    """Describe a line of packet_path.sh that takes a change back."""
+    words = row.partition(" ")[2].split("\x1f")
+    if words[0] not in ("move-back", "insert-rule"):
+        return f"run {' '.join(words)}"
+    return f"put this rule back into the chain {words[3]} of {words[1]}: {' '.join(words[6:])}"
+
+
 def describe_changes(undo: Undo) -> list[str]:
     """Describe each change that the undo makes."""
     found = ["restore the earlier certificates of the control plane"] if undo.certificates else []
@@ -199,7 +207,7 @@ def describe_changes(undo: Undo) -> list[str]:
     found += [f"set {each.replace(' ', ' to ')}" for each in undo.settings]
     found += [f"change the host name to {undo.host_name}"] if undo.host_name else []
     found += [f"remove the address {each.replace(' ', ' from ')}" for each in undo.addresses]
-    found += ["unless the node has booted, run " + " ".join(each.split()[1:]) for each in undo.kernel]
+    found += [f"unless the node has booted, {_in_kernel(each)}" for each in undo.kernel]
     found += ["set the mode of {2} to {1}".format(*each.split("|", 2)) for each in undo.modes]
     return found + ([f"put the earlier etcd data of {', '.join(undo.etcd)} back"] if undo.etcd else [])
 

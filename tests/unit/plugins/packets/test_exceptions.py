@@ -19,6 +19,8 @@ from ansible_collections.kuberevive.cluster.plugins.plugin_utils._inspect.networ
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._inspect.packets.packets import parse, read_kernel
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._inspect.records import read_probe
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._repair import registry
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._repair.undo.run_undo import describe_changes
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._repair.undo.undo import Undo
 
 M1, W1, PODS = "10.77.2.11", "10.77.2.21", "10.244.0.0/16"
 TO_POD = Connection("w1", "pod", "pod", "10.244.0.4", 80, to_host="m1", source="10.244.1.4")
@@ -115,6 +117,13 @@ def test_a_rule_that_is_marked_as_deliberate_is_only_named(lines):
     mending = mended(*lines)
     assert (mending.mended, "marked as deliberate" in mending.left[0].says) == ((), True)
     assert "-j RETURN" in by_hand(mending.left[0])
+
+
+@pytest.mark.parametrize("rule", ["-j DROP", f"-s {PODS} -d {PODS} -j DROP"])
+def test_the_preview_of_a_rollback_names_the_rule_that_returns(rule):
+    (lost,) = mended(f"-A FORWARD {rule}").mended
+    said = describe_changes(Undo(kernel=("1 " + "\x1f".join(lost.changes[0].undo),)))
+    assert said == [f"unless the node has booted, put this rule back into the chain FORWARD of iptables: {rule}"]
 
 
 def test_a_comment_on_another_rule_marks_nothing():
