@@ -284,7 +284,10 @@ def _by_repair(refusals: Collection[Refusal]) -> list[list[Refusal]]:
     first: dict[tuple[str, str], str] = {}  # the kind under which a reason is listed
     repairs: dict[tuple[str, str], list[Refusal]] = {}
     for each in refusals:
-        if set(each.repeats).isdisjoint(reasons[each.host, each.consent]):
+        # The reason of a question goes on with what its repair restarts.
+        if not any(
+            reason.startswith(each.repeats) for reason in reasons[each.host, each.consent] if reason != each.reason
+        ):
             kind = first.setdefault((each.reason, each.consent), each.kind)
             repairs.setdefault((kind, each.consent), []).append(each)
     return list(repairs.values())
