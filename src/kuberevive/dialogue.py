@@ -7,7 +7,7 @@ import shutil
 import textwrap
 from collections import Counter
 from collections.abc import Collection, Mapping, Sequence
-from dataclasses import dataclass, field
+from dataclasses import dataclass, field, replace
 from typing import NamedTuple, Protocol
 
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._repair.binding import (
@@ -59,10 +59,13 @@ class Terminal:
         return answer.strip().lower()
 
 
-def repair(run: _Run, given: Sequence[str], terminal: Terminal, *, has_canaries: bool = False) -> Result:
+def repair(
+    run: _Run, given: Sequence[str], terminal: Terminal, *, has_canaries: bool = False, has_tags: bool = False
+) -> Result:
     """Preview the repair, ask for consents and confirmation, then run it. Return the last playbook's result.
 
     With `has_canaries`, the playbook is worth running even if the preview is healthy: a preview starts no canary.
+    Such a playbook makes every kind of repair, unless it `has_tags` that select some.
     """
     allow, asked, has_run = list(given), _Asked(), False
     while True:
@@ -88,9 +91,11 @@ def repair(run: _Run, given: Sequence[str], terminal: Terminal, *, has_canaries:
         if terminal.ask(f"{question} [y/N]") not in ("y", "yes"):
             terminal.say("Nothing more was changed." if has_run else "Nothing was changed.")
             return result
-        result, has_run = run(allow), True
+        foreseen, result, has_run = result.kinds, run(allow), True
         asked.times.clear()
-        more = _consents(result, asked, terminal)  # a repair may reveal that another consent is needed
+        # The run may reveal that another consent is needed. If it had no step left, no phase has had its turn.
+        every = [each["kind"] for each in result.report.get("refused", ()) if has_canaries and not has_tags]
+        more = _consents(replace(result, kinds=[*result.kinds, *foreseen, *every]), asked, terminal)
         if not more:
             return result
         allow = [*_allowed(result), *more]

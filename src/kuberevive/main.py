@@ -84,7 +84,9 @@ def _run(command: Command, words: Sequence[str]) -> dict[str, Any]:
         if found and (found.exit_code or command.name == "make-inventory"):
             result = found
         elif command.repairs and may_ask:
-            result = repair(playbooks.run, own.allow, terminal, has_canaries=command.playbook == "recover-power-loss")
+            has_tags = any(set(request.options.get(name) or ()) - {"all"} for name in ("tags", "skip_tags"))
+            has_canaries = command.playbook == "recover-power-loss"
+            result = repair(playbooks.run, own.allow, terminal, has_canaries=has_canaries, has_tags=has_tags)
         else:
             result = playbooks.run(own.allow)
             if may_ask and (public := offer_key(result, terminal)):

@@ -81,7 +81,7 @@ def recover(story: Story, name: str) -> Iterator[Session]:
             os.close(ours)
 
 
-def test_a_yes_to_one_change_does_not_delete_a_rule_that_came_later(story: Story) -> None:
+def test_a_yes_to_one_change_does_not_bypass_a_rule_that_came_later(story: Story) -> None:
     lab("break", "--name", story.lab, "host.forward_dropped")
     with recover(story, "later-rule") as session:
         assert "quarantine" not in session.answer(_CONSENT, "yes")
@@ -91,7 +91,7 @@ def test_a_yes_to_one_change_does_not_delete_a_rule_that_came_later(story: Story
         second = session.read(_CONSENT).rpartition("This needs your consent:")[2]
         assert "network.open_path" in second
         assert "quarantine" in second
-        assert succeeds(story, "m1", f"iptables -C {_QUARANTINE}")
+        assert ask(story, "m1", "iptables -S FORWARD").splitlines()[1].endswith("quarantine -j DROP")
         session.type("yes")
         session.answer(_BEGIN, "y")
         session.read()

@@ -140,7 +140,9 @@ class Changing:
             else:
                 more = {"consent": "config.revert", "bound_consent": bound, "reason": "why", "diff": [line]}
                 report["refused"].append({**entry, **more})
-        return Result(2, report, [], {"preflight": {"localhost": {"allow": list(allow)}}}, ["ours"])
+        # A run without a step visits no phase. A preview does, if it has a question.
+        kinds = ["ours"] if report["done"] or (check and report["refused"]) else []
+        return Result(2, report, [], {"preflight": {"localhost": {"allow": list(allow)}}}, kinds)
 
 
 ONE, BOTH, OTHER = {"w1": "- a"}, {"w1": "- a", "w7": "- a"}, {"w1": "- b"}
@@ -165,13 +167,12 @@ def test_a_yes_covers_what_was_shown_and_more_is_asked_for_once(states, given, a
     assert (dict(cluster.repaired), operator.answers) == (repaired, [])
 
 
-def test_what_only_the_canaries_reveal_is_repaired_after_its_consent() -> None:
-    cluster = Changing(ONE, is_late=True)
-    results = iter([Result(0, {"done": []})])
-    repair(
-        lambda allow, check=False: next(results, None) or cluster(allow, check=check),
-        [],
-        Operator("y", "yes", "y"),
-        has_canaries=True,
-    )
-    assert dict(cluster.repaired) == ONE
+@pytest.mark.parametrize(("has_tags", "answers"), [(False, ["y", "yes", "y"]), (True, ["y"])])
+def test_what_only_the_canaries_reveal_is_repaired_after_its_consent(has_tags: bool, answers: list[str]) -> None:
+    cluster, healthy = Changing(ONE, is_late=True), iter([Result(0, {"done": []})])
+
+    def run(allow: Sequence[str], *, check: bool = False) -> Result:
+        return next(healthy, None) or cluster(allow, check=check)
+
+    repair(run, [], Operator(*answers), has_canaries=True, has_tags=has_tags)
+    assert dict(cluster.repaired) == ({} if has_tags else ONE)
