@@ -68,6 +68,7 @@ def repair(
     Such a playbook makes every kind of repair, unless it `has_tags` that select some.
     """
     allow, asked, has_run = list(given), _Asked(), False
+    retried: set[str] = set()
     while True:
         terminal.say(
             "The preview again, with your consent." if asked.consents else "First a preview, which changes nothing."
@@ -96,7 +97,10 @@ def repair(
         # The run may reveal that another consent is needed. If it had no step left, no phase has had its turn.
         every = [each["kind"] for each in result.report.get("refused", ()) if has_canaries and not has_tags]
         more = _consents(replace(result, kinds=[*result.kinds, *foreseen, *every]), asked, terminal)
-        if not more:
+        # A step that needed no consent may have taken the turn of one that has it.
+        waiting = {each["bound_consent"] for each in result.report.get("steps", ()) if each["bound_consent"]} - retried
+        retried |= waiting
+        if not more and (not waiting or any(each["state"] in ("failed", "refused") for each in result.report["done"])):
             return result
         allow = [*_allowed(result), *more]
 

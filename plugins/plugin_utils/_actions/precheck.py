@@ -17,10 +17,9 @@ from .._repair.pod_counts import added, restarting
 from .._repair.pods.pod_network_plan import ReplaceArgs
 from .._repair.pods.pod_replacement import Replacer, choice_of
 from .._repair.registry import KINDS
-from .._repair.work import StepRefused
+from .._repair.work import StepRefused, Work
 from .._run.judgement import judged
 from ..model import Cluster, Judgement, Refusal, Step
-from .step_base import StepBase
 
 __all__ = ["Obstacles", "obstacles", "with_obstacles", "without_unshown_pods"]
 
@@ -43,7 +42,7 @@ class _Found(NamedTuple):
 Obstacles = Mapping[tuple[str, str], _Found]
 
 
-def obstacles(work: StepBase, judgement: Judgement, cluster: Cluster) -> Obstacles:
+def obstacles(work: Work, judgement: Judgement, cluster: Cluster) -> Obstacles:
     """Return what the nodes say about the repairs that only lack a consent."""
     asking = [each for each in judgement.refusals if each.consent and not cluster.node(each.host).outside]
     found = {}
@@ -73,7 +72,7 @@ def with_obstacles(judgement: Judgement, found: Obstacles) -> Judgement:
     return replace(judgement, refusals=tuple(map(told, judgement.refusals)))
 
 
-def without_unshown_pods(work: StepBase, judgement: Judgement, cluster: Cluster) -> tuple[Judgement, Cluster]:
+def without_unshown_pods(work: Work, judgement: Judgement, cluster: Cluster) -> tuple[Judgement, Cluster]:
     """Judge again without the bound consents of each step that would replace a pod which its question did not list."""
     listed: dict[str, list[ListedPod] | str] = {}
     void: set[str] = set()
@@ -88,7 +87,7 @@ def without_unshown_pods(work: StepBase, judgement: Judgement, cluster: Cluster)
     return judged(cluster), cluster
 
 
-def _pods(work: StepBase, step: Step, listed: dict[str, list[ListedPod] | str]) -> _Found:
+def _pods(work: Work, step: Step, listed: dict[str, list[ListedPod] | str]) -> _Found:
     """List the step's pods; without a list there is no question. listed: the answers so far, by host."""
     host = _host(step)
     if host not in listed:
@@ -109,7 +108,7 @@ def _pods(work: StepBase, step: Step, listed: dict[str, list[ListedPod] | str]) 
     return _Found("", choice.lines() or ("no pod is left to replace",), count, covered)
 
 
-def _refused(work: StepBase, step: Step) -> str:
+def _refused(work: Work, step: Step) -> str:
     """Run the step's precheck and return why it refuses, or "".
 
     A node that does not answer also gives "": that is no reason to withhold a repair from the operator.

@@ -13,6 +13,7 @@ from .._diagnose.file_owners import named_by
 from .._inspect.edits.history import BLANKED
 from ..model import Args_co, Cluster, Finding, Node
 from .binding import for_host
+from .consents import OF_THE_HOST
 
 __all__ = [
     "AFTER_KEYS",
@@ -330,7 +331,8 @@ def with_repairs(cluster: Cluster, findings: Iterable[Finding]) -> tuple[Finding
 
 def _answered(finding: Finding, cases: list[tuple[str, Case]], cluster: Cluster) -> Finding:
     """Return the finding with its repair and its consent, each from the first case that applies."""
-    cluster = cluster.allowing(for_host(cluster.bound, finding.host))
+    # Some repairs are only chosen with their consent. Any other bound one must not change what was asked.
+    cluster = cluster.allowing(for_host(cluster.bound, finding.host) & {*OF_THE_HOST, *(c.consent for __, c in cases)})
     try:
         node = cluster.node(finding.host)
         repair = next((kind for kind, case in cases if case.when(finding, node, cluster)), "")

@@ -176,3 +176,17 @@ def test_what_only_the_canaries_reveal_is_repaired_after_its_consent(has_tags: b
 
     repair(run, [], Operator(*answers), has_canaries=True, has_tags=has_tags)
     assert dict(cluster.repaired) == ({} if has_tags else ONE)
+
+
+@pytest.mark.parametrize(("state", "runs"), [("done", 2), ("failed", 1)])
+def test_an_allowed_step_that_had_no_turn_is_offered_once_more(state: str, runs: int) -> None:
+    cluster = Cluster()
+
+    def run(allow: Sequence[str], *, check: bool = False) -> Result:
+        result = cluster(allow, check=check)
+        result.report["steps"] = [{"bound_consent": "kubelet.manifest_missing@m1:0123456789"}]
+        result.report["done"][0]["state"] = "would" if check else state
+        return result
+
+    repair(run, [], Operator(*["y"] * runs))
+    assert len(cluster.runs) == runs
