@@ -9,6 +9,7 @@ from builders.judged import judge
 from builders.pki_master import CAS, NOW, USER, Authority, Master
 
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._repair.plan import plan
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._run.judgement import with_consents
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils.model import Cluster, Node, Refusal, Step
 
 ROOT = ("0|0|81a4|root|root", "0|0|41c0|root|root")
@@ -28,7 +29,7 @@ def master() -> Master:
 
 
 def decide(node: Node, *allow: str) -> tuple[dict[str, str], tuple[Step, ...], tuple[Refusal, ...]]:
-    cluster = Cluster((node,), NOW, allow=frozenset(allow))
+    cluster = with_consents(Cluster((node,), NOW), allow)
     findings, _ = judge(cluster, ["pki"])
     return {f.code: f.repair for f in findings}, *plan(cluster, findings)
 
@@ -58,6 +59,9 @@ def test_roots_own_does_not_wait_for_that_consent(master: Master) -> None:
     assert refusals == ()
     _, steps, _ = decide(both, CONSENT)
     assert [row.split("|")[2] for row in steps[0].args["copies"]] == [USER, "/home/eve/.kube/config"]
+    # The question only comes after root's step was predicted. Its yes must still cover the step that has both copies.
+    __, __, (question,) = decide(replace(node, pki=replace(node.pki, certs=(*node.pki.certs[:-1], theirs))))
+    assert decide(both, question.bound_consent)[1] == (replace(steps[0], bound_consent=question.bound_consent),)
 
 
 @pytest.mark.parametrize(
