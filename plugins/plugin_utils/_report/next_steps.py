@@ -20,6 +20,7 @@ from ..model import Cluster, Finding, Judgement, Refusal, Step
 from .advice import advice_for
 from .consequences import with_consequences
 from .node_ranges import NodeNames
+from .proof_steps import way_to_prove
 from .report import not_attempted, packages, skipped
 
 __all__ = ["NextStep", "first_of", "next_steps"]
@@ -93,7 +94,7 @@ def next_steps(
         # A failure comes first. Otherwise, these steps are what is most likely to help.
         found.insert(len(found) if any(each.undone for each in done) else 0, _for_missed(missed, names, again))
     if not judgement.critical:
-        found += _for_unknown(judgement, names, again)
+        found += _for_unknown(judgement, cluster, names, again)
     if not found and skipped(judgement, done):
         failed = (each for each in done if each.undone and is_in_vain)
         step = next(
@@ -241,12 +242,16 @@ def _asking(what: str, consent: str, cluster: Cluster, again: Collection[str]) -
     return NextStep(text, rerun.allowing(again, {*cluster.allow, *names_in(consent)}))
 
 
-def _for_unknown(judgement: Judgement, names: NodeNames, again: Collection[str]) -> Iterator[NextStep]:
+def _for_unknown(
+    judgement: Judgement, cluster: Cluster, names: NodeNames, again: Collection[str]
+) -> Iterator[NextStep]:
     """Yield a next step for each reason why a vital check had no result."""
     for same in grouped((each.lacks, each) for each in judgement.unproven).values():
         hosts = names.short(list(dict.fromkeys(host for each in same for host in each.on or (each.host,))))
         if lacks := same[0].lacks:
             yield NextStep(f"Install {packages(lacks)} on {hosts}, then run:", tuple(again))
+        elif way := way_to_prove(same, cluster, names, again):
+            yield NextStep(*way)
         else:
             text = f"Remove the reason why {same[0].code} has no result on {same[0].host}: {tidy(same[0].why)}."
             slower = rerun.with_values(again, {"kuberevive_time_factor": "3"})

@@ -42,7 +42,7 @@ def canary_hosts(judgement: Judgement, cluster: Cluster, inside: Collection[str]
     idle |= {n.name for n in cluster.nodes if beats and (there := beats.object(n)) and there.is_cordoned}
     idle -= repaired
     hosts = [n.name for n in cluster.nodes if n.name in inside and n.reachable and not n.distribution]
-    doubted = (each.host for each in (*judgement.critical, *judgement.unproven))
+    doubted = (*(f.host for f in judgement.critical), *(each.host for each in judgement.unproven))
     by_urgency = (*doubted, *sorted(repaired), *(f.host for f in judgement.findings))
     wanted = [host for host in dict.fromkeys(by_urgency) if host not in idle and host in inside][:_MOST]
     return sample([host for host in hosts if host not in idle], wanted, _SAMPLE)
