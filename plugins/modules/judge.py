@@ -16,6 +16,7 @@ options:
     description:
       - Return only the steps of these phases of a run; all by default.
       - V(functions) stands for the steps that repair a failed function of the cluster.
+      - With V(causes), only those steps of the phases are returned that repair the cause of a failed step.
     type: list
     elements: str
   show:
