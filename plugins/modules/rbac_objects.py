@@ -11,7 +11,8 @@ version_added: 0.1.0
 description:
   - Recreates the missing roles, bindings and ConfigMaps that kubeadm creates in a new cluster of the same version.
     C(cluster-info) is created from admin.conf and the CA of this node, the ConfigMap of the kubelet from its kubelet
-    configuration. Existing objects are not changed.
+    configuration. The role and binding of CoreDNS are only recreated while it runs with its service account, and no
+    other binding gives that account rights. Existing objects are not changed.
   - Uses the first kubeconfig of the node with full rights, else a certificate of the group system:masters that is only
     kept in memory.
   - C(rollback.yml) undoes this repair only if C(kuberevive_undo) names it, because nodes could not join, or kubelets

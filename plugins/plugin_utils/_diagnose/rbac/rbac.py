@@ -23,6 +23,7 @@ __all__ = [
     "apiserver_version",
     "begins_anew",
     "forbids_probes",
+    "is_by_kubeadm",
     "reporting_master",
     "restart_at",
     "short_list",
@@ -193,9 +194,14 @@ def _knows_kubeadm(defaults: Defaults, facts: RbacFacts) -> bool:
     )
 
 
+def is_by_kubeadm(master: Node) -> bool:
+    """Return whether kubeadm has written the manifest of this node's API server."""
+    manifest = master.apiserver.manifest if master.apiserver is not None else None
+    return manifest is not None and _BY_KUBEADM in manifest.content
+
+
 def _is_set_up_by_kubeadm(cluster: Cluster) -> bool:
-    manifests = (m.apiserver.manifest for m in cluster.masters if m.apiserver is not None)
-    return any(each is not None and _BY_KUBEADM in each.content for each in manifests)
+    return any(map(is_by_kubeadm, cluster.masters))
 
 
 def begins_anew(cluster: Cluster) -> bool:

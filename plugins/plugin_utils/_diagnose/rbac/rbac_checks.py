@@ -13,16 +13,18 @@ from ..sizes import counted
 from ..witnesses import witnesses
 from .rbac import JOIN_ACCESS, SHOWN, RbacView, reporting_master, restart_at, short_list, view
 
-# Without these the cluster goes wrong by itself: admins, yearly rotation of kubelets' certificates, logs, services.
+# Without these the cluster goes wrong by itself: admins, rotation of kubelets' certificates, logs, services, DNS.
 _VITAL = (
     "ClusterRoleBinding kubeadm:cluster-admins",
     "ClusterRoleBinding kubeadm:node-autoapprove-certificate-rotation",
     "ClusterRoleBinding kubeadm:apiserver-kubelet-client",
     "ClusterRoleBinding kubeadm:node-proxier",
+    "ClusterRole system:coredns",
+    "ClusterRoleBinding system:coredns",
 )
 _BY_EVIDENCE = (
     "expected: what every known version of kubeadm creates, "
-    "and the bindings that a certificate or kube-proxy depends on"
+    "and the bindings that a certificate, kube-proxy or CoreDNS depends on"
 )
 
 
@@ -163,8 +165,8 @@ def autoupdate_off(node: Node, cluster: Cluster) -> Iterator[Verdict]:
 @check("rbac.kubeadm_object_missing", on="masters", needs=("rbac",), reported_by=_asked)
 def kubeadm_object_missing(node: Node, cluster: Cluster) -> Verdict:
     """Roles, bindings or ConfigMaps that kubeadm created are missing: for joining nodes, certificate renewal,
-    administrators, `cluster-info`, the kubelet configuration. Objects that administrators delete to harden a cluster
-    are not reported.
+    administrators, CoreDNS, `cluster-info`, the kubelet configuration. Objects that administrators delete to harden a
+    cluster are not reported.
 
     Repair: `rbac_objects`: recreates them; those that let in anonymous requests or new nodes only with consent
     `rbac.join_access`.

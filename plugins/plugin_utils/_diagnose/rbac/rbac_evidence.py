@@ -13,6 +13,7 @@ from dataclasses import replace
 from ..._inspect.pki.certificates import Cert
 from ..._inspect.rbac.rbac import RbacFacts
 from ..._inspect.rbac.rbac_defaults import (
+    OF_COREDNS,
     Defaults,
     Meaning,
     atoms,
@@ -83,6 +84,7 @@ def expected(minor: int, facts: RbacFacts, cluster: Cluster) -> Defaults:
         for key in (*_FOR_CERTIFICATES, _NODE_PROXIER)
         if key in facts.objects or _is_needed(key, facts, cluster)
     }
+    needed |= OF_COREDNS if _needs_coredns_rights(facts) else {}
     renamed = _renamed(minor, facts)
     return replace(
         certain,
@@ -115,6 +117,19 @@ def _is_needed(key: str, facts: RbacFacts, cluster: Cluster) -> bool:
         certs = _certificates(cluster, *(name for name, __ in _FOR_CERTIFICATES.values()))
         is_used = any(map(_FOR_CERTIFICATES[key][1], certs))
     return is_used and not _has_substitute(key, facts)
+
+
+def _needs_coredns_rights(facts: RbacFacts) -> bool:
+    """Return whether CoreDNS runs with kubeadm's service account, and no binding gives that account another role."""
+    own = OF_COREDNS["ClusterRoleBinding system:coredns"]
+    account = atoms({"subjects": own["subjects"]})
+    bindings = (o.meaning for name, o in facts.objects.items() if name.startswith("ClusterRoleBinding ") and o.meaning)
+    given = [each for each in map(atoms, map(json.loads, bindings)) if account <= each]
+    return (
+        facts.dns_account == "coredns"
+        and all(atoms(own) <= each for each in given)
+        and ("ClusterRole system:coredns" not in facts.objects or not given)
+    )
 
 
 def _has_substitute(key: str, facts: RbacFacts) -> bool:

@@ -118,6 +118,8 @@ class RbacFacts:
     # Why a list is unread although the roles were read: auth_config, aggregated, webhooks, services (theirs), blocked,
     # pending, doomed.
     unread: dict[str, str] = field(default_factory=dict)
+    # the service account of the Deployment coredns; only read if its role or binding is absent
+    dns_account: str = ""
 
     @property
     def enforced(self) -> bool:
@@ -190,6 +192,7 @@ def _by_api(section: Section) -> dict[str, Any]:
     }
     return {
         "source": "api",
+        "dns_account": section.value("dns_account"),
         "webhooks": () if unread["webhooks"] else tuple(hooks),
         "blocked": blocked(failures, _workloads(workloads)),
         "denied": denied(failures, _workloads(workloads)),

@@ -33,6 +33,7 @@ kr_rbac_api() {
     kr_val credential "$kr_c"
     case $KR_SAID in *"$NL@service "*) kr_rbac_webhooks ;; esac
     case $KR_SAID in *"$NL@failed"*) kr_rbac_workloads ;; esac
+    case $KR_SAID in *"$NL@coredns_unbound"*) kr_rbac_coredns ;; esac
     kr_rbac_backlog
     return 0
   done
@@ -62,6 +63,7 @@ KR_UNBOUND='resourceVersion=0&fieldSelector=spec.nodeName%3D,status.phase%3DPend
 # An awk filter that passes all lines on, and prints on stderr what this script needs next: the status of the first
 # list, the Services of admission webhooks (at most sixty), "@failed" if a pod could not be created, "@doomed" if a
 # namespace is being deleted, "@unbound" if a pod has no node, and "@crowd" if over 500 have none. Drops those pods.
+# "@coredns_unbound" says that CoreDNS has its ConfigMap, but lacks its role or its binding.
 # shellcheck disable=SC2016 # fields of awk
 KR_RBAC_TOLD='
   function tell(text) { print text >"/dev/stderr" }
@@ -78,6 +80,8 @@ KR_RBAC_TOLD='
       seen[name]
     }
   }
+  list < 2 && /^[{]"cells":\["system:coredns"/ { of_coredns++ }
+  list == 8 && /^[{]"cells":\["coredns"/ && of_coredns < 2 { tell("@coredns_unbound") }
   list == 13 && /"Terminating"/ && !doomed++ { tell("@doomed") }
   list == 14 && /"FailedCreate"/ && !failed++ { tell("@failed") }'
 
@@ -100,6 +104,13 @@ kr_rbac_workloads() (
   kr_apps=/apis/apps/v1/namespaces/kube-system KR_LIST_SECONDS=15
   kr_out workloads kr_list "$kr_c" 9 "$kr_apps/replicasets?includeObject=None" "$kr_apps/daemonsets?includeObject=None"
 )
+
+# kr_rbac_coredns: report the service account of CoreDNS, unless it is to have no pod.
+kr_rbac_coredns() {
+  kr_val dns_account "$(kr_lists_within 6 kr_list "$kr_c" 6 \
+    "/apis/apps/v1/namespaces/kube-system/deployments/coredns?includeObject=Object" |
+    sed -n '/"spec":{"replicas":0/!s/.*"serviceAccountName":"\([a-z0-9.-]*\)".*/\1/p')"
+}
 
 # kr_rbac_backlog: report why namespaces are not deleted, and why pods have no node; of a crowd, only for kube-system.
 kr_rbac_backlog() {

@@ -11,6 +11,7 @@ from pathlib import Path
 from typing import Any
 
 __all__ = [
+    "OF_COREDNS",
     "OLDEST",
     "Defaults",
     "atoms",
@@ -45,6 +46,25 @@ _OPEN_TO = ("system:anonymous", "system:unauthenticated")
 _APPROVES_NEW_NODES = "system:certificates.k8s.io:certificatesigningrequests:nodeclient"
 Meaning = Mapping[str, Any]
 Atom = tuple[str, ...]
+
+
+_RBAC = "rbac.authorization.k8s.io"
+# What kubeadm's add-on gets. The recordings lack it, because a cluster need not have that add-on.
+OF_COREDNS: dict[str, Meaning] = {
+    "ClusterRole system:coredns": {
+        "rules": [
+            {"apiGroups": [group], "resources": resources, "verbs": ["list", "watch"]}
+            for group, resources in (
+                ("", ["endpoints", "services", "pods", "namespaces"]),
+                ("discovery.k8s.io", ["endpointslices"]),
+            )
+        ]
+    },
+    "ClusterRoleBinding system:coredns": {
+        "roleRef": {"apiGroup": _RBAC, "kind": "ClusterRole", "name": "system:coredns"},
+        "subjects": [{"kind": "ServiceAccount", "name": "coredns", "namespace": "kube-system"}],
+    },
+}
 
 
 @dataclass(frozen=True)
@@ -95,7 +115,7 @@ def _names() -> frozenset[str]:
 
 def known(key: str) -> bool:
     """Return whether a new cluster of some version has an object of that name."""
-    return key in _names() or "kubeadm:" in key or key == "ClusterRole system:coredns"
+    return key in _names() or "kubeadm:" in key or key in OF_COREDNS
 
 
 def of_kubeadm(key: str) -> Meaning:
@@ -106,7 +126,7 @@ def of_kubeadm(key: str) -> Meaning:
 @cache
 def _holders() -> frozenset[str]:
     """Return the names of the subjects of kubeadm's bindings in any recorded version."""
-    meanings = (meaning for data in _captured().values() for meaning in data.kubeadm.values())
+    meanings = [*OF_COREDNS.values(), *(meaning for data in _captured().values() for meaning in data.kubeadm.values())]
     return frozenset(subject["name"] for meaning in meanings for subject in meaning.get("subjects", ()))
 
 

@@ -1,5 +1,6 @@
 # shellcheck shell=sh
-# Refuses to restart kube-apiserver unless it answers 404 for one of the objects KR_ARG_ABSENT. Needs admin.sh.
+# Ends the step before the restart unless kube-apiserver answers 404 for one of the objects KR_ARG_ABSENT. They may be
+# back since the inspection, because the kubelet restarts an API server that forbids its probes. Needs admin.sh.
 # KR_ARG_BY_ETCD: their keys are absent from etcd. That suffices if the API admits nobody, as without the admin roles.
 # Requires: absent by_etcd
 
@@ -10,5 +11,9 @@ kr_one_absent() {
 
 if [ -n "$KR_ARG_ABSENT" ] && { [ -z "$KR_ARG_BY_ETCD" ] || (kr_admin) >/dev/null; }; then
   kr_admin
-  kr_one_absent || kr_refuse exists "the roles and bindings that seemed to be missing exist: run again"
+  if ! kr_one_absent; then
+    kr_note "the roles and bindings exist by now, so kube-apiserver is not restarted"
+    echo @done
+    exit 0
+  fi
 fi

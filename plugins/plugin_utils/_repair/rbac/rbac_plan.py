@@ -11,6 +11,7 @@ from ..._diagnose.etcd.etcd_membership import reference
 from ..._diagnose.pki.auth_config import missing_authorities
 from ..._diagnose.pki.identity import CAS, dispute
 from ..._diagnose.rbac.rbac import SHOWN, RbacView, short_list, view
+from ..._diagnose.starting import is_restarting
 from ..._inspect.kubelet.kubelet import settings_in
 from ..._inspect.rbac.rbac_defaults import Meaning
 from ..._inspect.text.flags import flag_values
@@ -56,12 +57,17 @@ def _view(cluster: Cluster) -> RbacView:
     return seen
 
 
-def admin_args(node: Node) -> dict[str, Any]:
-    """Return the arguments for querying the node's API server as an administrator. Refuses if it is not listening."""
-    api, pki = node.apiserver, node.pki
-    if api is None or not api.listening:
+def _check_running(node: Node, cluster: Cluster | None) -> None:
+    """Refuse if the node's API server is not listening. With `cluster`, one that is restarting is left to the step."""
+    is_listening = node.apiserver is not None and node.apiserver.listening
+    if not is_listening and not (cluster and is_restarting(cluster, node, "kube-apiserver")):
         raise Refuse(_SILENT, later=True)
-    ca = pki.cert("ca") if pki else None
+
+
+def admin_args(node: Node, cluster: Cluster | None = None) -> dict[str, Any]:
+    """Return the arguments for querying the node's API server as an administrator. Refuses as _check_running does."""
+    _check_running(node, cluster)
+    ca = node.pki.cert("ca") if node.pki else None
     return {
         **asking_args(node),
         "ca_key": ca.key_path if ca and ca.key_state == "ok" else "",
@@ -69,9 +75,7 @@ def admin_args(node: Node) -> dict[str, Any]:
 
 
 def _plan_bootstrap(node: Node, cluster: Cluster, findings: tuple[Finding, ...]) -> Planned:
-    api = node.apiserver
-    if api is None or not api.listening:
-        raise Refuse(_SILENT, later=True)
+    _check_running(node, cluster)
     if node.etcd is not None and node.etcd.linearizable is False and reference(cluster) is None:
         raise Refuse("no etcd member reaches a quorum, so kube-apiserver would not start again", later=True)
     refuse_if_last_keys(node, cluster)
@@ -89,7 +93,7 @@ def _plan_missing(node: Node, cluster: Cluster, findings: tuple[Finding, ...]) -
     planned, seen = _plan_bootstrap(node, cluster, findings), _view(cluster)
     absent = [] if seen.reduced else [_path(key) for key in seen.missing[:SHOWN]]
     by_etcd = "yes" if seen.facts.source == "etcd" else ""
-    return Planned(planned.title, {**admin_args(node), **planned.args, "absent": absent, "by_etcd": by_etcd})
+    return Planned(planned.title, {**admin_args(node, cluster), **planned.args, "absent": absent, "by_etcd": by_etcd})
 
 
 def _plan_autoupdate(node: Node, cluster: Cluster, findings: tuple[Finding, ...]) -> Planned:
@@ -102,7 +106,7 @@ def _plan_autoupdate(node: Node, cluster: Cluster, findings: tuple[Finding, ...]
 
 
 def _plan_objects(node: Node, cluster: Cluster, findings: tuple[Finding, ...]) -> Planned:
-    seen, args = _view(cluster), admin_args(node)
+    seen, args = _view(cluster), admin_args(node, cluster)
     keys = [key for key in seen.kubeadm if not key.startswith("ConfigMap ")]
     maps = [key.partition(" ")[2] for key in seen.kubeadm if key.startswith("ConfigMap ")]
     kubelet_map = next((name.partition("/")[2] for name in maps if name != _INFO), "")
@@ -240,7 +244,8 @@ StepKind(
 
 Recreates the missing roles, bindings and ConfigMaps that kubeadm creates in a new cluster of the same version.
 C(cluster-info) is created from admin.conf and the CA of this node, the ConfigMap of the kubelet from its kubelet
-configuration. Existing objects are not changed.
+configuration. The role and binding of CoreDNS are only recreated while it runs with its service account, and no other
+binding gives that account rights. Existing objects are not changed.
 
 Uses the first kubeconfig of the node with full rights, else a certificate of the group system:masters that is only kept
 in memory.
