@@ -19,12 +19,14 @@ finds:
   rbac.kubeadm_config_missing: [m1]
   addon.missing: [m1]
   node.object_missing: [w1]
+  node.role_lost: [m1]
 follows: ["controllers.*", "node.*"]
 steps:
   rbac_objects: [m1]
   kubeadm_config: [m1]
   addon_restore: [m1]
   node_register: [w1]
+  node_mark: [m1]
 also:
   kubelet_start: [m1, w1]
   kubelet_backoff_reset: [m1]

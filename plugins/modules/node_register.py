@@ -9,9 +9,8 @@ module: node_register
 short_description: Register a node again whose Node object was deleted
 version_added: 1.0.0
 description:
-  - Restarts the kubelet, which creates the Node object only when it starts. C(kubeadm) gives a control plane node its
-    label and taint back (without workers, the label only). Other labels, taints and annotations that were added later
-    are lost.
+  - Restarts the kubelet, which creates the Node object only when it starts. A control plane node of C(kubeadm) gets its
+    label and taint back, as with M(kuberevive.cluster.node_mark). Other labels, taints and annotations are lost.
   - Refused unless an API server says, directly before, that no Node has that name.
   - "C(rollback.yml) never undoes this repair: without the Node object, the pods of the node would be deleted."
 options:

@@ -99,6 +99,7 @@ _ADVICE = {
     "controllers.leader_unstable": _SLOW,
     "node.": Advice("remove the cause of the last error of its kubelet", "journalctl -u kubelet -n 40 --no-pager"),
     "node.none_schedulable": Advice("start the controller that removes the taint named above", _PODS),
+    "node.role_lost": Advice("give it the label and the taint of its role", "kubeadm init phase mark-control-plane"),
     "node.missing": Advice("start that machine, or delete its Node object if it is gone", "kubectl get nodes -o wide"),
     "node.pod": Advice("remove the cause of the warnings about its pods", _EVENTS),
     "node.pod_network_broken": Advice("check kube-proxy, DNS and the network plugin", _PODS),

@@ -15,7 +15,7 @@ KR_SERVING='?includeObject=Object&fieldSelector=spec.signerName%3Dkubernetes.io%
 #   pod         NAME STATUS
 #   bound       of a pod: pod (and terminating) NODE NAMESPACE/NAME
 #   state       of a whole Node: condition TYPE SINCE MESSAGE for those that are True, allocatable RESOURCE AMOUNT,
-#               version KUBELET-VERSION, taints JSON CHANGED
+#               version KUBELET-VERSION, taints JSON CHANGED, kubeadm yes|no (whether kubeadm has written to it)
 #   tenant      of a Node's whole pods: tolerates KEY for each taint that an application names, evicted COUNT REASON
 #   unbound     of a whole pod without a node: pending NAMESPACE/NAME KIND/OWNER CREATED SCHEDULER REASON MESSAGE
 #   doomed      of a whole Namespace: doomed NAME DELETED TYPE MESSAGE for each condition that is True, or once with -
@@ -85,6 +85,7 @@ KR_ROWS='
     text = from("\"allocatable\":{"); text = substr(text, 1, index(text, "}"))
     for (n = split("pods cpu memory", part, " "); n; n--) print "allocatable", part[n], word(text, part[n])
     print "version", version
+    print "kubeadm", (/"manager":"kubeadm"|"kubeadm[.]alpha[.]kubernetes[.]io\/|exclude-from-external-/ ? "yes" : "no")
     n = split(from("\"conditions\":["), part, /[{]"type":/)
     for (i = 2; i <= n; i++) if (part[i] ~ /^"[A-Za-z]+","status":"True"/ && part[i] !~ /^"Ready"/) {
       text = "\"type\":" part[i]

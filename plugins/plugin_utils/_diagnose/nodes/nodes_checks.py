@@ -16,8 +16,10 @@ from ..coverage import coverage
 from ..engine import CouldNotTell, Found, NotApplicable, Ok, Verdict, check
 from ..lists import why_unlisted
 from ..node_gates import briefly, expected_down, is_gone
+from ..rbac.rbac import is_by_kubeadm, started_empty
 from .gone_hosts import left_objects
 from .node_names import hosts_named, names_unseen
+from .role_marks import has_role, marks_for
 
 __all__ = ["node_not_ready"]
 
@@ -155,6 +157,31 @@ def _no_lease(node: Node, beats: Heartbeats) -> Verdict:
             f"{what}; no Lease with that name in kube-node-lease",
         ),
         settling=True,
+    )
+
+
+@check("node.role_lost", layer="controllers", on="masters", needs=("apiserver", "kubelet"))
+def role_lost(node: Node, cluster: Cluster) -> Verdict:
+    """A control plane node has registered anew, and so lacks the label and the taint that kubeadm gave it: it takes any
+    pod. A node that was only untainted is not reported.
+
+    Repair: `node_mark`.
+    """
+    beats = heartbeats(cluster)
+    there = beats.object(node) if beats is not None else None
+    if there is None or not is_by_kubeadm(node) or started_empty(cluster):
+        return NotApplicable("it has no Node object of a cluster that kubeadm has set up")  # or another check says why
+    is_original = facts_of(node, KubeletFacts).needs.pods.placement.is_by_kubeadm
+    if has_role(there) or is_original:
+        return Ok()
+    if is_original is None:
+        return CouldNotTell("it lacks the label of a control plane node, and its kubelet could not read the Node")
+    marks = marks_for(node, cluster)
+    omitted = [marks.omitted] if marks and marks.omitted else []
+    return Found(
+        "warning",
+        f"{there.name} has registered anew, without the label and the taint of a control plane node",
+        (f"Node {there.name}: roles {there.roles}, and no field that kubeadm writes", *omitted),
     )
 
 

@@ -18,5 +18,9 @@ def apply(work: Work, step: Step[RegisterArgs]) -> Iterator[Part]:
     asked = work.pipe("api.sh x509.sh admin.sh node_absent.sh", args["absent"], at=args["asker"])
     confirmed = work.outcome(asked, step.title)
     yield confirmed
-    if not confirmed.failed:
-        yield work.outcome(work.pipe("api.sh x509.sh admin.sh kubelet_lib.sh node_register.sh", args), step.title)
+    if confirmed.failed:
+        return
+    restarted = work.outcome(work.pipe("kubelet_lib.sh kubelet_again.sh", args), step.title)
+    yield restarted
+    if (marks := args.get("marks")) and not restarted.failed:
+        yield work.outcome(work.pipe("api.sh x509.sh admin.sh node_mark.sh", marks), step.title)

@@ -1,15 +1,14 @@
-"""Repairs node_register, node_delete and kubelet_relist: when they are possible and what they would change."""
+"""Repairs of Node objects, and kubelet_relist: when they are possible and what they would change."""
 
 from __future__ import annotations
 
-import json
-import re
 from collections.abc import Mapping
 from typing import TypedDict
 
 from ..._diagnose.controllers.leases import Pulse, heartbeats, names_of
 from ..._diagnose.nodes.gone_hosts import left_objects
-from ..._diagnose.rbac.rbac import started_empty
+from ..._diagnose.nodes.role_marks import marks_for
+from ..._diagnose.rbac.rbac import is_by_kubeadm, started_empty
 from ..._diagnose.witnesses import witnesses
 from ..._inspect.kubelet.kubelet import KubeletFacts
 from ...model import Cluster, Finding, Node, facts_of
@@ -20,15 +19,14 @@ from ..registry import Planned, Refuse, Restarts, StepKind, Undoing
 __all__ = ["DeleteArgs", "RegisterArgs"]
 
 
-# As kubeadm sets them; before 1.24 also with the older name.
-_ROLES = ("node-role.kubernetes.io/control-plane", "node-role.kubernetes.io/master")
 _GONE = "node.gone=HOST"
-_LABELS = json.dumps({"metadata": {"labels": dict.fromkeys(_ROLES, "")}})
 
 
 class RegisterArgs(TypedDict):
     asker: str
     absent: Mapping[str, object]
+    # The arguments of node_mark.sh; empty for a node that gets no marks.
+    marks: Mapping[str, object]
 
 
 def _plan(node: Node, cluster: Cluster, findings: tuple[Finding, ...]) -> Planned[RegisterArgs]:
@@ -41,23 +39,48 @@ def _plan(node: Node, cluster: Cluster, findings: tuple[Finding, ...]) -> Planne
     if not kubelet.healthy:
         raise Refuse("the kubelet is not healthy: it registers the node when it starts")
     plan_own_start(node, cluster, ())
-    sh = {"healthz": kubelet.healthz_at, "mark": "", "labels": ""}
-    if node.is_master:
-        sh |= {**admin_args(node), "mark": kubelet.node_name, "labels": "" if _has_workers(cluster) else _LABELS}
+    sh = {"healthz": kubelet.healthz_at, "why": ", which registers the node again"}
+    marks = _mark_args(node, cluster) if node.is_master and is_by_kubeadm(node) else {}
     asker = next((m for m in witnesses(cluster) if m.controllers is not None and m.controllers.nodes_listed), None)
     if asker is None:
         raise Refuse("no API server has listed the Node objects")
-    args: RegisterArgs = {"asker": asker.name, "absent": {**admin_args(asker), "name": names_of(node)[0]}}
+    absent = {**admin_args(asker), "name": names_of(node)[0]}
+    args: RegisterArgs = {"asker": asker.name, "absent": absent, "marks": marks}
     return Planned("restart the kubelet, so that it registers the node again", args, sh=sh)
 
 
-def _has_workers(cluster: Cluster) -> bool:
-    """Return whether the cluster has a worker. Without one, kubeadm's taint would leave pods no place."""
-    beats = heartbeats(cluster)
-    others = beats.nodes.values() if beats is not None else ()
-    return bool(cluster.workers) or any(not re.search("control-plane|master", each.roles) for each in others)
+def _mark_args(node: Node, cluster: Cluster) -> dict[str, object]:
+    """Return the arguments of node_mark.sh."""
+    marks, beats = marks_for(node, cluster), heartbeats(cluster)
+    if marks is None:
+        raise Refuse("the version of this node is unknown, and with it the label and the taint that kubeadm gives")
+    there = beats.object(node) if beats is not None else None
+    own = {"labels": list(marks.labels), "taints": list(marks.taints), "omitted": marks.omitted}
+    return {**admin_args(node, cluster), **own, "mark": there.name if there else names_of(node)[0]}
 
 
+def _plan_mark(node: Node, cluster: Cluster, findings: tuple[Finding, ...]) -> Planned:
+    args = _mark_args(node, cluster)
+    return Planned(f"give it the label{' and the taint' * bool(args['taints'])} of a control plane node back", args)
+
+
+StepKind(
+    "node_mark",
+    "controllers",
+    21,
+    _plan_mark,
+    answers=("node.role_lost",),
+    scripts="api.sh x509.sh admin.sh node_mark.sh",
+    limit=300,
+    undo=Undoing("never", "the node would take any pod again; kubectl removes a label or a taint"),
+    doc="""Give a control plane node that has registered anew its label and its taint back.
+
+Sets them as C(kubeadm) of that version does. Running pods stay.
+
+The taint is only named if another control plane node lacks it, or if the cluster has no worker. Then the node is not
+excluded from external load balancers either.
+""",
+).register()
 StepKind[RegisterArgs](
     "node_register",
     "controllers",
@@ -69,8 +92,8 @@ StepKind[RegisterArgs](
     undo=Undoing("never", "without the Node object, the pods of the node would be deleted"),
     doc="""Register a node again whose Node object was deleted.
 
-Restarts the kubelet, which creates the Node object only when it starts. C(kubeadm) gives a control plane node its label
-and taint back (without workers, the label only). Other labels, taints and annotations that were added later are lost.
+Restarts the kubelet, which creates the Node object only when it starts. A control plane node of C(kubeadm) gets its
+label and taint back, as with M(kuberevive.cluster.node_mark). Other labels, taints and annotations are lost.
 
 Refused unless an API server says, directly before, that no Node has that name.
 """,

@@ -126,12 +126,14 @@ def test_a_node_whose_object_was_deleted_registers_again(host: str) -> None:
     findings = tuple(f for f in judge(subject)[0] if f.code == "node.object_missing")
     assert [f.host for f in findings] == [host]
     (step,), _ = plan(subject, findings)
-    assert (step.kind, step.args["mark"]) == ("node_register", host if host == "m2" else "")
-    assert step.args["labels"] == ""
+    marks = step.args["marks"]
+    assert (step.kind, marks.get("mark")) == ("node_register", host if host == "m2" else None)
     if host == "m2":  # without a worker, pods have no other place
+        assert marks["taints"] == ["node-role.kubernetes.io/control-plane"]
         alone = replace(subject, nodes=tuple(map(_without_workers, subject.masters)))
         (step,), _ = plan(alone, tuple(f for f in judge(alone)[0] if f.code == "node.object_missing"))
-        assert "node-role.kubernetes.io/control-plane" in step.args["labels"]
+        marks = step.args["marks"]
+        assert (marks["labels"], marks["taints"]) == (["node-role.kubernetes.io/control-plane"], [])
     predicted = predict(subject, [step])
     assert "node.object_missing" not in {f.code for f in judge(predicted)[0]}
 

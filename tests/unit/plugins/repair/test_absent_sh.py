@@ -40,14 +40,15 @@ def test_a_kubelet_is_only_restarted_after_that(said: str) -> None:
     work = Work(lambda script, *_: said if script == "node_absent" else "", "w1")
     args: dict[str, Any] = {"asker": "m2", "absent": {"name": "w1"}}
     list(node_register.apply(work, planned("node_register", args, "w1")))
-    assert work.asked == [("node_absent", "m2"), *([("node_register", "w1")] if said == "@done\n" else [])]
+    assert work.asked == [("node_absent", "m2"), *([("kubelet_again", "w1")] if said == "@done\n" else [])]
 
 
 @ANSWERS
 def test_bootstrap_roles(machine: Machine, code: int) -> None:
     machine.answers({f"GET {ROLES}/a": [(200, "{}")], f"GET {ROLES}/b": [(code, "{}")]})
-    answer = machine.run(f"{ADMIN} rbac_absent.sh", absent=f"{ROLES}/a\n{ROLES}/b", by_etcd="yes")
-    assert answer.done is (code == 404)
+    args = {"absent": f"{ROLES}/a\n{ROLES}/b", "by_etcd": "yes", "healthz": ""}
+    answer = machine.run(f"{ADMIN} rbac_absent.sh kubelet_again.sh", "kr_new_kubelet() { kr_did restarted; }", **args)
+    assert (answer.done, answer.changed) == (code != 500, code == 404), "what follows it only runs after a 404"
 
 
 @pytest.mark.parametrize("by_etcd", ["yes", ""])

@@ -315,22 +315,3 @@ def test_so_is_a_chain_of_nftables_that_jumps_to_one_which_refuses(machine: Mach
     (machine.root / "rules/ip.calm.outside").write_text("\t\tcounter drop\n")
     assert machine.run("firewall_open.sh", **WANTED).done
     assert NFT_RULE in (machine.root / "rules/ip.calm.in").read_text()
-
-
-@pytest.mark.parametrize(("mark", "labels"), [("", ""), ("m1", ""), ("m1", "{}")])
-def test_a_deleted_node_registers_again_and_a_control_plane_node_is_marked(
-    machine: Machine, mark: str, labels: str
-) -> None:
-    machine.program("systemctl", f'echo "$*" >>{machine.root}/asked')
-    tries = machine.root / "tries"  # kubeadm fails until there is a Node object
-    machine.program("kubeadm", f'echo "$*" >>{tries}; [ "$(wc -l <{tries})" -gt 1 ]')
-    asked = f'kr_admin() {{ :; }}; kr_with() {{ echo "$2 $3 $7" >{machine.root}/patched; KR_CODE=200; }}'
-    args = {"healthz": "127.0.0.1:10248", "mark": mark, "labels": labels}
-    scripts = "api.sh x509.sh admin.sh kubelet_lib.sh node_register.sh"
-    answer = machine.run(scripts, f"kr_kubelet_healthy() {{ :; }}; {asked}", **args)
-    assert (answer.done, answer.changed) == (True, True), answer
-    assert (machine.root / "asked").read_text() == "reset-failed kubelet.service\nrestart kubelet.service\n"
-    told = tries.read_text().splitlines() if tries.exists() else []
-    assert told == (["init phase mark-control-plane --node-name m1"] * 2 if mark and not labels else [])
-    patched = machine.root / "patched"
-    assert (patched.read_text() if patched.exists() else "") == ("PATCH /api/v1/nodes/m1 {}\n" if labels else "")
