@@ -79,6 +79,7 @@ plugin_routing:
     network_pod: {redirect: kuberevive.cluster.step}
     network_revert: {redirect: kuberevive.cluster.step}
     node_delete: {redirect: kuberevive.cluster.step}
+    node_mark: {redirect: kuberevive.cluster.step}
     node_rebuild: {redirect: kuberevive.cluster.step}
     node_register: {redirect: kuberevive.cluster.step}
     object_change: {redirect: kuberevive.cluster.step}
