@@ -73,7 +73,10 @@ def late_steps(judgement: Judgement, cluster: Cluster) -> list[Step]:
     chain = {each.id for each in judgement.critical if shown_by(each) or broken_by(each)}
     while causes := {known[each].cause for each in chain} & known.keys() - chain:
         chain |= causes
-    stopped = {host for (__, host), state in cluster.attempts.items() if state != "done"}
+    # A webhook that does not answer says nothing about the node that has called it.
+    stopped = {
+        host for (kind, host), state in cluster.attempts.items() if state != "done" and kind != "webhook_restore"
+    }
     due = [
         step
         for step in judgement.steps

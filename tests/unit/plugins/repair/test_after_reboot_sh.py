@@ -159,7 +159,9 @@ def test_firewalld_and_ufw_are_told_in_their_own_words(machine: Machine) -> None
     assert "insert 1 allow proto tcp from 10.0.0.2 to any port 2380,6443" in log.read_text()
     log.unlink()
     zones = "printf 'public (default)\\n  interfaces: eth0\\ndocker\\n  interfaces: docker0\\n'"
-    machine.program("firewall-cmd", f'case $* in *--state*) ;; *--get*) {zones} ;; *) echo "$*" >>{log} ;; esac')
+    machine.program(
+        "firewall-cmd", f'case $* in *--state* | *--list*) ;; *--get*) {zones} ;; *) echo "$*" >>{log} ;; esac'
+    )
     assert machine.run("firewall_open.sh", **WANTED).done
     now, lasting = log.read_text().splitlines()
     rule = "--add-rich-rule=rule family=ipv4 source address=10.0.0.2 port port=6443 protocol=tcp accept"
@@ -262,7 +264,7 @@ def test_a_file_that_nft_would_not_load_at_boot_stays_as_it_is(machine: Machine)
 @pytest.mark.parametrize("active", ["", "printf 'docker\\n  interfaces: docker0\\n'"])
 def test_an_interface_without_a_zone_is_in_the_default_one(machine: Machine, active: str) -> None:
     log = machine.root / "told"
-    answers = f"*--state*) ;; *active-zones*) {active or ':'} ;; *default-zone*) echo public ;;"
+    answers = f"*--state* | *--list*) ;; *active-zones*) {active or ':'} ;; *default-zone*) echo public ;;"
     machine.program("firewall-cmd", f'case $* in {answers} *) echo "$*" >>{log} ;; esac')
     assert machine.run("firewall_open.sh", **WANTED).done
     assert [line.split(" --add")[0] for line in log.read_text().splitlines()] == [
