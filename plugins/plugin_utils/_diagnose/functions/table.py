@@ -116,8 +116,9 @@ def _row(name: str, known: list[Proof], cluster: Cluster) -> Row:
 
 
 def _with_gaps(row: Row, known: list[Proof]) -> Row:
-    failing = {each.host for each in known if each.state == "fails"}
-    untested = [each for each in known if each.state == "not_tested" and each.host not in failing]
+    """Add the nodes without a result. An answer for a new pod stands in for the running ones, but not the reverse."""
+    decided = {each.host for each in known if each.state == "fails" or (each.state, each.part) == ("works", "new")}
+    untested = [each for each in known if each.state == "not_tested" and each.host not in decided]
     excused = dict.fromkeys(each.host for each in untested if each.is_excused)
     unproven = dict.fromkeys(each.host for each in untested if each.host not in excused)
     return replace(row, excused=tuple(excused), unproven=tuple(unproven))
