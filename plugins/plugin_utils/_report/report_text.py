@@ -68,7 +68,8 @@ def as_text(
         lines += [Line(""), *map(Line, filled(plain(last_line(cluster)), columns))]
     has_next = show != "plan" and not has_plan and end(judgement, would, done, repairs=show == "end")[1]
     if has_next:
-        first = first_of(next_steps(judgement, cluster, done, inside, again))
+        is_after_run = show == "end" and told is not None
+        first = first_of(next_steps(judgement, cluster, done, inside, again, is_after_run=is_after_run))
         lines += _lines(Section("Next step:", [Entry(each.text, command=each.command) for each in first]), columns)
     if is_last:
         lines += [
