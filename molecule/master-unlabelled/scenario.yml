@@ -14,7 +14,6 @@ follows: ["node.*", "kubelet.*", "controllers.*", "addon.*"]
 steps:
   host_name: [m1]
   kubelet_start: [m1]
-also:
   node_mark: [m1]
 prove:
   - at: m1

@@ -37,6 +37,7 @@ __all__ = ["node_not_ready"]
             "etcd.cluster_empty@any",
             "kubelet.down",
             "kubelet.drop_in_missing",
+            "kubelet.host_name_changed",
             "kubelet.client_cert_expired",
             "kubelet.client_cert_empty",
             "kubelet.client_cert_untrusted",
@@ -68,7 +69,7 @@ def node_not_ready(node: Node, cluster: Cluster) -> Verdict:
         return CouldNotTell("the name under which its kubelet registers could not be read")
     claimed = beats.object(node)
     if claimed is None and beats.listed:
-        return _no_object(node)
+        return Ok() if _would_register(node, cluster) else _no_object(node)
     if pulse is None:
         return _no_lease(node, beats)
     if not pulse.fresh:
@@ -89,6 +90,12 @@ def node_not_ready(node: Node, cluster: Cluster) -> Verdict:
         return Ok()
     gets_network = cluster.would("network_config", node.name) or cluster.would("network_pod", node.name)
     return Ok() if gets_network and "NetworkPluginNotReady" in claimed.message else _not_ready(claimed, pulse)
+
+
+def _would_register(node: Node, cluster: Cluster) -> bool:
+    """Tell whether --check has predicted a start of the kubelet that creates the deleted Node object again."""
+    beats = heartbeats(cluster) if cluster.would("kubelet_start", node.name) else None
+    return beats is not None and beats.listed and beats.object(node) is None and not started_empty(cluster)
 
 
 def _last_error(node: Node) -> tuple[str, ...]:
@@ -169,9 +176,10 @@ def role_lost(node: Node, cluster: Cluster) -> Verdict:
     """
     beats = heartbeats(cluster)
     there = beats.object(node) if beats is not None else None
-    if there is None or not is_by_kubeadm(node) or started_empty(cluster):
+    if (there is None and not _would_register(node, cluster)) or not is_by_kubeadm(node) or started_empty(cluster):
         return NotApplicable("it has no Node object of a cluster that kubeadm has set up")  # or another check says why
-    is_original = facts_of(node, KubeletFacts).needs.pods.placement.is_by_kubeadm
+    is_original = facts_of(node, KubeletFacts).needs.pods.placement.is_by_kubeadm if there else False
+    there = there or NodeObject(names_of(node)[0], "", roles="<none>")
     if has_role(there) or is_original:
         return Ok()
     if is_original is None:

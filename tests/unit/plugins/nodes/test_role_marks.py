@@ -77,6 +77,16 @@ def test_a_node_that_registers_after_the_last_phase_is_marked_at_the_end():
     assert [step.kind for step in late_steps(judged(cluster), cluster)] == ["node_mark"]
 
 
+def test_a_preview_shows_the_marks_after_the_start_that_registers_the_node():
+    cluster = captured("current", "healthy")
+    for master in cluster.masters:
+        nodes = tuple(each for each in master.controllers.nodes if each.name != "m2")
+        cluster = changed(cluster, master.name, "controllers", nodes=nodes)
+    assert [step.kind for step in judged(cluster).steps] == ["node_register"]
+    started = replace(cluster, predicted=frozenset({("kubelet_start", "m2")}))
+    assert [step.kind for step in judged(started).steps] == ["node_mark"]
+
+
 def test_the_probe_tells_a_node_that_kubeadm_has_written_to(shell, tmp_path):
     record = recorded("runc")
     for number, manager in enumerate(("kubeadm", "kubelet")):
