@@ -20,7 +20,6 @@
     - node.canary_failed
     - node.logs_unavailable
     - pki.tokens_rejected
-    - runtime.down
 - reason: Only arises during or after a repair, or because the operator asks for something.
   codes:
     - etcd.replacement_unfinished

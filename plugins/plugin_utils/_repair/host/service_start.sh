@@ -4,8 +4,9 @@
 # KR_ARG_LOST: nodes whose lost etcd members must be held before the kubelet is enabled.
 # KR_ARG_BEGIN: units of the control plane, which are not waited for: what they need may be repaired later in the run.
 # KR_ARG_ATTEMPT: what the cluster can do without, like a time service; a failed start is only reported.
+# KR_ARG_FAILING: units that stay failed, because that state shows a later repair what to change.
 # Requires: enable lost start
-# Optional: attempt begin
+# Optional: attempt begin failing
 
 kr_unit_is() { [ "$(kr_unit_property "$1" "$2")" = "$3" ]; }
 
@@ -15,7 +16,7 @@ kr_service_enable() {
     kr_journal "enable $1"
     kr_did "enabled $1"
   fi
-  if kr_unit_is "$1" ActiveState failed; then
+  if kr_unit_is "$1" ActiveState failed && ! printf '%s\n' "${KR_ARG_FAILING:-}" | grep -qxF "$1"; then
     kr_limit 10 systemctl reset-failed "$1.service" && kr_did "reset the start limit of $1"
   fi
 }
