@@ -25,6 +25,8 @@ __all__ = ["delete_canaries", "renew_canary", "start_canary"]
 _API = "api.sh x509.sh admin.sh list.sh canary_pod.sh"
 # Pod statuses caused by the node or its runtime. Any other status is a decision, for example that the node is full.
 _FAILURES = re.compile("Pending|ContainerCreating|(Create|Run)ContainerError|StartError|ContainerCannotRun")
+# The API server's answer to a request that it rejects; its end may be cut off.
+_STATUS = re.compile(r'\s*[{]"kind":"Status".*?"message":"((?:[^"\\]|\\.)*).*')
 
 
 def renew_canary(work: Work, store: RunStore, node: Node, seconds: int, *, garbage: bool) -> PodCanary:
@@ -52,7 +54,7 @@ def start_canary(work: Work, node: Node, master: Node, seconds: int, *, garbage:
         args = {**asking_args(master), **pod, "ca_key": "", "do": "create", "seconds": seconds, "garbage": garbage}
         seen = _values(work, work.pipe(_API, args, 3 * seconds + 120, master.name))
     except StepRefused as refusal:  # the script only refuses before the pod exists
-        return PodCanary(str(refusal))
+        return PodCanary(_STATUS.sub(lambda found: ": " + found[1].replace('\\"', '"'), str(refusal)))
     except AnsibleError as error:
         return PodCanary(str(error), name=name)
     return replace(_result(seen), name=name, unscheduled=seen.get("unscheduled", ""), garbage=seen.get("garbage", ""))

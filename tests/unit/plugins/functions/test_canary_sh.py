@@ -151,3 +151,12 @@ def test_the_canary_of_a_killed_run_is_deleted_if_it_has_not_started_for_an_hour
     assert machine.run(CREATE, do="delete", name="c").done
     deleted = [line.split()[1].rpartition("/")[2] for line in machine.asked("DELETE")]
     assert deleted == ["c", "pods", *(f"kuberevive-canary-b{n}" for n in (1, 2, 3))]
+
+
+@pytest.mark.parametrize("end", ['","reason":"Forbidden","code":403}', ""])
+def test_a_rejection_is_given_in_the_words_of_the_api_server(end):
+    status = '{"kind":"Status","metadata":{},"message":"pods \\"c\\" is forbidden: exceeded quota' + end
+    said = {"image": "@value image r/pause:3\n@done\n", "canary_pod": f"@refused rejected HTTP 403 {status}\n"}
+    cluster, work = captured("current", "healthy"), Work(lambda name, *_: said[name], "w1")
+    canary = start_canary(work, cluster.node("w1"), cluster.node("m2"), 1)
+    assert canary.untried.endswith('HTTP 403: pods "c" is forbidden: exceeded quota')
