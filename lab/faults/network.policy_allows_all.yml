@@ -4,6 +4,7 @@ says: |
   All pods of CoreDNS run on the first control plane node.
 nodes: [m1]
 steps:
+  - fault: addon.dns_on_one_node
   - sh: |
       api="kubectl --kubeconfig /etc/kubernetes/admin.conf"
       $api create -f - <<EOF
@@ -27,8 +28,3 @@ steps:
       metadata: {name: default.allow-all}
       spec: {selector: all(), types: [Ingress, Egress], ingress: [{action: Allow}], egress: [{action: Allow}]}
       EOF
-      others="kubernetes.io/hostname!=$1"
-      $api cordon -l "$others"
-      $api -n kube-system delete pod -l k8s-app=kube-dns --grace-period=1
-      $api -n kube-system wait --for condition=Ready pod -l k8s-app=kube-dns --timeout=90s
-      $api uncordon -l "$others"
