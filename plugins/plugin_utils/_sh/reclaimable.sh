@@ -28,15 +28,11 @@ kr_ladder_roots() {
 # kr_unfinished RC: print "unfinished" if the exit code means a timeout: 124 with GNU, 143 with busybox.
 kr_unfinished() { if [ "$1" -ge 124 ]; then echo unfinished; fi; }
 
-# kr_audit_folders: print the directories of kube-apiserver's container logs, if the audit log goes there. Docker keeps
-# the files elsewhere, and the kubelet links to them.
-kr_audit_folders() {
-  [ "${KR_ARG_AUDIT:-}" = - ] || return 0
-  for kr_f in /var/log/pods/kube-system_kube-apiserver-*/*/*.log*; do
-    [ -e "$kr_f" ] || continue
-    [ ! -L "$kr_f" ] || kr_f=$(readlink "$kr_f")
-    printf '%s/ ' "${kr_f%/*}"
-  done
+# kr_pod_links: print "pod PATH" for each log of a pod, and after it the file that it links to: Docker keeps the logs in
+# directories whose names tell nothing.
+kr_pod_links() {
+  # shellcheck disable=SC2012 # these names have no blanks
+  ls -ld /var/log/pods/*/*/*.log 2>/dev/null | sed 's,^[^/]*,pod ,; s, -> , ,'
 }
 
 # kr_ladder MOUNT SECONDS [BYTES FILES]: print each candidate as RUNG TAB BYTES TAB HOW TAB PATH, sorted by rung, then
@@ -48,10 +44,9 @@ kr_ladder() {
   [ -n "$kr_roots" ] || return 0
   # A name with a line break in it could pass for another path, so such files are left alone.
   # shellcheck disable=SC2086 # fixed paths without blanks
-  { kr_limit "$2" find -H $kr_roots -xdev -type f ! -path '*
+  { kr_pod_links; kr_limit "$2" find -H $kr_roots -xdev -type f ! -path '*
 *' -exec stat -c '%b %Y %n' {} + 2>/dev/null; kr_unfinished $?; } |
-    awk -v now="$(date +%s)" -v mount="$1" -v much="${3:-0}" -v many="${4:-0}" -v audit="${KR_ARG_AUDIT:-}" \
-      -v audited=" $(kr_audit_folders)" '
+    awk -v now="$(date +%s)" -v mount="$1" -v much="${3:-0}" -v many="${4:-0}" -v audit="${KR_ARG_AUDIT:-}" '
     function add(rung, how,   family) {
       family = name
       sub(/[._-]*[0-9.].*/, "", family)
@@ -75,7 +70,7 @@ kr_ladder() {
     # Return whether the file must stay. Login records are evidence, brokers and databases call their data logs, and the
     # buffer of a log shipper holds what it has not delivered yet.
     function spared() {
-      if (tolower(path) ~ /audit/ || index(audited, " " folder " ")) return 1
+      if (tolower(path) ~ /audit/ || audit == "-" && named() ~ apiserver) return 1
       if (audit != "" && index(path, audit) == 1 && substr(path, length(audit) + 1) ~ /^([.-]|$)/) return 1
       if (in_journal && name ~ /^(syslog|messages|daemon)([.-]|$)/) return 1
       if (name ~ /^(auth|authpriv|secure|sudo|su|wtmp|btmp|lastlog|faillog|tallylog)([._-]|$)/) return 1
@@ -90,20 +85,23 @@ kr_ladder() {
     }
     # Return whether the log records attacks or access, or is the copy that other machines have sent here.
     function guards(  text) {
-      text = tolower(path) "/"
+      text = tolower(named()) "/"
       return text ~ /[^a-z](fail2ban|falco|sssd|crowdsec|suricata|wazuh|ossec|osquery|tetragon|tripwire|rkhunter)/ ||
         text ~ /[^a-z](firewall|ip6?tables|nftables|shorewall|ulog|apparmor|selinux|clam(av|d)|krb5|kadmin|modsec)/ ||
         text ~ /[^a-z](openvpn|strongswan|(free)?radius|teleport|keycloak|dirsrv|kubearmor|neuvector)/ ||
         text ~ /[^a-z](ufw|sshd?|sudo|auth|security|snort|zeek|tracee|aide|lynis|ipsec|waf|ids)[^a-z]/ ||
         text ~ /^\/var\/log\/(remote|hosts)[^a-z]/
     }
+    function named() { return (folder in pod) ? pod[folder] : path }
     function split_path() { name = folder = path; sub(/.*\//, "", name); sub(/[^\/]*$/, "", folder) }
     BEGIN {
       big = 104857600; day = 86400
-      in_journal = audit == "-" && audited == " " # kube-apiserver is a unit
+      apiserver = "/kube-system_kube-apiserver-"
+      in_journal = audit == "-" # unless kube-apiserver turns out to be a pod
       sub(/\.[^.\/]*$/, "", audit) # rotated audit logs have a timestamp before the extension
     }
     $0 == "unfinished" { unfinished = 1; next }
+    $1 == "pod" { path = $NF; split_path(); pod[folder] = $2; if ($2 ~ apiserver) in_journal = 0; next }
     /\t/ { next }
     {
       path = $0

@@ -121,7 +121,7 @@ kr_free_mount() {
   kr_rows=$(kr_ladder "$kr_mount" 30 "$kr_much" "$kr_iwant" | kr_allowed)
   KR_WHY=$(printf '%s\n' "$kr_rows" 2>/dev/null | kr_in_vain)
   [ -z "$KR_WHY" ] && [ -n "$kr_rows" ] || return 0
-  kr_began=yes kr_sum=0 kr_count=0 kr_next=0 kr_inext=0 kr_small=0 kr_few=0 kr_seen=
+  KR_BEGAN=yes kr_sum=0 kr_count=0 kr_next=0 kr_inext=0 kr_small=0 kr_few=0 kr_seen=
   printf '%s\n' "$kr_rows" 2>/dev/null | kr_walk
 }
 
@@ -281,11 +281,11 @@ kr_blamed_left() {
 
 # kr_free_mounts <WANTS: free each file system, also if another one stays full. Fail unless all findings are gone.
 kr_free_mounts() {
-  kr_stays='' kr_began=${KR_ARG_STOP:-}
+  kr_stays='' KR_BEGAN=${KR_ARG_STOP:-}
   while read -r kr_want kr_iwant kr_least kr_floor kr_rungs kr_mount; do
     [ -n "$kr_mount" ] || continue
     KR_WHY=
-    kr_enough 0 "$kr_iwant" "$kr_mount" || { kr_began=yes; kr_pack_mail "$kr_mount" </dev/null; }
+    kr_enough 0 "$kr_iwant" "$kr_mount" || { KR_BEGAN=yes; kr_pack_mail "$kr_mount" </dev/null; }
     if [ -n "${KR_ARG_BLAMED:-}" ] || ! kr_enough "$kr_want" "$kr_iwant" "$kr_mount"; then kr_free_mount </dev/null; fi
     kr_left=$(kr_what_stays)
     [ -z "$kr_left" ] || kr_name_rest "$kr_mount" </dev/null
@@ -298,7 +298,7 @@ kr_free_mounts() {
   kr_move_backups </dev/null
   kr_v=$(kr_backup_dir) && [ -d "$kr_v/files" ] && printf '@backup %s\n' "$kr_v"
   [ -n "$kr_stays" ] || return 0
-  [ -n "$kr_began" ] || kr_refuse in_vain "$kr_stays"
+  [ -n "$KR_BEGAN" ] || kr_refuse in_vain "$kr_stays"
   kr_fail "$kr_stays"
 }
 

@@ -189,9 +189,10 @@ def test_undelivered_logs_and_an_audit_log_on_standard_output_always_stay(lab, f
     assert "nothing on" in lab.fill(files, free=0, audit=audit).refusal(pressure=True, allow=[CONSENT]).reason
 
 
-def test_docker_keeps_the_audit_log_behind_a_link(lab):
-    logs = {f"lib/docker/containers/{name}/{name}-json.log": 2000 for name in ("a1", "b2")}
-    link = lab.fill(logs, free=0, audit="-").root / "var/log/pods/kube-system_kube-apiserver-m1_1/a/0.log"
+@pytest.mark.parametrize("pod", ["kube-system_kube-apiserver-m1_1", "falco_falco-x_1"])
+def test_docker_keeps_an_audit_log_or_a_security_log_behind_a_link(lab, pod):
+    logs = {f"lib/docker/containers/{name}/{name}-json.log": size for name, size in (("a1", 3000), ("b2", 2100))}
+    link = lab.fill(logs, free=0, audit="-").root / f"var/log/pods/{pod}/a/0.log"
     link.parent.mkdir(parents=True)
     link.symlink_to(lab.root / "var/lib/docker/containers/a1/a1-json.log")
     assert lab.repair() == {"lib/docker/containers/b2/b2-json.log"}
