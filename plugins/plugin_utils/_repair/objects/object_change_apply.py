@@ -2,19 +2,21 @@
 
 from __future__ import annotations
 
-from collections.abc import Iterator
+from collections.abc import Collection, Iterator
 from dataclasses import dataclass, field, replace
 from functools import partial
+
+from ansible.errors import AnsibleError
 
 from ..._diagnose.pods.pod_choice import Scope, choose, is_of_workload
 from ..._inspect.pods.listed_pods import ListedPod
 from ..._transport.waiting import wait
-from ...model import Step
+from ...model import Cluster, Finding, Step
 from ..pods.pod_replacement import Replacer
 from ..step_report import Part
 from ..trial import Act, on_trial
 from ..trial_criteria import functions_work
-from ..work import StepRefused, Work
+from ..work import Criterion, StepRefused, Work
 from .object_change_plan import ChangeArgs, Request
 
 __all__ = ["apply"]
@@ -27,7 +29,7 @@ _READY = 180
 def apply(work: Work, step: Step[ChangeArgs]) -> Iterator[Part]:
     """Change the objects on trial."""
     change = _Change(work, step, Replacer(work, {**step.args, "requests": ""}, step.args["master"]))
-    yield on_trial(work, step, change.acts(), functions_work(work, step.args["functions"])).part
+    yield on_trial(work, step, change.acts(), change.criterion()).part
 
 
 @dataclass
@@ -37,19 +39,34 @@ class _Change:
     replacer: Replacer
     # A workload whose ready pods were replaced -> the UIDs of its pods before that.
     rolled: dict[str, set[str]] = field(default_factory=dict)
+    # A workload that must be ready afterwards -> the number of its ready pods before the change.
+    ready: dict[str, int] = field(default_factory=dict)
 
     def acts(self) -> Iterator[Act]:
-        """Yield the acts that send the requests, and then those that let the pods follow."""
+        """Yield the acts that send the requests, and then those that replace pods."""
         requests = self.step.args["requests"]
-        ready = {name: sum(self._readiness(name)) for each in requests if (name := each["restarts"] or each["awaits"])}
+        self.ready = {name: sum(self._readiness(name)) for r in requests if (name := r["restarts"] or r["awaits"])}
         for each in requests:
             yield Act(partial(self._forth, each), partial(self._back, each), f"the change of {each['diff'][0]}")
-        for name, before in ready.items():
-            restarts = any(each["restarts"] == name for each in requests)
-            if restarts:
-                left = f"pods of {name} that have read the change"
-                yield Act(partial(self._replace_pods, name), partial(self._replace_again, name), left, is_last=True)
-            yield Act(partial(self._await_pods, name, before, restarts=restarts))
+        for name in dict.fromkeys(each["restarts"] for each in requests if each["restarts"]):
+            left = f"pods of {name} that have read the change"
+            yield Act(partial(self._replace_pods, name), partial(self._replace_again, name), left, is_last=True)
+
+    def criterion(self) -> Criterion:
+        """Ask that the workloads get ready pods, and that the functions work. A pod may fail at a second mistake."""
+        functions = functions_work(self.work, self.step.args["functions"])
+        # A pod that may not be replaced reads the change after the kubelet's longest back-off.
+        patience = [_READY * (2 if any(each["restarts"] for each in self.step.args["requests"]) else 1)]
+
+        def prepare() -> None:
+            if not wait(patience.pop() if patience else 0, self._unready):  # a partner waits for its own pods
+                functions.prepare()
+
+        def blamed(cluster: Cluster, findings: Collection[Finding]) -> set[str]:
+            own = {each.id for each in findings if each.about in self.ready}
+            return own | (functions.blamed(cluster, findings) if functions.blamed else set())
+
+        return Criterion(lambda: self._unready() or functions.problem(), blamed, prepare=prepare)
 
     def _forth(self, request: Request) -> Iterator[Part]:
         part = self._send(request, *request["forth"])
@@ -71,7 +88,12 @@ class _Change:
         broken = [pod for pod in pods if not pod.is_ready and pod.node_reports]
         if not broken:
             self.rolled[workload] = {pod.uid for pod in pods}
-        yield from self.replacer.replace(choose(broken or pods, Scope("given")))
+        try:
+            yield from self.replacer.replace(choose(broken or pods, Scope("given")))
+        except AnsibleError as error:
+            if not broken:
+                raise
+            yield Part(lines=(str(error),))  # no working pod was lost, so the criterion decides
 
     def _replace_again(self, workload: str, is_certain: bool) -> Iterator[Part]:
         """Evict the pods that took the place of ready ones. The successors of broken pods are left running."""
@@ -84,15 +106,13 @@ class _Change:
         else:
             yield Part(lines=(f"new pods of {workload} may keep the change until they start again",))
 
-    def _await_pods(self, workload: str, before: int, *, restarts: bool) -> Iterator[Part]:
-        """Wait until all pods of the workload are ready, or more than before."""
-
-        def attempt() -> str:
+    def _unready(self) -> str:
+        """Return "" if all pods of each workload are ready, or more than before; else the problem."""
+        for workload, before in self.ready.items():
             states = self._readiness(workload)
-            return "" if sum(states) > before or (states and all(states)) else f"no pod of {workload} became ready"
-
-        # A pod that may not be replaced reads the change after the kubelet's longest back-off.
-        yield Part(failed=wait(_READY * (2 if restarts else 1), attempt))
+            if sum(states) <= before and not (states and all(states)):
+                return f"no pod of {workload} became ready"
+        return ""
 
     def _readiness(self, workload: str) -> list[bool]:
         return [pod.is_ready for pod in self._pods(workload)]

@@ -6,6 +6,7 @@ import json
 from pathlib import Path
 
 import pytest
+from builders.captured import captured
 from builders.probe_functions import probe_output, second_look
 from builders.small_steps import Machine
 from builders.work import Work, planned
@@ -15,7 +16,9 @@ from ansible_collections.kuberevive.cluster.plugins.plugin_utils._diagnose.objec
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._repair import trial
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._repair.objects import object_change_apply
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._repair.objects.object_change_plan import _request
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._repair.step_report import Part
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._repair.undo.object_undo import object_changes
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils.model import Finding
 
 SCRIPTS = "api.sh x509.sh admin.sh object_lib.sh object_change.sh"
 PATH = "/api/v1/namespaces/a/services/b"
@@ -68,6 +71,32 @@ def test_ready_pods_that_got_a_useless_change_are_replaced_again(monkeypatch):
     step = planned("object_change", {"master": "m1", "requests": requests, "functions": ["dns"]})
     assert list(object_change_apply.apply(work, step))[-1].failed
     assert done == ["patch", "evict"] * 2
+
+
+def test_a_pod_that_exits_at_a_second_mistake_gets_a_partner(monkeypatch):
+    sent, blamed = [], []
+
+    def answers(script, args, host):
+        if script == "pod_replace":
+            return f"pod namespace=a&kind=ReplicaSet&owner=dns-5d&ready={'partner' in sent}\n@done\n"
+        sent.append("patch")
+        return "@changed\n@done\n"
+
+    def partner(work, trials):
+        findings = [Finding("addon.failing", host, "warning", "", about=f"a/{host}") for host in ("dns", "other")]
+        blamed.extend(trials[0].criterion.blamed(captured("current", "healthy"), findings))
+        sent.append("partner")
+        return Part(changed=True)
+
+    for module in (trial, object_change_apply):
+        monkeypatch.setattr(module, "wait", lambda seconds, attempt: attempt())
+    monkeypatch.setattr(trial, "try_partner", partner)
+    work = Work(answers)
+    work.proofs_known = work.proofs_now = tuple
+    requests = [_request(ObjectEdit(PATH, (Field("/data/a", "1", "2"),), awaits="a/dns"))]
+    step = planned("object_change", {"master": "m1", "requests": requests, "functions": []})
+    assert not list(object_change_apply.apply(work, step))[-1].failed
+    assert (sent, blamed) == (["patch", "partner"], ["addon.failing@dns"])
 
 
 def test_a_deleted_object_comes_back_and_a_concurrent_change_refuses(tmp_path, shell):
