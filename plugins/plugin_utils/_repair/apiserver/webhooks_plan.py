@@ -4,7 +4,7 @@ from __future__ import annotations
 
 import json
 from collections.abc import Iterable, Sequence
-from typing import Any, TypedDict
+from typing import Any, TypedDict, cast
 
 from ..._diagnose.apiserver.webhooks import hooks, ready_again, unanswered
 from ..._diagnose.apiserver.working_apiservers import serving
@@ -89,6 +89,7 @@ StepKind(
     _plan_ignore,
     answers=(Case("apiserver.webhook_unavailable", consent="apiserver.webhook_ignore"),),
     scripts="api.sh x509.sh admin.sh list.sh rows.sh object_lib.sh api_patch.sh workload_retry.sh",
+    edits=lambda args: cast(list[str], args["paths"]),
     limit=360,
     undo=Undoing("if_named", "a webhook that does not answer would reject requests again"),
     doc="""Ignore admission webhooks that do not answer.
