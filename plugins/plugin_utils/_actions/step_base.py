@@ -43,6 +43,7 @@ from ..model import Cluster, Finding, Judgement, Step
 from .functions.asking import ask_if_due
 from .functions.canary import renew_canary
 from .look import look
+from .precheck import without_unshown_pods
 from .second_look import history_of, second_look
 
 __all__ = ["StepBase"]
@@ -237,7 +238,7 @@ class StepBase(ActionBase):
         with self.store.locked("functions"):  # another trial's inspection would drop what the second look has read
             second_look(self, self._vars, cluster, findings_of(cluster)[0])
             cluster = self.cluster_known()
-        return judged(cluster), cluster
+        return without_unshown_pods(self, judged(cluster), cluster)
 
     def apply_partner(self, step: Step, trials: tuple[OpenTrial, ...]) -> bool:
         """Apply and report another step, of any host, as the partner of these trials. Return whether it succeeded."""

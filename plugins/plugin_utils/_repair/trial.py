@@ -58,7 +58,7 @@ def on_trial(work: Work, step: Step, change: Iterable[Act], criterion: Criterion
         if not trial.made and not trial.done.changed:
             raise
         why = _reason(error, step.title)
-        trial.consent = error.consent if isinstance(error, StepStopped) else ""
+        trial.question = Part(consent=error.consent if isinstance(error, StepStopped) else "")
     if not why:
         return Tried(trial.done)
     left = trial.take_back()
@@ -66,8 +66,10 @@ def on_trial(work: Work, step: Step, change: Iterable[Act], criterion: Criterion
         why = f"the change was NOT taken back, although {why}. Left: {'; '.join(left)}"
     elif trial.made and trial.done.changed:
         why = f"the change was taken back, because {why}"
-    part = replace(trial.done, changed=trial.done.changed or bool(left), consent=trial.consent)
-    return Tried(replace(part, failed=f"{step.title}: {why}"), was_in_vain and not left)
+    failure = replace(trial.question, changed=bool(left), lines=(), failed=f"{step.title}: {why}")
+    # The diff of a question is all that its consent covers.
+    done = replace(trial.done, diff=()) if failure.diff else trial.done
+    return Tried(done.then(failure), was_in_vain and not left)
 
 
 @dataclass
@@ -76,8 +78,8 @@ class _Trial:
     done: Part = field(default_factory=Part)
     # The acts that have to be taken back, each with whether it has reported a change.
     made: list[tuple[Act, bool]] = field(default_factory=list)
-    # The consent with which the trial would get further.
-    consent: str = ""
+    # Has the consent with which the trial would get further, and its diff.
+    question: Part = field(default_factory=Part)
 
     def make(self, change: Iterable[Act]) -> str:
         """Make the acts until one fails. Return why it has failed, or ""."""
@@ -110,7 +112,7 @@ class _Trial:
         if not (problem := problem_left()):
             return ""
         partner = try_partner(work, trials)
-        self.done, self.consent = self.done.then(replace(partner, failed="")), partner.consent
+        self.done, self.question = self.done.then(Part(lines=partner.lines)), partner
         return problem_left() if partner.changed else ". ".join(filter(None, (problem, partner.failed)))
 
     def take_back(self) -> list[str]:

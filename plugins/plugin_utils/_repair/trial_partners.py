@@ -101,4 +101,4 @@ def _is_free(work: Work, step: Step, trials: Collection[OpenTrial]) -> bool:
 
 def _question(refusal: Refusal) -> Part:
     why = f"The same failure has another cause on {refusal.host}, so run again to try both: {refusal.reason}"
-    return Part(failed=why, diff=refusal.diff, consent=refusal.consent)
+    return Part(failed=why, diff=refusal.diff, consent=refusal.consent, bound_consent=refusal.bound_consent)

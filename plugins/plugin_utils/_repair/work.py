@@ -114,6 +114,12 @@ class Work(Protocol):
     def history(self, cluster: Cluster, host: str) -> History:
         """Read the configuration files of a host, and their earlier versions."""
 
+    def cluster_known(self) -> Cluster:
+        """Return the cluster as it was last inspected."""
+
+    def look_again(self, hosts: Iterable[str]) -> None:
+        """Inspect this host, the control plane and the first few of these hosts again."""
+
     def findings_now(self) -> tuple[Finding, ...]:
         """Inspect this host and the control plane again, and return the findings."""
 

@@ -28,6 +28,7 @@ FAULTS = {
     "unknown": ("node.pod_network_broken", "", "w1"),
     "elsewhere": ("kubelet.cluster_dns_wrong", "connection_setting", "m3"),
 }
+BOUND = "some.consent@m1:0123456789"
 
 
 def step_for(fault):
@@ -53,7 +54,7 @@ class Run(step_base.StepBase):
             change(step.args["fault"])
             with self._action("") as action:
                 self.log.append((verb, step.args["fault"], getattr(action, "to", self._vars["inventory_hostname"])))
-            yield Part(changed=True)
+            yield Part(changed=True, diff=("+ own",))
 
         act = trial.Act(lambda: run("make", self.left.discard), lambda is_certain: run("back", self.left.add))
         yield trial.on_trial(self, step, [act], functions_work(self, ["dns"])).part
@@ -68,7 +69,10 @@ class Run(step_base.StepBase):
         findings = tuple(Finding(FAULTS[each][0], FAULTS[each][2], "critical", each) for each in seen)
         steps = [step_for(each) for each in seen if FAULTS[each][1]]
         asking = [each for each in steps if each.args["fault"] in self.unallowed]
-        refusals = tuple(Refusal(s.kind, s.host, s.codes, s.title, "some.consent", diff=("+ right",)) for s in asking)
+        refusals = tuple(
+            Refusal(s.kind, s.host, s.codes, s.title, "some.consent", diff=("+ right",), bound_consent=BOUND)
+            for s in asking
+        )
         cluster = captured("current", "healthy")
         nodes = tuple(replace(each, outside=each.name == self.outside) for each in cluster.nodes)
         return Judgement(findings, () if asking else tuple(steps), refusals, ()), replace(cluster, nodes=nodes)
@@ -114,7 +118,7 @@ def test_a_partner_without_consent_is_asked_for_with_its_diff():
     run = Run(("resolver", "corefile"), unallowed=["corefile"])
     report = run.start("resolver")["kuberevive"]
     assert run.log == [("make", "resolver", "w1"), ("back", "resolver", "w1")]
-    assert (report["consent"], report["diff"]) == ("some.consent", ["+ right"])
+    assert (report["consent"], report["bound_consent"], report["diff"]) == ("some.consent", BOUND, ["+ right"])
     assert "another cause on m1" in report["msg"]
 
 
