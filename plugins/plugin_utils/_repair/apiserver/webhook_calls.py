@@ -31,7 +31,7 @@ _COPY, _END = "copy.kuberevive.io", "end.kuberevive.io"
 _PATIENCE = 20  # seconds for an API server to load the copy, and for a new pod of the webhook to be reachable
 # Go's words for a failed call. The rest of an error may come from the webhook.
 _WHY = re.compile(
-    r"x509: [\w .,:*-]+|(proxyconnect|dial) tcp[\w .:/\[\]-]*|tls: [\w ]+|no endpoints available"
+    r"x509: [\w .,:*-]+|(proxyconnect|dial) tcp[\w .:/\[\]-]*|tls: (?!failed to verify)[\w ]+|no endpoints available"
     r"|context deadline exceeded"
     r'|service "[\w-]+" not found|HTTP response to HTTPS client|could not find the requested resource|\bEOF\b'
 )

@@ -94,7 +94,7 @@ def test_a_webhook_that_answers_gets_its_policy_back(server):
     ("server", "more", "why"),
     [
         (lambda *call: REFUSED, {}, "of m1 failed: dial tcp 10.96.0.7:443: connect: connection refused$"),
-        (lambda *call: FAILED + "x509: certificate signed by unknown authority", {}, "unknown authority$"),
+        (lambda *call: FAILED + "tls: failed to verify certificate: x509: unknown authority", {}, "unknown authority$"),
         (lambda *call: FAILED + 'an error on the server ("hunter2")', {}, "the answer was no admission review$"),
         (lambda name, host, body: REFUSED * (host == "m2"), {}, "of m2 failed"),
         (lambda *call: "", {"sideEffects": "Unknown"}, "side effects"),
