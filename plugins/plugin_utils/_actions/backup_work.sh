@@ -40,7 +40,7 @@ kr_work_note() {
 
 # The programs of the running member. Its copy has another name, so that no inspection takes it for the member.
 kr_work_programs() {
-  kr_wait 60 "etcd to be back from its restart" kr_find_own etcd
+  kr_wait 60 "etcd to be back from its restart" kr_own_process etcd
   kr_pid=$(kr_own_process etcd) || kr_fail "etcd does not run on this node, and its program is needed"
   kr_make_bin
   cp "/proc/$kr_pid/exe" "$KR_TRIAL/bin/trial" && kr_limit 20 "$KR_TRIAL/bin/trial" --version >/dev/null 2>&1 ||

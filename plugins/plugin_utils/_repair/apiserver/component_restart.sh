@@ -82,7 +82,7 @@ kr_stop() {
     return 0
   fi
   kr_id=$(kr_running "$1" | head -n 1)
-  if [ -z "$kr_id" ] && kr_wait 10 "$1 to end by itself" kr_has_ended "$1"; then
+  if [ -z "$kr_id" ] && kr_wait 5 "$1 to end by itself" kr_has_ended "$1"; then
     KR_HOW=
     kr_note "$1 has just ended by itself; the kubelet starts it again"
     return 0

@@ -1,0 +1,85 @@
+"""A run that has achieved nothing never ends with the advice to do the same again."""
+
+from __future__ import annotations
+
+from dataclasses import replace
+from functools import cache
+
+import pytest
+from builders.captured import FIXTURES, captured
+from builders.situations import crowd, refusing
+
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._repair.consents import names_in
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._repair.step_report import Part, StepReport
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._report.next_steps import next_steps
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._report.printed_plan import PrintedPlan
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._report.report_text import as_text
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._run.judgement import judged
+
+AGAIN = "Run the planned repairs"
+RECORDED = sorted(f"{path.parent.name}/{path.name}" for path in FIXTURES.glob("*/*") if path.name != "healthy")
+MADE = {"refusing": refusing, "crowd": lambda: crowd(12)}
+
+
+@cache
+def situation(name):
+    """The cluster with every consent that its run asks for, and its plan."""
+    cluster = MADE[name]() if name in MADE else captured(*name.split("/"))
+    asked = {each for no in judged(cluster).refusals for each in names_in(no.consent)}
+    cluster = replace(cluster, allow=frozenset(asked))
+    return cluster, judged(cluster)
+
+
+def report(step, state):
+    return StepReport.of(step, state, Part(failed="" if state == "done" else f"{step.title}: the disk is on fire"))
+
+
+def runs(steps, state):
+    """For each step: it ends in that state, the steps before it change nothing, and those after it are left out.
+
+    They are left out on its host, as after a failure, or on all hosts.
+    """
+    for at, step in enumerate(steps):
+        before = [report(each, "done") for each in steps[:at]]
+        own = [report(step, state)] if state else []
+        yield step, [*before, *own]
+        yield step, [*before, *own, *(report(each, "done") for each in steps[at + 1 :] if each.host != step.host)]
+
+
+@pytest.mark.parametrize("state", ["failed", "refused", "done", ""])
+@pytest.mark.parametrize("name", [*RECORDED, *MADE])
+def test_the_next_step_says_what_has_stopped_the_run(name, state):
+    cluster, judgement = situation(name)
+    for step, done in runs(judgement.steps, state):
+        after = replace(cluster, attempts={(each.kind, each.host): each.state for each in done})
+        texts = [each.text for each in next_steps(judgement, after, done, is_after_run=True)]
+        assert texts, step.id
+        assert not any(AGAIN in text for text in texts), step.id
+        words = "is on fire" if state else "This run has not tried"
+        is_due = state in ("failed", "refused") or (not state and step.host not in {each.host for each in done})
+        assert not is_due or any(words in text for text in texts), (step.id, texts)
+
+
+def test_the_recorded_cases_have_steps_of_many_kinds():
+    assert len({step.kind for name in (*RECORDED, *MADE) for step in situation(name)[1].steps}) > 6
+
+
+@pytest.mark.parametrize("name", [name for name in RECORDED if "power-loss" in name])
+def test_the_printed_report_follows_that_rule(name):
+    cluster, judgement = situation(name)
+
+    def ending(done):
+        text = as_text(judgement, cluster, show="end", done=done, told=PrintedPlan.of(judgement), columns=9999)
+        return text.partition("Next step:")[2]
+
+    assert "This run has not tried" in ending([])
+    assert "is on fire" in ending([report(step, "failed") for step in judgement.steps])
+    idle = [report(step, "done") for step in judgement.steps]
+    assert AGAIN not in ending(idle)
+    assert any("has run, but the problem is left" in each.text for each in next_steps(judgement, cluster, idle))
+
+
+def test_a_run_that_has_solved_something_is_worth_another():
+    cluster, judgement = situation("current/power-loss")
+    solved = StepReport("swap_off", "w1", "disable swap", ("host.gone_by_now",), "done")
+    assert next_steps(judgement, cluster, [solved], is_after_run=True)[0].text == f"{AGAIN}."
