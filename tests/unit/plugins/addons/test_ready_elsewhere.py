@@ -8,6 +8,7 @@ from dataclasses import replace
 import pytest
 from test_faults import UNKNOWN, UPSTREAM, World, ago
 
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._inspect.apiserver.webhooks import Webhook
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._repair.plan import plan
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._repair.step_report import Part, StepReport
 
@@ -142,3 +143,24 @@ def test_an_operators_workload_names_the_operator_and_gets_no_edit():
     world.workload["metadata"]["ownerReferences"] = [{"kind": "Installation", "name": "default"}]
     assert world.diff() == []
     assert any("Installation default owns" in line for line in world.judged().evidence)
+
+
+class Gated(World):
+    """A webhook that Flux manages does not answer."""
+
+    def _answer(self, path):
+        if "/validatingwebhookconfigurations/gate?" not in path:
+            return super()._answer(path)
+        return json.dumps({"object": {"metadata": {"name": "gate", "labels": FLUX}}}) + "\n@code=200\n"
+
+    def _seen(self, node):
+        hook = Webhook("validatingwebhookconfigurations/gate", 0, "gate.io", True, "a/b", ("pods",), False, False)
+        seen = super()._seen(node)
+        return replace(seen, rbac=replace(seen.rbac, webhooks=(hook,))) if node.is_master else seen
+
+
+def test_the_question_about_a_webhook_names_its_manager():
+    world = Gated().down("Pending")
+    world.judged()
+    (question,) = (each for each in plan(world.cluster, world.findings)[1] if each.kind == "webhook_ignore")
+    assert "Flux (Kustomization flux/infra) manages validatingwebhookconfiguration/gate" in question.reason
