@@ -141,7 +141,7 @@ def _components(finding: Finding, cluster: Cluster) -> list[str]:
     """Return the components whose files explain the finding; none if the finding has another cause."""
     code, __, host = finding.cause.partition("@")
     about = _ABOUT.get(finding.code, ())
-    if finding.code == "host.service_disabled" and code in _ABOUT:  # systemd has given up on that component
+    if finding.code == "host.service_disabled" and (not code or code in _ABOUT):  # systemd may have given up
         about = tuple(units_to_revert(cluster.node(finding.host), cluster).values())
     if finding.code == "kubelet.named_file_missing" and len(cluster.masters) > 1:
         return []  # another control plane node may have the file

@@ -114,6 +114,19 @@ def test_other_lines_that_stop_a_start(line, how, unit):
     assert ways(failing("LimitNOFILE=8192", optional(MKDIR), line, unit=unit, **how))[0] == [optional(line)]
 
 
+def test_the_unit_of_etcd_is_not_started_before_its_repair():
+    cluster = captured("current", "units")
+    node = cluster.node("m2")
+    now = int(node.host.node_time)
+    ending = Ending((Run((SAID,), now - 5, now - 5, 1, reason="control"),), now=now)
+    unit = replace(node.etcd.service, active="failed", result="exit-code")
+    cluster = changed(cluster, "m2", "etcd", listening=False, status=None, ending=ending, service=unit)
+    cluster = changed(cluster, "m2", "host", units=tuple(unit if u.name == "etcd" else u for u in node.host.units))
+    history = History({"etcd": (file(DROP_IN, MKDIR, SYSCTL),)}, now=now)
+    nodes = tuple(replace(each, history=history) if each.name == "m2" else each for each in cluster.nodes)
+    assert ways(replace(cluster, nodes=nodes, allow=frozenset(["config.revert"]))) == [[optional(SYSCTL)]]
+
+
 def test_a_disabled_runtime_is_only_enabled_before_its_repair():
     steps = judged(failing(SYSCTL, unit="containerd", enabled="disabled")).steps
     assert [step.kind for step in steps] == ["service_start", "config_revert"]
