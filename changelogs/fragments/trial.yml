@@ -12,3 +12,5 @@ bugfixes:
     taken back if it breaks admission.
   - >-
     Webhooks: the error of a webhook in the log of a controller or a kubelet no longer counts as a failed connection to the API server.
+  - >-
+    Firewalls: ``firewall_open`` removes its rules again if none of the failed connections is made with them.

@@ -18,6 +18,7 @@ description:
   - With nftables, the rules come first in each chain that refuses connections. They are added again after a reboot if
     nftables.service loads the file that creates the chain; otherwise the result says so.
   - Nothing is removed, flushed or turned off. If none of them closes ports on this node, no consent is asked for.
+    Unless one of the failed connections is made within a minute, the new rules are removed again.
   - "C(rollback.yml) never undoes this repair: close the ports with the tool of the firewall: the journal lists them."
 options:
   allow:

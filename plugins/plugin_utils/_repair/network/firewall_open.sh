@@ -29,26 +29,39 @@ kr_opening() {
   kr_by=${kr_by%:*}
 }
 
+# kr_on_close WORD…: note the command with which firewall_close.sh takes a new rule back.
+kr_on_close() {
+  kr_append firewall-close "$(printf '%s\037' "$@")" || kr_fail "there is no space to note a new rule: $*"
+}
+
+kr_file_on_close() { kr_on_close file "$1" "$(kr_sha256 <"$1")"; }
+
 # kr_by_firewalld: open the ports in every active zone, and in the default zone, which filters interfaces without one.
 # Skip the zone of Docker's bridge: nodes do not connect through it.
 kr_by_firewalld() {
   kr_zones=$({ kr_limit 20 firewall-cmd --get-active-zones; kr_limit 20 firewall-cmd --get-default-zone; } |
     awk '/^[^ \t]/ && $1 !~ /^(docker|trusted)$/ && !seen[$1]++ { print $1 }')
   [ -n "$kr_zones" ] || kr_fail "firewalld has no zone that could have closed the ports"
-  for kr_zone in $kr_zones; do kr_zone_opened "$kr_zone"; done
+  for kr_zone in $kr_zones; do kr_zone_opened "$kr_zone" && kr_zone_opened "$kr_zone" --permanent; done
 }
 
+# kr_zone_opened ZONE [--permanent]: add the rules that the zone lacks.
+# shellcheck disable=SC2086 # kr_when is one word or none
 kr_zone_opened() {
-  kr_in=$1
+  kr_in=$1 kr_when=${2:-}
+  kr_has=$(kr_limit 20 firewall-cmd $kr_when --zone="$kr_in" --list-rich-rules | tr -d '"')
   set --
   for kr_s in $KR_WANTED; do
     kr_opening "$kr_s"
     for kr_p in $(echo "$kr_to" | tr , ' '); do
-      set -- "$@" "--add-rich-rule=rule family=ipv4 source address=$kr_from port port=$kr_p protocol=$kr_by accept"
+      kr_rich="rule family=ipv4 source address=$kr_from port port=$kr_p protocol=$kr_by accept"
+      case $NL$kr_has$NL in *"$NL$kr_rich$NL"*) ;; *) set -- "$@" "--add-rich-rule=$kr_rich" ;; esac
     done
   done
-  { kr_limit 120 firewall-cmd -q --zone="$kr_in" "$@" &&
-    kr_limit 120 firewall-cmd -q --permanent --zone="$kr_in" "$@"; } ||
+  [ $# -gt 0 ] || return 0
+  # Noted first: firewalld may take some rules and reject others.
+  kr_on_close firewall-cmd -q $kr_when --zone="$kr_in" "$(printf '%s\037' "$@" | sed 's/--add-/--remove-/g; s/.$//')"
+  kr_limit 120 firewall-cmd -q $kr_when --zone="$kr_in" "$@" ||
     kr_fail "firewalld rejected the rules for its zone $kr_in"
 }
 
@@ -56,9 +69,10 @@ kr_by_ufw() {
   for kr_s in $KR_WANTED; do
     kr_opening "$kr_s"
     # Insert the rule first, because another rule may refuse. Without any rule, inserting fails: then add it.
-    set -- allow proto "$kr_by" from "$kr_from" to any port "$kr_to" comment "$KR_COMMENT"
-    kr_limit 30 ufw insert 1 "$@" >/dev/null 2>&1 || kr_limit 30 ufw "$@" >/dev/null ||
-      kr_fail "ufw rejected the rule for $kr_s"
+    set -- allow proto "$kr_by" from "$kr_from" to any port "$kr_to"
+    kr_said=$(kr_limit 30 env LC_ALL=C ufw insert 1 "$@" comment "$KR_COMMENT" 2>/dev/null ||
+      kr_limit 30 env LC_ALL=C ufw "$@" comment "$KR_COMMENT") || kr_fail "ufw rejected the rule for $kr_s"
+    case $kr_said in *Skipping* | *"Rule updated"*) ;; *) kr_on_close ufw delete "$@" ;; esac
   done
 }
 
@@ -68,8 +82,10 @@ kr_rule() { kr_opening "$1"; echo "-s $kr_from/32 -p $kr_by -m multiport --dport
 kr_by_iptables() {
   for kr_s in $KR_WANTED; do
     # shellcheck disable=SC2046 # words of a rule
-    kr_limit 20 iptables -w -C INPUT $(kr_rule "$kr_s") 2>/dev/null ||
-      kr_limit 20 iptables -w -I INPUT 1 $(kr_rule "$kr_s") || kr_fail "iptables rejected the rule for $kr_s"
+    set -- $(kr_rule "$kr_s")
+    ! kr_limit 20 iptables -w -C INPUT "$@" 2>/dev/null || continue
+    kr_limit 20 iptables -w -I INPUT 1 "$@" || kr_fail "iptables rejected the rule for $kr_s"
+    kr_on_close iptables -w -D INPUT "$@"
   done
   for kr_f in /etc/iptables/rules.v4 /etc/sysconfig/iptables; do
     [ -f "$kr_f" ] || continue
@@ -88,6 +104,7 @@ kr_by_iptables() {
         print new; done = 1
       }
       { print }' "$kr_f" | kr_put "$kr_f" "$(stat -L -c %a "$kr_f")" root:root || exit 4
+    kr_file_on_close "$kr_f"
   done
   [ -n "${kr_lasting:-}" ] ||
     kr_note "no file of rules is read at boot: what closed the ports may do it again then"
@@ -164,8 +181,10 @@ kr_by_nftables() {
   for kr_set in $KR_SETS; do
     kr_nft_rule "$kr_set"
     for kr_chain in $kr_chains; do
-      kr_chain_rules | grep -qF "$kr_mark" ||
-        kr_limit 20 nft "insert rule $(kr_chain_words) $kr_new $kr_mark" ||
+      ! kr_chain_rules | grep -qF "$kr_mark" || continue
+      # shellcheck disable=SC2046 # three words
+      kr_on_close nft $(kr_chain_words) "$kr_mark"
+      kr_limit 20 nft "insert rule $(kr_chain_words) $kr_new $kr_mark" ||
         kr_fail "nftables rejected the rule for its chain $(kr_chain_words)"
     done
   done
@@ -195,8 +214,9 @@ kr_nftables_lasting() {
   if [ -n "$kr_lines" ]; then
     kr_backup "$kr_own" "$kr_f"
     printf '%s\n' "$kr_lines" | kr_put "$kr_own" 600 root:root || exit 4
-    ! grep -qF "include \"$kr_own\"" "$kr_f" || return 0
-    { awk 1 "$kr_f"; echo "include \"$kr_own\""; } | kr_put_rules "$kr_f" && return 0
+    if grep -qF "include \"$kr_own\"" "$kr_f"; then kr_file_on_close "$kr_own"; return 0; fi
+    { awk 1 "$kr_f"; echo "include \"$kr_own\""; } | kr_put_rules "$kr_f" &&
+      kr_file_on_close "$kr_own" && kr_file_on_close "$kr_f" && return 0
     [ $? -eq 1 ] || exit 4
     rm -f "$kr_own"
   fi

@@ -120,7 +120,6 @@ StepKind(
     5,
     _plan,
     answers=(Case("network.blocked", consent=_CONSENT), Case("network.kubelet_blocked", consent=_CONSENT)),
-    scripts="firewall_open.sh",
     precheck="firewall_open.sh",
     limit=900,
     undo=Undoing("never", "close the ports with the tool of the firewall: the journal lists them"),
@@ -137,5 +136,6 @@ With nftables, the rules come first in each chain that refuses connections. They
 nftables.service loads the file that creates the chain; otherwise the result says so.
 
 Nothing is removed, flushed or turned off. If none of them closes ports on this node, no consent is asked for.
+Unless one of the failed connections is made within a minute, the new rules are removed again.
 """,
 ).register()
