@@ -25,7 +25,7 @@ _PROMPT = re.compile(r"(Type yes or no:|\[y/N\]) $")
 _CONSENT, _BEGIN = "Type yes or no:", "[y/N]"
 _CONFIG = "/var/lib/kubelet/config.yaml"
 _TYPO = f"echo 'maxPods: many' >>{_CONFIG}; systemctl restart kubelet; sleep 25"
-_QUARANTINE = "FORWARD -s 10.244.0.0/16 -d 10.244.0.0/16 -m comment --comment quarantine -j DROP"
+_LATER_RULE = "FORWARD -s 10.244.0.0/16 -d 10.244.0.0/16 -j DROP"
 
 
 @pytest.fixture(scope="module")
@@ -84,14 +84,14 @@ def recover(story: Story, name: str) -> Iterator[Session]:
 def test_a_yes_to_one_change_does_not_bypass_a_rule_that_came_later(story: Story) -> None:
     lab("break", "--name", story.lab, "host.forward_dropped")
     with recover(story, "later-rule") as session:
-        assert "quarantine" not in session.answer(_CONSENT, "yes")
+        assert "m1: forward filter" not in session.answer(_CONSENT, "yes")
         session.read(_BEGIN)
-        ask(story, "m1", f"iptables -I {_QUARANTINE}")
+        ask(story, "m1", f"iptables -I {_LATER_RULE}")
         session.type("y")
         second = session.read(_CONSENT).rpartition("This needs your consent:")[2]
         assert "network.open_path" in second
-        assert "quarantine" in second
-        assert ask(story, "m1", "iptables -S FORWARD").splitlines()[1].endswith("quarantine -j DROP")
+        assert "m1: forward filter" in second
+        assert ask(story, "m1", "iptables -S FORWARD").splitlines()[1] == f"-A {_LATER_RULE}"
         session.type("yes")
         session.answer(_BEGIN, "y")
         session.read()
