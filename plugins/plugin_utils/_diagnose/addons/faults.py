@@ -25,6 +25,9 @@ from .workloads import Addon, Cause, addons_in, applied
 
 __all__ = ["Fault", "cause_of", "edits_for", "fault_of", "faults", "last_words", "network_fault"]
 
+# The reasons in a container's status whose message is the runtime's error.
+_NOT_STARTED = ("StartError", "ContainerCannotRun", "RunContainerError", "CreateContainerError", "ErrImagePull")
+
 
 @dataclass(frozen=True)
 class Fault:
@@ -101,8 +104,23 @@ def last_words(cluster: Cluster, workload: str) -> tuple[str, ...]:
     if crash := _crash(cluster, workload):
         return (f"{crash.down.pod.name} on {crash.down.node.name}: {crash.said}",)
     pods = down_pods(cluster).get(workload, ())
-    told = ((each, said) for each in pods[:1] for said in (_stage(each)[1], complaint_of(each)) if said)
-    return tuple(f"{each.pod.name} on {each.node.name}: {said}" for each, said in told)
+    return tuple(
+        f"{each.pod.name} on {each.node.name}: {said}"
+        for each in pods[:1]
+        for said in (_stage(each)[1], _start_error(each, cluster), complaint_of(each))
+        if said
+    )
+
+
+def _start_error(down: Down, cluster: Cluster) -> str:
+    """Return why the runtime could not start or pull a container of the pod, or "". Such a container has no log."""
+    master = reader(cluster)
+    pod = next(iter(master.addons.objects.get(down.path, ())), None) if master and master.addons else None
+    statuses = (
+        each for key in ("initContainerStatuses", "containerStatuses") for each in dig(pod, "status", key) or ()
+    )
+    states = (state for each in statuses for key in ("state", "lastState") for state in (each.get(key) or {}).values())
+    return next((each["message"] for each in states if each.get("reason") in _NOT_STARTED and "message" in each), "")
 
 
 def _may_be_spare(addon: Addon | None) -> bool:

@@ -76,6 +76,14 @@ def test_an_image_that_one_node_cannot_pull_is_named_there():
     ]
 
 
+def test_a_container_that_cannot_start_on_one_node_has_the_runtimes_error():
+    last = {"terminated": {"reason": "StartError", "message": "exec: stat /bin/proxy: no such file or directory"}}
+    world = Fleet(name="kube-proxy").revised(EDITS[0]).down("CrashLoopBackOff", lastState=last).beside(ready())
+    assert world.judged() is None
+    (found,) = (each for each in world.findings if each.severity == "critical")
+    assert f"kube-system/p on w1: {last['terminated']['message']}" in found.evidence
+
+
 def test_an_unknown_flag_that_other_pods_accept_stays():
     world = Fleet(name="cilium")
     world.container["args"] = ["--tunnel=vxlan"]
