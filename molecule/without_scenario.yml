@@ -54,7 +54,6 @@
     - kubelet.network_differs
     - kubelet.serving_csr_unknown_node
     - kubelet.version_too_new
-    - node.essential_pod_down
     - node.missing
     - node.takes_no_pods
     - node.unlisted_not_ready

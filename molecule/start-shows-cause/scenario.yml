@@ -11,11 +11,10 @@ finds:
 follows: [kubelet.down, "node.*", "addon.*"]
 steps:
   runtime_start: [w1]
-fails:
+fails_first:
   runtime_start: [w1]
 also:
   config_revert: [w1]
-  kubelet_start: [w1]
 undo: false # the fault shows only at a start
 prove:
   - at: w1

@@ -65,6 +65,7 @@ class Story:
     # Steps that may come in addition, because a preview cannot know of them. Each mention of a host allows one step.
     also: tuple[tuple[str, str], ...] = ()
     fails: frozenset[tuple[str, str]] = frozenset()  # steps that are begun, and end with all as it was before
+    fails_first: frozenset[tuple[str, str]] = frozenset()  # steps whose failure shows a cause that the run then repairs
     leaves: frozenset[tuple[str, str]] = frozenset()  # findings that are there at the end as well: a person's turn
     unknown: frozenset[tuple[str, str]] = frozenset()  # checks that must have no result at the end
     changes: tuple[str, ...] = ()  # patterns of the objects in the API whose content the repair must change
@@ -196,7 +197,7 @@ def read_story(path: Path) -> Story:
     known = set(Story.__dataclass_fields__) - {"name"}
     if unknown := set(raw) - known:
         raise ValueError(f"{path}: unknown {', '.join(sorted(unknown))}; known: {', '.join(sorted(known))}")
-    for pairs in ("finds", "steps", "fails", "leaves", "unknown"):
+    for pairs in ("finds", "steps", "fails", "fails_first", "leaves", "unknown"):
         raw[pairs] = frozenset((word, host) for word, hosts in raw.get(pairs, {}).items() for host in hosts)
     for parts in ("breaks", "off", "moved", "allow", "follows", "beside", "changes", "shows", "roles"):
         raw[parts] = tuple(raw.get(parts, ()))

@@ -19,7 +19,8 @@ from scenarios.undo import of_killed_runs
 def test_the_steps_are_those_that_were_predicted(story: Story) -> None:
     done = report_of(story, "converge-1")["done"]
     failed = [s for s in done if s["state"] not in ("done", "refused")]
-    assert {(s["kind"], s["host"]) for s in failed} == story.fails, [(s["kind"], s["host"], s["msg"]) for s in failed]
+    expected = story.fails | story.fails_first
+    assert {(s["kind"], s["host"]) for s in failed} == expected, [(s["kind"], s["host"], s["msg"]) for s in failed]
     taken = story.placed((s["kind"], s["host"]) for s in done)
     assert story.steps - taken - of_killed_runs(story) == set()
     assert story.needless({(s["kind"], s["host"]) for s in done}) == []
