@@ -14,6 +14,7 @@ steps:
   webhook_ignore: [m1]
 leaves:
   apiserver.webhook_bypassed: [m1]
+undo: false # with a ready pod, Fail is another fault than the first; the scenario webhook undoes this repair
 prove:
   - at: m1
     sh: |
