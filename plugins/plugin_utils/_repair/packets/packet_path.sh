@@ -34,8 +34,8 @@ kr_read_chain() {
     sub(/^\t\t/, "") && / # handle [0-9]+$/ { handle = $NF; sub(/ handle [0-9]+$/, ""); print handle, $0 }')
 }
 
-# kr_place N:TEXT [1]: print the place of the Nth rule that begins with TEXT. With 1: of the next rule, or "end".
-kr_place() {
+# kr_rule_place N:TEXT [1]: print the place of the Nth rule that begins with TEXT. With 1: of the next rule, or "end".
+kr_rule_place() {
   [ -z "$1" ] || printf '%s\n' "$kr_rules" | KR_START=${1#*:} awk -v n="${1%%:*}" -v later="${2:-0}" '
     { place[NR] = $1; sub(/^[0-9]+ /, "") }
     !found && index($0, ENVIRON["KR_START"]) == 1 && !--n { found = NR + later }
@@ -53,20 +53,20 @@ kr_put_at() {
 # kr_insert_rule TOOL TABLE CHAIN PREVIOUS NEXT WORD…: put a rule back beside one of its neighbours, given as N:TEXT.
 kr_insert_rule() {
   kr_read_chain "$@" || return 1
-  kr_at=$(kr_place "$4" 1)
-  [ -n "$kr_at" ] || kr_at=$(kr_place "$5")
+  kr_at=$(kr_rule_place "$4" 1)
+  [ -n "$kr_at" ] || kr_at=$(kr_rule_place "$5")
   [ -n "$kr_at" ] || [ -n "$4" ] || kr_at=${kr_rules%% *}
   [ -n "$kr_at" ] || { [ -n "$5" ] && [ -n "$kr_rules" ]; } || kr_at=end
   [ -n "$kr_at" ] || { echo "the rules before and after it are gone, so its place is unknown"; return 1; }
   kr_t=$1 kr_in=$2 kr_c=$3
   shift 5
-  kr_put_at "$kr_t" "$kr_in" "$kr_c" "$kr_at" "$@"
+  (kr_put_at "$kr_t" "$kr_in" "$kr_c" "$kr_at" "$@")
 }
 
 # kr_find_rule TOOL TABLE CHAIN TEXT: set kr_at to the place of the rule.
 kr_find_rule() {
   kr_read_chain "$@" || return 1
-  kr_at=$(kr_place "1:$4 #")
+  kr_at=$(kr_rule_place "1:$4 #")
   [ -n "$kr_at" ] || { echo "the chain no longer has that rule"; return 1; }
 }
 
@@ -78,8 +78,8 @@ kr_move_rule() {
   [ "$kr_t" != nft ] || kr_jump=jump
   kr_edit "$kr_t" "$kr_in" "$kr_own" -N || return 1
   kr_edit "$kr_t" "$kr_in" "$kr_own" -A "$@" && kr_find_rule "$kr_t" "$kr_in" "$kr_c" "$kr_text" &&
-    kr_edit "$kr_t" "$kr_in" "$kr_c" -I "$kr_at" "$kr_jump" "$kr_own" && kr_remove "$@" && return 0
-  kr_move_back "$kr_t" "$kr_in" "$kr_c" "$kr_own"
+    kr_edit "$kr_t" "$kr_in" "$kr_c" -I "$kr_at" "$kr_jump" "$kr_own" && kr_remove_rule "$@" && return 0
+  (kr_move_back "$kr_t" "$kr_in" "$kr_c" "$kr_own")
   return 1
 }
 
@@ -90,17 +90,17 @@ kr_move_back() {
   shift 4
   [ "$kr_t" != nft ] || kr_jump=jump
   kr_read_chain "$kr_t" "$kr_in" "$kr_c" || return 1
-  kr_at=$(kr_place "1:$kr_jump $kr_own #")
+  kr_at=$(kr_rule_place "1:$kr_jump $kr_own #")
   if [ -n "$kr_at" ]; then
     [ $# -eq 0 ] || { shift; kr_edit "$kr_t" "$kr_in" "$kr_c" -I "$kr_at" "$@"; } || return 9
-    kr_remove "$kr_jump" "$kr_own" || return 9
+    kr_remove_rule "$kr_jump" "$kr_own" || return 9
   fi
   kr_edit "$kr_t" "$kr_in" "$kr_own" -S >/dev/null 2>&1 || return 0
   kr_edit "$kr_t" "$kr_in" "$kr_own" -F && kr_edit "$kr_t" "$kr_in" "$kr_own" -X
 }
 
-# kr_remove WORD…: delete the rule at kr_at from the chain kr_c. iptables gets the words, because numbers shift.
-kr_remove() {
+# kr_remove_rule WORD…: delete the rule at kr_at from the chain kr_c. iptables gets the words, because numbers shift.
+kr_remove_rule() {
   [ "$kr_t" != nft ] || set -- "$kr_at"
   kr_edit "$kr_t" "$kr_in" "$kr_c" -D "$@"
 }
