@@ -1,14 +1,21 @@
 #!/bin/sh
-# Installs what the lab needs from Debian on this machine; with --tests, also the programs that unit tests use.
+# Installs what the lab needs from Debian on this machine; with --tests, also the programs that unit tests use;
+# with --vm, also QEMU.
 # Safe to run again.
 set -eu
 
 packages="podman runc containernetworking-plugins mmdebstrap xfsprogs e2fsprogs haproxy iproute2 iptables
     openssh-client util-linux kmod gcc libc6-dev conntrack keepalived nftables openssl curl python3-venv"
-if [ "${1:-}" = --tests ]; then
-    packages="$packages age etcd-server etcd-client dash busybox shellcheck prometheus systemd"
-    packages="$packages chromium fonts-dejavu-core"
-fi
+for option; do
+    case $option in
+    --tests)
+        packages="$packages age etcd-server etcd-client dash busybox shellcheck prometheus systemd"
+        packages="$packages chromium fonts-dejavu-core"
+        ;;
+    --vm) packages="$packages qemu-system-x86" ;;
+    *) echo "setup-host: the options are --tests and --vm, not $option" >&2 && exit 1 ;;
+    esac
+done
 
 if [ "$(id -u)" -ne 0 ]; then
     echo "setup-host: the lab makes containers, mounts and loop devices: run it as root" >&2

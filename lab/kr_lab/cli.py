@@ -5,12 +5,13 @@ from __future__ import annotations
 import argparse
 import json
 import os
+import select
 import subprocess
 import sys
 import time
 from collections.abc import Callable, Sequence
 
-from kr_lab import faults
+from kr_lab import faults, guest_agent
 from kr_lab.ballast_etcd import fill_database
 from kr_lab.ballast_objects import fill_objects
 from kr_lab.base import import_images
@@ -25,7 +26,7 @@ from kr_lab.lifecycle import down_all, down_by_name, up
 from kr_lab.node import is_on
 from kr_lab.objects import default_objects, render
 from kr_lab.power import cut, fsck, start
-from kr_lab.state import all_labs, load
+from kr_lab.state import Lab, Node, all_labs, load
 from kr_lab.units import CONTROL_PLANES
 from kr_lab.workload import snapshot_data
 
@@ -36,7 +37,7 @@ _Options = argparse.Namespace
 
 def _up(options: _Options) -> int:
     what = (options.profile, options.masters, options.workers, options.encryption, options.control_plane)
-    lab = up(options.name, *what, options.layout)
+    lab = up(options.name, *what, options.layout, options.vm)
     say(f"log in with 'lab ssh m1 --name {lab.name}', look with 'lab status', take it down with 'lab down'")
     return 0
 
@@ -79,9 +80,22 @@ def _exec(options: _Options) -> int:
     (node,) = lab.pick([options.node])
     if not is_on(lab, node):
         raise LabError(f"{node.name} of lab '{lab.name}' is switched off: 'lab start {node.name}'")
+    if node in lab.virtual_nodes:
+        return _exec_virtual(lab, node, options.command)
     tty = ["-t"] if sys.stdin.isatty() and sys.stdout.isatty() else []
     arguments = options.command or ["/bin/bash", "-l"]
     return _run_attached(["podman", "--runtime", "runc", "exec", "-i", *tty, lab.container(node), *arguments])
+
+
+def _exec_virtual(lab: Lab, node: Node, command: list[str]) -> int:
+    """Run a command through the guest agent, which takes all input first, and gives all output at the end."""
+    if not command:
+        raise LabError(f"{node.name} is a virtual machine: name a command, or log in with 'lab ssh {node.name}'")
+    has_input = not sys.stdin.isatty() and select.select([sys.stdin], [], [], 1)[0]
+    done = guest_agent.execute(lab, node, command, sys.stdin.buffer.read() if has_input else b"", timeout=3600)
+    sys.stdout.buffer.write(done.stdout)
+    sys.stderr.buffer.write(done.stderr)
+    return done.returncode
 
 
 def _ssh(options: _Options) -> int:
@@ -142,6 +156,8 @@ def _fsck(options: _Options) -> int:
 def _import_images(options: _Options) -> int:
     lab = load(options.name)
     (node,) = lab.pick([options.node])
+    if node in lab.virtual_nodes:
+        raise LabError(f"{node.name} is a virtual machine: images are only imported into containers")
     import_images(ensure_profile(lab.profile), lab.container(node), lab.root(node))
     return 0
 
@@ -191,6 +207,7 @@ def parser() -> argparse.ArgumentParser:
     one.add_argument("--encryption", choices=PROVIDERS, default="", help="encrypt secrets at rest (default: not)")
     one.add_argument("--control-plane", choices=CONTROL_PLANES, default="pods", help="static pods, or systemd units")
     one.add_argument("--layout", choices=LAYOUTS, default="kubeadm", help="the installer that it looks like")
+    one.add_argument("--vm", nargs="+", default=[], metavar="NODE", help="virtual machines, with their own kernel")
     one = _add(commands, "control", _control, "switch on a machine beside the cluster that jobs can run on: c1")
     one.add_argument("--reaches", nargs="+", default=[], metavar="LAB", help="other labs that it reaches as well")
     _add(commands, "list", _list, "the labs of this machine")

@@ -11,9 +11,10 @@ from typing import Any
 import yaml
 
 from kr_lab.host import LAB_DIR, LabError, each, say
-from kr_lab.node import disk_of, halt, install, is_on, node_sh
+from kr_lab.node import halt, install_on, is_on, node_sh
 from kr_lab.pki import expire
 from kr_lab.power import cut, start
+from kr_lab.qemu import dead_battery
 from kr_lab.state import Lab, Node
 
 __all__ = ["Fault", "Step", "catalogue", "find", "inject", "read_fault"]
@@ -22,7 +23,7 @@ _SH_SECONDS = 720  # a fault may write 2 GiB to etcd, on a machine that runs oth
 _FOLDER = LAB_DIR / "faults"
 _PLACES = (LAB_DIR / "places.sh").read_text(encoding="utf-8")
 _VERBS = ("sh", "expire", "copy", "install", "power", "fault")
-_POWER = ("cut", "off", "on", "reboot")
+_POWER = ("cut", "off", "on", "reboot", "battery")
 
 
 @dataclass(frozen=True)
@@ -112,7 +113,7 @@ def _apply_step(lab: Lab, step: Step, nodes: tuple[Node, ...], live: list[Node])
         _copy(lab, step.what, nodes)
     elif step.verb == "install":
         for node in nodes:
-            install(disk_of(lab, node), str(step.what))
+            install_on(lab, node, str(step.what))
     elif step.verb == "power":
         _power(lab, str(step.what), live)
     else:
@@ -147,6 +148,10 @@ def _copy(lab: Lab, paths: dict[str, str], nodes: Sequence[Node]) -> None:
 
 
 def _power(lab: Lab, what: str, live: Sequence[Node]) -> None:
+    for node in live if what == "battery" else ():
+        if node not in lab.virtual_nodes:
+            raise LabError(f"{node.name} is a container, and has no hardware clock: use 'lab up --vm {node.name}'")
+        dead_battery(lab, node).touch()
     if what == "cut":
         cut(lab, live)
     if what in ("off", "reboot"):

@@ -18,6 +18,7 @@ from kr_lab.network import make_network, start_balancer
 from kr_lab.node import boot, halt, personalise, wait_booted
 from kr_lab.state import Lab, all_labs
 from kr_lab.store import STORE, attach, clone, detach
+from kr_lab.virtual_disk import make_virtual
 from kr_lab.workload import apply_workload
 
 __all__ = ["all_indexes", "copy_golden", "golden_indexes", "has_golden", "make_golden", "vacant_indexes"]
@@ -130,4 +131,5 @@ def copy_golden(profile: Profile, lab: Lab) -> None:
     for node in lab.nodes:
         lab.disk(node).unlink(missing_ok=True)
         clone(folder / f"{node.name}.ext4", lab.disk(node))
+    each(lambda node: make_virtual(lab, node, folder), lab.virtual_nodes)
     shutil.copy2(folder / "kubeconfig", lab.home / "kubeconfig")

@@ -8,6 +8,7 @@ import yaml
 
 from kr_lab.base import OPSPW_PASSWORD
 from kr_lab.layouts import layout_of
+from kr_lab.node import files_of
 from kr_lab.state import Lab, Node
 from kr_lab.store import ssh_key
 
@@ -20,7 +21,8 @@ def write_known_hosts(lab: Lab) -> None:
     """Write known_hosts from the host keys on the machines' disks, so that strict checking can stay on."""
     lines = []
     for node in lab.machines:
-        key = (lab.root(node) / "etc/ssh/ssh_host_ed25519_key.pub").read_text(encoding="utf-8").split()
+        with files_of(lab, node, ["/etc/ssh"]) as root:
+            key = (root / "etc/ssh/ssh_host_ed25519_key.pub").read_text(encoding="utf-8").split()
         lines.append(f"{node.ip} {key[0]} {key[1]}")
     (lab.home / "known_hosts").write_text("\n".join(lines) + "\n", encoding="utf-8")
 

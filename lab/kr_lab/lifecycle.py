@@ -5,11 +5,12 @@ from __future__ import annotations
 import json
 import shutil
 import time
+from collections.abc import Collection
 from concurrent.futures import ThreadPoolExecutor
 from dataclasses import replace
 from pathlib import Path
 
-from kr_lab import podman
+from kr_lab import podman, qemu
 from kr_lab.base import prepare_base
 from kr_lab.build import ensure_profile
 from kr_lab.encryption import check_provider
@@ -35,6 +36,7 @@ from kr_lab.recipes import load_plan
 from kr_lab.state import Lab, all_labs, check_name, load
 from kr_lab.store import STORE, attach, close_store, is_mounted, open_store
 from kr_lab.units import check_control_plane
+from kr_lab.virtual_disk import check_virtual
 
 __all__ = ["down", "down_all", "down_by_name", "up"]
 
@@ -47,6 +49,7 @@ def up(
     encryption: str = "",
     control_plane: str = "pods",
     layout: str = "kubeadm",
+    virtual: Collection[str] = (),
 ) -> Lab:
     """Start a healthy lab as a copy of the golden cluster, which is built first if missing. Reuse an existing lab."""
     check_name(name)
@@ -58,11 +61,14 @@ def up(
         raise LabError(f"the layout {layout} does not run on the nodes of {profile_name}: use --profile {needed}")
     if masters not in (1, 2, 3, 5) or not 0 <= workers <= 9:
         raise LabError(f"{masters} masters and {workers} workers: masters must be 1, 2, 3 or 5, workers 0 to 9")
+    machines = " ".join(sorted(set(virtual)))
+    runtime = load_plan(profile_name).runtime
+    check_virtual(Lab(name, profile_name, "", runtime, "", 0, masters, workers, layout=layout, virtual=machines))
     open_store()
     raise_inotify_limit()
     standing = next((lab for lab in all_labs() if lab.name == name), None)
     if standing and (standing.home / "ready").exists():
-        return _again(standing, (profile_name, masters, workers, encryption, control_plane, layout))
+        return _again(standing, (profile_name, masters, workers, encryption, control_plane, layout, machines))
     if standing:
         say(f"lab '{name}' was not finished: it is made anew")
         down(standing)
@@ -74,7 +80,7 @@ def up(
     with lock("names"):
         kubectl = str(profile.bins["kubectl"])
         what = (profile.name, profile.kubernetes, profile.runtime)
-        lab = Lab(name, *what, kubectl, 0, masters, workers, encryption, control_plane, layout)
+        lab = Lab(name, *what, kubectl, 0, masters, workers, encryption, control_plane, layout, machines)
         lab = replace(lab, index=free_index(golden_indexes(profile, lab), all_indexes()))
         lab.save()
     (lab.home / "cp").mkdir(mode=0o700, exist_ok=True)
@@ -82,7 +88,7 @@ def up(
         kind = f"{masters} masters, {workers} workers{', ' if encryption else ''}{encryption}, {control_plane}"
         say(f"no golden cluster of {profile.name} ({kind}) here yet: it is made once")
         with lock(f"golden-net{lab.index}"):
-            make_golden(profile, lab)
+            make_golden(profile, replace(lab, virtual=""))
     with step(f"lab '{name}' started from the golden cluster"):
         copy_golden(profile, lab)
         if reshape := layout_of(layout).reshape:
@@ -106,12 +112,13 @@ def _switch_on(lab: Lab) -> None:
     (lab.home / "ready").touch()
 
 
-def _again(lab: Lab, wanted: tuple[str, int, int, str, str, str]) -> Lab:
+def _again(lab: Lab, wanted: tuple[str, int, int, str, str, str, str]) -> Lab:
     """Switch on an existing lab's nodes. Raise LabError if its settings differ from the wanted ones."""
-    if (lab.profile, lab.masters, lab.workers, lab.encryption, lab.control_plane, lab.layout) != wanted:
+    if (lab.profile, lab.masters, lab.workers, lab.encryption, lab.control_plane, lab.layout, lab.virtual) != wanted:
         raise LabError(
             f"lab '{lab.name}' is up as {lab.profile} with {lab.masters} masters and {lab.workers} workers, "
             f"its control plane as {lab.control_plane}, the layout {lab.layout}, "
+            f"{'virtual machines ' + lab.virtual if lab.virtual else 'no virtual machine'}, "
             f"secrets {'encrypted by ' + lab.encryption if lab.encryption else 'not encrypted'}: "
             f"take it down first ('lab down --name {lab.name}') or choose another --name"
         )
@@ -123,6 +130,7 @@ def _again(lab: Lab, wanted: tuple[str, int, int, str, str, str]) -> Lab:
 def down(lab: Lab) -> None:
     """Take one lab away without a trace; its golden cluster stays."""
     close_ssh(lab)
+    each(lambda node: qemu.kill(lab, node), lab.virtual_nodes)
     each(podman.remove, podman.containers(lab.name))
     _unmount_below(lab.home)
     remove_network(lab.network)

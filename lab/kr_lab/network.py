@@ -9,7 +9,7 @@ from kr_lab import podman
 from kr_lab.host import LabError, remove_tree, run
 from kr_lab.state import Lab, all_labs
 
-__all__ = ["free_index", "isolation_rules", "make_network", "remove_network", "start_balancer"]
+__all__ = ["bridge_of", "free_index", "isolation_rules", "make_network", "remove_network", "start_balancer"]
 
 _MOST = 10
 # Podman 4.3 with its CNI back end keeps given-out addresses here, also after a crash.
@@ -58,10 +58,14 @@ def make_network(lab: Lab) -> None:
         remove_tree(_LEASES / lab.network)
         podman.podman(
             *("network", "create", "--label", f"{podman.LABEL}={lab.name}", "--disable-dns"),
-            *("--subnet", f"10.77.{lab.index}.0/24", "--gateway", f"10.77.{lab.index}.1", lab.network),
+            *("--subnet", f"10.77.{lab.index}.0/24", "--gateway", lab.gateway, lab.network),
         )
-    bridge = podman.podman("network", "inspect", "-f", "{{.NetworkInterface}}", lab.network).stdout.strip()
-    run(["nft", "-f", "-"], stdin=isolation_rules(lab.network, bridge))
+    run(["nft", "-f", "-"], stdin=isolation_rules(lab.network, bridge_of(lab)))
+
+
+def bridge_of(lab: Lab) -> str:
+    """Return the name of the lab's bridge, which exists once the load balancer runs."""
+    return podman.podman("network", "inspect", "-f", "{{.NetworkInterface}}", lab.network).stdout.strip()
 
 
 def isolation_rules(table: str, bridge: str) -> str:

@@ -13,7 +13,7 @@ from cryptography.hazmat.primitives import hashes, serialization
 
 from kr_lab.host import LabError
 from kr_lab.layouts import layout_of
-from kr_lab.node import disk_of, inside
+from kr_lab.node import files_of, inside
 from kr_lab.state import Lab, Node
 
 __all__ = ["expire", "expire_text", "expired_copy"]
@@ -76,21 +76,23 @@ def expire(lab: Lab, nodes: Sequence[Node], files: Iterable[str] | str, left: ti
         raise LabError(f"expire: a list of files, or {' or '.join(kinds)}, not {files!r}")
     ca_keys = _ca_keys(lab)
     ended = datetime.now(timezone.utc).replace(tzinfo=None, microsecond=0) + left
+    places = [each.rpartition("/") for each in (kinds[files] if isinstance(files, str) else files)]
     for node in nodes:
-        root = disk_of(lab, node)
-        for folder, _, name in (each.rpartition("/") for each in (kinds[files] if isinstance(files, str) else files)):
-            there = (each.name for each in inside(root, folder).glob("*"))  # also links that only the node can follow
-            for path in (inside(root, f"{folder}/{each}") for each in fnmatch.filter(there, name)):
-                # Written over in place, so that owner, mode and links stay as they are.
-                path.write_text(expire_text(path.read_text(encoding="utf-8"), ca_keys, ended), encoding="utf-8")
+        with files_of(lab, node, (folder for folder, _, _ in places)) as root:
+            for folder, _, name in places:
+                there = (each.name for each in inside(root, folder).glob("*"))  # also links that only the node follows
+                for path in (inside(root, f"{folder}/{each}") for each in fnmatch.filter(there, name)):
+                    # Written over in place, so that owner, mode and links stay as they are.
+                    path.write_text(expire_text(path.read_text(encoding="utf-8"), ca_keys, ended), encoding="utf-8")
 
 
 def _ca_keys(lab: Lab) -> dict[str, bytes]:
     """Map each CA's common name to its private key."""
-    found = {}
-    for root in (disk_of(lab, node) for node in (lab.nodes[0], *lab.etcd_machines[:1])):
-        for cert, key in ((inside(root, cert), inside(root, key)) for cert, key in layout_of(lab.layout).authorities):
-            if key.exists():
-                subject = x509.load_pem_x509_certificate(cert.read_bytes()).subject
-                found[str(subject.get_attributes_for_oid(x509.NameOID.COMMON_NAME)[0].value)] = key.read_bytes()
+    found, authorities = {}, layout_of(lab.layout).authorities
+    for node in (lab.nodes[0], *lab.etcd_machines[:1]):
+        with files_of(lab, node, (path.rpartition("/")[0] for pair in authorities for path in pair)) as root:
+            for cert, key in ((inside(root, cert), inside(root, key)) for cert, key in authorities):
+                if key.exists():
+                    subject = x509.load_pem_x509_certificate(cert.read_bytes()).subject
+                    found[str(subject.get_attributes_for_oid(x509.NameOID.COMMON_NAME)[0].value)] = key.read_bytes()
     return found

@@ -13,7 +13,7 @@ from pathlib import Path
 
 from kr_lab.host import run
 
-__all__ = ["containers", "kill", "limits", "podman", "remove", "run_machine", "running", "stop"]
+__all__ = ["containers", "favour", "kill", "limits", "podman", "remove", "run_machine", "running", "stop"]
 
 LABEL = "kuberevive.lab"
 # CPU weights for podman's parent cgroup, in cgroup v1 and v2. A single process has 1024 and 100.
@@ -68,6 +68,12 @@ def _favour_nodes() -> None:
     for path, share in _SHARES.items():
         if path.exists():
             path.write_text(share, encoding="ascii")
+
+
+def favour(pid: int) -> None:
+    """Give a process that is a node, but no container, the CPU weight of the nodes. Only cgroup v1 allows that."""
+    with suppress(OSError):
+        next(iter(_SHARES)).with_name("cgroup.procs").write_text(str(pid), encoding="ascii")
 
 
 def containers(lab: str | None = None) -> list[str]:

@@ -10,7 +10,7 @@ import time
 from collections.abc import Sequence
 from pathlib import Path
 
-from kr_lab import podman
+from kr_lab import podman, qemu
 from kr_lab.host import LabError, each, remove_tree, run
 from kr_lab.network import make_network, start_balancer
 from kr_lab.node import boot, halt, is_on, wait_booted
@@ -44,9 +44,9 @@ def cut(lab: Lab, nodes: Sequence[Node], *, torn: bool = False, keep_ssh: bool =
         close_ssh(lab)
     if torn:
         each(lambda node: _copy_live(lab, node), live)
-    for node in live:
+    for node in (node for node in live if node not in lab.virtual_nodes):
         _forget_unwritten(lab, node)
-    each(lambda node: podman.kill(lab.container(node)), live)
+    each(lambda node: qemu.kill(lab, node) if node in lab.virtual_nodes else podman.kill(lab.container(node)), live)
     for node in live:
         _release(lab, node)
         if torn:

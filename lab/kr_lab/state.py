@@ -13,7 +13,8 @@ from kr_lab.store import STORE
 __all__ = ["Lab", "Node", "all_labs", "check_name", "load", "node_names"]
 
 _DOMAIN = "lab.internal"
-_OWN = {"control_plane": "control-plane", "layout": "layout"}  # fields with files of their own
+# Fields with files of their own.
+_OWN = {"control_plane": "control-plane", "layout": "layout", "virtual": "virtual"}
 _NAME = re.compile(r"[a-z][a-z0-9-]{0,19}")
 
 
@@ -49,6 +50,8 @@ class Lab:
     control_plane: str = "pods"
     # The installer that the lab imitates: see layouts/.
     layout: str = "kubeadm"
+    # The names of the nodes that are virtual machines, separated by spaces.
+    virtual: str = ""
 
     @property
     def nodes(self) -> tuple[Node, ...]:
@@ -83,6 +86,16 @@ class Lab:
     def machines(self) -> tuple[Node, ...]:
         """Return the cluster's machines, and the control machine if it exists."""
         return (*self.cluster, *((self.control,) if self.disk(self.control).exists() else ()))
+
+    @property
+    def virtual_nodes(self) -> tuple[Node, ...]:
+        """Return the nodes that are virtual machines. The others are containers."""
+        return tuple(node for node in self.nodes if node.name in self.virtual.split())
+
+    @property
+    def gateway(self) -> str:
+        """Return the host's address on the lab's bridge."""
+        return f"10.77.{self.index}.1"
 
     @property
     def balancer_ip(self) -> str:
@@ -121,6 +134,14 @@ class Lab:
     def root(self, node: Node) -> Path:
         """Return the mount point of the node's disk on the host."""
         return self.home / "mnt" / node.name
+
+    def mac(self, node: Node) -> str:
+        """Return the hardware address of the node's link."""
+        return f"02:77:00:00:{self.index:02x}:{int(node.ip.rpartition('.')[2]):02x}"
+
+    def agent(self, node: Node) -> Path:
+        """Return the socket of a virtual machine's guest agent."""
+        return self.home / f"{node.name}.agent"
 
     def container(self, node: Node) -> str:
         """Return the name of the node's container."""

@@ -137,9 +137,9 @@ def labs_at_once() -> int:
 
 
 def _size(story: Story) -> int:
-    """Return a scenario's load, in plain nodes. Cilium's agents compile their programs at each start."""
+    """Return a scenario's load, in plain nodes. Cilium's agents compile at each start, and QEMU emulates."""
     per_node = 2 if story.layout == "cilium" else 1
-    return per_node * len(story.nodes) * len(story.labs) + story.database // 256
+    return per_node * len(story.nodes) * len(story.labs) + story.database // 256 + 4 * len(story.vm)
 
 
 def _vacant(story: Story) -> list[int]:

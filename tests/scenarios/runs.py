@@ -152,4 +152,5 @@ def lab_up(story: Story, name: str = "") -> None:
         workers,
     ]
     secrets = ["--encryption", story.encryption] if story.encryption else []
-    lab("up", "--name", name or story.lab, *kind, *secrets, "--layout", story.layout, timeout=3600)
+    machines = ["--vm", *story.vm] if story.vm else []
+    lab("up", "--name", name or story.lab, *kind, *secrets, *machines, "--layout", story.layout, timeout=3600)

@@ -42,6 +42,7 @@ class Story:
     control_plane: str = "pods"  # or units: what runs its components
     layout: str = "kubeadm"  # the installer that the lab looks like
     topology: str = "3+1"  # masters and workers
+    vm: tuple[str, ...] = ()  # nodes that are virtual machines
     database: int = 0  # MiB that etcd is filled to
     user: str = "root"  # whom the operator logs in as: root, ops or opspw
     backup: tuple[str, ...] | None = None  # faults after which backup.yml runs, before it breaks; all runs get the key
@@ -94,6 +95,7 @@ class Story:
     # Findings that only return after the undo when pods start again, each with the sh for m1 that restarts those pods.
     dormant: dict[str, str] = field(default_factory=dict)
     undo: bool = True  # false: the scenario itself changes what the repair has made, so no undo would touch that
+    rebooted: tuple[str, ...] = ()  # at the very end, these nodes lose their power: the repair must have lasted
     must_fail: bool = False  # a scenario that claims something untrue
     traceless: bool = (
         False  # nothing of its faults outlasts the repair: its lab serves the next scenario of the same kind
@@ -129,7 +131,8 @@ class Story:
     @property
     def kind(self) -> tuple[str, ...]:
         """What its lab is a copy of."""
-        return (self.profile, self.topology, self.control_plane, self.encryption, str(self.database), self.layout)
+        cluster = (self.profile, self.topology, self.control_plane, self.encryption, str(self.database), self.layout)
+        return (*cluster, *self.vm)
 
     @property
     def lab(self) -> str:
@@ -199,7 +202,8 @@ def read_story(path: Path) -> Story:
         raise ValueError(f"{path}: unknown {', '.join(sorted(unknown))}; known: {', '.join(sorted(known))}")
     for pairs in ("finds", "steps", "fails", "fails_first", "leaves", "unknown"):
         raw[pairs] = frozenset((word, host) for word, hosts in raw.get(pairs, {}).items() for host in hosts)
-    for parts in ("breaks", "off", "moved", "allow", "follows", "beside", "changes", "shows", "roles"):
+    of_nodes = ("vm", "rebooted", "off", "moved")
+    for parts in (*of_nodes, "breaks", "allow", "follows", "beside", "changes", "shows", "roles"):
         raw[parts] = tuple(raw.get(parts, ()))
     if not isinstance(also := raw.get("also", {}), dict):
         raise ValueError(f"{path}: also names the hosts of each kind, as in {{kubelet_start: [m1]}}")
