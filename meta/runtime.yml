@@ -24,6 +24,7 @@ plugin_routing:
     ca_renew: {redirect: kuberevive.cluster.step}
     ca_update: {redirect: kuberevive.cluster.step}
     certs_renew: {redirect: kuberevive.cluster.step}
+    clock_set: {redirect: kuberevive.cluster.step}
     component_restart: {redirect: kuberevive.cluster.step}
     config_revert: {redirect: kuberevive.cluster.step}
     connection_setting: {redirect: kuberevive.cluster.step}
@@ -91,6 +92,7 @@ plugin_routing:
     rbac_autoupdate: {redirect: kuberevive.cluster.step}
     rbac_bootstrap: {redirect: kuberevive.cluster.step}
     rbac_objects: {redirect: kuberevive.cluster.step}
+    runtime_cgroup: {redirect: kuberevive.cluster.step}
     runtime_config: {redirect: kuberevive.cluster.step}
     runtime_database: {redirect: kuberevive.cluster.step}
     runtime_start: {redirect: kuberevive.cluster.step}

@@ -39,7 +39,6 @@
     - etcd.disk_slow
     - etcd.leader_unstable
     - host.distribution
-    - runtime.cgroup_driver
     - runtime.cri_not_loaded
 - reason: Nothing is changed because of it. Unit tests judge it from facts.
   codes:

@@ -76,6 +76,7 @@ NODE_NOT_READY = (
     "pki.ca_expired@master",
     "runtime.cri_not_loaded",
     "runtime.config_empty@critical",
+    "host.clock_wrong",
 )
 # What keeps the whole control plane of a node from starting.
 NO_STATIC_PODS = (
@@ -85,6 +86,7 @@ NO_STATIC_PODS = (
     "runtime.database_corrupted",
     "host.address_changed",
     "kubelet.cgroup_driver",
+    "runtime.cgroup_driver",
     "kubelet.resolver_missing",
 )
 

@@ -26,6 +26,7 @@ __all__ = [
     "lacks_inodes",
     "lost_etcd_setup",
     "max_skew",
+    "right_clocks",
     "usual_skew",
     "was_reset",
 ]
@@ -79,10 +80,17 @@ def lacks_inodes(disk: Disk) -> bool:
 
 
 @once
+def right_clocks(cluster: Cluster) -> tuple[Node, ...]:
+    """Return the hosts whose clocks agree with the controller's."""
+    return tuple(n for n in cluster.hosts if n.clock_skew is not None and abs(n.clock_skew) <= max_skew(cluster))
+
+
+@once
 def usual_skew(cluster: Cluster) -> tuple[float, bool]:
-    """Return the nodes' median clock skew, and whether their clocks agree with each other."""
+    """Return the median skew of the right clocks, or else of all, and whether all clocks agree with each other."""
     skews = [n.clock_skew for n in cluster.hosts if n.clock_skew is not None]
-    return median(skews), len(skews) > 1 and max(skews) - min(skews) <= max_skew(cluster)
+    usual = median([n.clock_skew or 0 for n in right_clocks(cluster)] or skews)
+    return usual, len(skews) > 1 and max(skews) - min(skews) <= max_skew(cluster)
 
 
 def clock_problem(node: Node, cluster: Cluster) -> str:
@@ -131,7 +139,8 @@ def exclusion(node: Node, *, holds: bool = False) -> str:
 def _format_skew(seconds: float) -> str:
     """Format a clock skew, such as "40 s ahead of" or "2.0 h behind"."""
     size = abs(seconds)
-    text = f"{size:.0f} s" if size < 600 else f"{size / 3600:.1f} h"
+    long = f"{size / 3600:.1f} h" if size < 3 * 86400 else f"{size / 86400:.0f} days"
+    text = f"{size:.0f} s" if size < 600 else long
     return f"{text} {'ahead of' if seconds > 0 else 'behind'}"
 
 

@@ -131,6 +131,9 @@ CONSENTS: dict[str, str] = {
         "the same as `host.address_move` for all nodes that have lost their address, each to the one that its finding "
         "names"
     ),
+    "host.clock_set": (
+        "set the clock of the node, and its hardware clock, to the controller's time. Its programs see the time jump"
+    ),
     "host.delete_files": (
         "empty or delete the listed files to free a disk: logs of applications, security logs, crash dumps, or the "
         "oldest part of the journal. Only the end of an emptied log is saved"
@@ -222,6 +225,10 @@ CONSENTS: dict[str, str] = {
         "write the new administrator credentials to old copies of admin.conf that belong to users other than root: "
         "check first whether these users should still have them"
     ),
+    "runtime.cgroup_driver": (
+        "let containerd use the cgroup driver systemd, and start all pods of the worker again, one worker at a time "
+        "and without regard to disruption budgets"
+    ),
     "runtime.database_corrupted": (
         "start containerd or Docker without a corrupted database, although its images must then come from a registry, "
         "because no other node of the same role has them, or although it has containers that are not those of "
@@ -252,7 +259,7 @@ OF_THE_HOST = frozenset(
     (
         *("apiserver.encryption_config_not_loaded", "apiserver.encryption_keys_lost", "etcd.data_dir_empty"),
         *("etcd.data_not_kept", "etcd.member_data_lost", "kubelet.cgroup_outdated", "pki.admin_conf_missing"),
-        "runtime.database_corrupted",
+        *("host.clock_set", "runtime.cgroup_driver", "runtime.database_corrupted"),
     )
 )
 _KNOWN = "|".join(re.escape(name.partition("=")[0]) for name in CONSENTS)

@@ -165,3 +165,11 @@ kr_find_programs() {
     done <"$kr_f"
   done
 }
+
+# kr_stray_cgroups DIR: print the cgroups (v2) of the running containers for which containerd has taken the name of a
+# slice of systemd for a path. They are beside containerd's own cgroup, or within it, and not within that of their pod.
+kr_stray_cgroups() {
+  for kr_stray in "$1"/kubepods*:cri-* "$1"/*.slice/kubepods*:cri-* "$1"/*.slice/containerd.service/kubepods*:cri-*; do
+    if { read -r _ <"$kr_stray/cgroup.procs"; } 2>/dev/null; then printf '%s\n' "$kr_stray"; fi
+  done
+}

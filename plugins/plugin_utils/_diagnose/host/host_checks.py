@@ -129,10 +129,10 @@ def _other_run(node: Node, cluster: Cluster) -> Verdict:
 
 @check("host.clock_wrong", on="machines", needs=("host",))
 def _clock(node: Node, cluster: Cluster) -> Verdict:
-    """The clock of the node differs from that of the Ansible controller.
+    """The clock of the node differs from that of the Ansible controller. Until it is right, no certificate is signed
+    on this node or for it; on a running cluster, a wrong clock on a control plane node stops the renewal on all.
 
-    Repair: reported only. Until the clock is right, no certificate is signed on this node or for it; on a running
-    cluster, a wrong clock on a control plane node stops the renewal on all of them.
+    Repair: `clock_set`, with consent, if another node confirms the controller's clock; otherwise reported.
     """
     if node.clock_skew is None:
         return CouldNotTell("the probe returned no time")
@@ -146,7 +146,7 @@ def _clock(node: Node, cluster: Cluster) -> Verdict:
         "critical",
         f"{why}; no certificate is signed on this node or for it until its clock is right",
         (
-            f"difference to the controller: {node.clock_skew:+.1f} s; median of all nodes: "
+            f"difference to the controller: {node.clock_skew:+.1f} s; usual among the nodes: "
             f"{usual_skew(cluster)[0]:+.1f} s",
             *states,
         ),

@@ -29,6 +29,7 @@ _NO_SANDBOX = (
     "runtime.image_damaged",
     "runtime.container_orphaned",
     "kubelet.cgroup_driver",
+    "runtime.cgroup_driver",
     "runtime.cri_not_loaded",
     "host.disk_full",
     "host.inodes_exhausted",

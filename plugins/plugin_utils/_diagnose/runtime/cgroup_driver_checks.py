@@ -16,8 +16,11 @@ from ..edits.named import values_of
 from ..engine import Found, NotApplicable, Ok, Verdict, check
 from ..kubelet.kubelet_exit import rejected_driver
 from ..kubelet.kubelet_flags_file import has_damaged_flags
+from ..sizes import counted
 
-__all__: list[str] = []
+__all__ = ["runc_table"]
+
+_OF_ITS_PODS = ("start_pod@here", "pod_to_pod@here", "service@here", "dns@here")
 
 
 @check("kubelet.cgroup_driver", needs=("kubelet",), explained_by=("kubelet.node_reset", "runtime.config_empty"))
@@ -51,26 +54,31 @@ def _kubelet(node: Node, cluster: Cluster) -> Verdict:
     )
 
 
-@check("runtime.cgroup_driver", needs=("kubelet", "runtime"))
-def _runtime(node: Node, cluster: Cluster) -> Verdict:
-    """containerd uses the cgroup driver cgroupfs, and the kubelet systemd, on a machine with cgroup v2: pods are killed
-    and recreated repeatedly.
+def runc_table(text: str) -> str:
+    """Return the name of runc's table in a configuration of containerd, which depends on the version of its format."""
+    is_new = any((integer(each) or 0) >= 3 for each in values_of(text, "version")[:1])
+    plugin = "'io.containerd.cri.v1.runtime'" if is_new else '"io.containerd.grpc.v1.cri"'
+    return f"plugins.{plugin}.containerd.runtimes.runc"
 
-    Repair: reported only, with the line for containerd's configuration.
+
+@check("runtime.cgroup_driver", needs=("kubelet", "runtime"), breaks=_OF_ITS_PODS)
+def _runtime(node: Node, cluster: Cluster) -> Verdict:
+    """containerd uses the cgroup driver cgroupfs, and the kubelet systemd, on a machine with cgroup v2: pods have no
+    limits of their own, and are killed and recreated repeatedly.
+
+    Repair: `runtime_cgroup`, with consent; on a control plane node it is reported only.
     """
-    stray, config = facts_of(node, KubeletFacts).stray_container, facts_of(node, RuntimeFacts).config
+    stray, config = facts_of(node, KubeletFacts).stray_pods, facts_of(node, RuntimeFacts).config
     if not stray:
         return Ok()
-    is_new = config is not None and any((integer(x) or 0) >= 3 for x in values_of(config.content, "version")[:1])
-    plugin = "'io.containerd.cri.v1.runtime'" if is_new else '"io.containerd.grpc.v1.cri"'
+    path, text = (config.path, config.content) if config is not None else ("/etc/containerd/config.toml", "")
     return Found(
-        "warning",
+        "critical",
         f"pods on {node.name} may be killed at any time: the kubelet uses the cgroup driver systemd, "
         "and containerd cgroupfs",
         (
-            f"outside the cgroup of its pod: {excerpt(stray)}",
-            f"set SystemdCgroup = true below [plugins.{plugin}.containerd.runtimes.runc.options] in"
-            f" {config.path if config is not None else '/etc/containerd/config.toml'}",
-            "then drain the node, and restart containerd and the kubelet: one node at a time",
+            f"the containers of {counted(stray, 'pod')} run outside of their pod's cgroup, such as {excerpt(stray[0])}",
+            f"containerd needs SystemdCgroup = true below [{runc_table(text)}.options] in {path}",
+            "by hand: drain the node, change the file, and reboot the node; one node at a time",
         ),
     )

@@ -158,8 +158,8 @@ class KubeletFacts:
     unreached: tuple[Unreached, ...] = ()
     # --cloud-provider. An in-tree provider chooses the node name itself.
     cloud_provider: str = ""
-    # The cgroup of a container that is outside its pod's cgroup. Only read for containerd with cgroup v2.
-    stray_container: str = ""
+    # The slices of the pods whose containers run outside of them, because containerd has another cgroup driver.
+    stray_pods: tuple[str, ...] = ()
     needs: PodNeeds = field(default_factory=PodNeeds)
     ending: Ending = field(default_factory=Ending)
 
@@ -255,7 +255,7 @@ def _running(section: Section) -> KubeletFacts:
         hostname=section.value("hostname").strip().lower(),
         unreached=unreached(section),
         cloud_provider=section.value("cloud_provider"),
-        stray_container=section.value("stray_container"),
+        stray_pods=_stray_pods(section),
         needs=needs,
         ending=ending_of(section, "journal", is_unit=True),
     )
@@ -415,3 +415,8 @@ def _log(section: Section) -> tuple[str, ...]:
     """Return the last 20 error lines of the kubelet's journal."""
     said = [line.text.strip() for line in lines(section.text("journal"))]
     return tuple(excerpt(line) for line in said if _ERROR.search(line))[-20:]
+
+
+def _stray_pods(section: Section) -> tuple[str, ...]:
+    listed = section.outputs["stray_cgroups"].text if "stray_cgroups" in section.outputs else ""
+    return tuple(dict.fromkeys(line.rpartition("/")[2].partition(":")[0] for line in listed.splitlines()))

@@ -166,14 +166,6 @@ kr_kubelet_state() {
   fi
 }
 
-# kr_kubelet_stray DIR: report a pod's container that is in containerd's own cgroup (v2). That happens when containerd
-# takes a systemd cgroup name for a path.
-kr_kubelet_stray() {
-  for kr_d in "$1"/system.slice/containerd.service/kubepods*.slice:cri-containerd:*; do
-    [ ! -d "$kr_d" ] || { kr_val stray_container "${kr_d##*/}"; return; }
-  done
-}
-
 # kr_kubelet_plugins: report the registered plugins, except volume drivers, which prepare no resource claims.
 kr_kubelet_plugins() {
   kr_val plugins looked
@@ -273,7 +265,7 @@ kr_section_kubelet() {
   [ -z "$KUBELET_TEXT" ] || [ -n "$KR_PICK" ] || kr_val config_named no
   kr_val kubeconfig_path "$KUBELET_KUBECONFIG"
   kr_kubelet_state
-  kr_kubelet_stray /sys/fs/cgroup
+  kr_out stray_cgroups kr_stray_cgroups /sys/fs/cgroup
   kr_guarded "$KUBELET_CONFIG" config
   KR_KUBELET_UNITS=$(kr_unit_files kubelet)
   kr_env=$(kr_kubelet_env)

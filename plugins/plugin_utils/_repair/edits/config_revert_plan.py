@@ -38,7 +38,7 @@ _ABOUT: dict[str, tuple[str, ...]] = {
     **dict.fromkeys(("runtime.down", "runtime.config_empty", "runtime.cri_not_loaded"), (RUNTIME,)),
     **dict.fromkeys(("kubelet.down", "kubelet.config_missing", "kubelet.flag_rejected"), ("kubelet",)),
     **dict.fromkeys(("kubelet.drop_in_missing", "kubelet.kubeconfig_missing"), ("kubelet",)),
-    **dict.fromkeys(("kubelet.cgroup_driver", "runtime.cgroup_driver", "node.not_ready"), _NODE),
+    **dict.fromkeys(("kubelet.cgroup_driver", "node.not_ready"), _NODE),
     **dict.fromkeys(("etcd.manifest_broken", "etcd.member_unreachable"), ("etcd",)),
     **dict.fromkeys(("apiserver.manifest_broken", "apiserver.flag_rejected"), (_API,)),
     **dict.fromkeys(("apiserver.down", "apiserver.not_ready"), (_API,)),

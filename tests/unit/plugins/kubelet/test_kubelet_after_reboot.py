@@ -220,8 +220,8 @@ def test_other_cgroup_drivers_that_differ_are_reported_with_the_setting() -> Non
         "cgroupDriver: systemd in /var/lib/kubelet/config.yaml" in x for x in found["kubelet.cgroup_driver"].evidence
     )
 
-    (stray,) = judge(changed(stray_container="kubepods-pod1.slice:cri-containerd:2"))[0]
-    assert (stray.code, stray.severity) == ("runtime.cgroup_driver", "warning")
+    (stray,) = judge(changed(stray_pods=("kubepods-pod1.slice",)))[0]
+    assert (stray.code, stray.severity) == ("runtime.cgroup_driver", "critical")
     assert any("SystemdCgroup = true below [plugins." in line for line in stray.evidence)
 
 

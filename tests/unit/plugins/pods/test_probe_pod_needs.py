@@ -266,16 +266,6 @@ def test_reserved_addresses_are_counted(shell: list[str], tmp_path: Path) -> Non
         assert [each.subnet for each in found.reserved] == [told]
 
 
-def test_a_container_outside_the_cgroup_of_its_pod_is_told(shell: list[str], tmp_path: Path) -> None:
-    """So containerd names it where the kubelet wants a slice of systemd, and it is not told to use them."""
-    name = "kubepods-burstable-pod36b6d6be.slice:cri-containerd:79fedb3b"
-    script = f"kr_kubelet_stray {tmp_path}"
-    (tmp_path / "kubepods.slice" / "kubepods-pod1.slice" / "cri-containerd-1.scope").mkdir(parents=True)
-    assert probe_section(shell, script).value("stray_container") == ""
-    (tmp_path / "system.slice" / "containerd.service" / name).mkdir(parents=True)
-    assert probe_section(shell, script).value("stray_container") == name
-
-
 @pytest.mark.parametrize(
     ("flags", "unit", "by_kubeadm", "standalone"),
     [

@@ -1,0 +1,25 @@
+# shellcheck shell=sh
+# Set the clock and the hardware clock to the epoch second KR_ARG_NOW, unless they are within KR_ARG_TOLERANCE seconds.
+# Requires: tolerance
+# Optional: now
+! systemd-detect-virt --container --quiet 2>/dev/null ||
+  kr_refuse container "this node is a container, and has the clock of its host: set the clock there"
+kr_no_obstacle
+
+kr_clock_is_right() {
+  kr_off=$(($(date +%s) - KR_ARG_NOW))
+  [ "${kr_off#-}" -le "$KR_ARG_TOLERANCE" ]
+}
+
+if ! kr_clock_is_right; then
+  kr_was=$(date -u '+%Y-%m-%d %H:%M:%S')
+  { date -u -s "@$KR_ARG_NOW" >/dev/null && kr_clock_is_right; } || kr_fail "the clock could not be set"
+  kr_journal "set the clock, which showed $kr_was UTC"
+  kr_did "set the clock, which showed $kr_was UTC"
+  if kr_have hwclock && kr_limit 20 hwclock --systohc 2>/dev/null; then
+    kr_did "set the hardware clock"
+  else
+    kr_note "the hardware clock could not be set, so the clock may be wrong again after a reboot"
+  fi
+  kr_note "if the battery of the hardware clock is dead, only a time server keeps the clock right after a power cut"
+fi
