@@ -91,8 +91,11 @@ def _restarted(pod: ApiObject) -> Iterator[ApiObject]:
 
 
 def _fatal(lines: tuple[Line, ...]) -> Line:
-    """Return the cleaned last line that is not routine."""
-    last = next((each for each in reversed(lines) if not search(each.text, "routine_of_addon")), Line(None, ""))
+    """Return the cleaned last line that is not routine. Before a fixed farewell, a warning is not routine."""
+    told = [each for each in lines if not search(each.text, "farewell_of_addon")]
+    has_farewell = len(told) < len(lines)
+    grave = (e for e in told[::-1] if not search(e.text, "routine_of_addon") or (has_farewell and "[WARN" in e.text))
+    last = next(grave, lines[-1] if has_farewell else Line(None, ""))
     return Line(last.at, cleaned(last.text))
 
 

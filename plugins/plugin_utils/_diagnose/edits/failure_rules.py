@@ -31,7 +31,7 @@ _WRAPPED = re.compile(r'^"(?P<what>[^"]+)" err=(?:"(?P<error>(?:[^"\\]|\\.)*)"?.
 _ZAP_ERROR = re.compile(r'^(?:discovery failed|listener failed) error="(.*)"$')
 _NOISE = re.compile(
     r"^(?:Error: |panic: |fatal error: |containerd: |\S+\.service: |failed to run Kubelet: "
-    r"|Operation for .*?\. Error: )+"
+    r"|Operation for .*?\. Error: |[\d-]+ [\d:.]+ \[[A-Z]+\]\[\d+\] \S+\.go \d+: )+"
     r"|, path: &TypeMeta\S*|\[core\] (?:\[[^]]*\] ?)?|, BalancerAttributes: \{[^}]*\}[^}]*\}[^}]*\} ?"
     r'|, please check config file| in scheme "[^"]*"| \(UniqueName: .*\(UID: ?(?:"\w+")?\) '
     r"|failed to load kubelet config file, path: \S+ error: "

@@ -677,6 +677,9 @@
 - name: routine_of_addon
   pattern: '\[(INFO|WARNING)\]|\[ERROR\] plugin/errors: |^W\d{4} |^maxprocs: |^CoreDNS-|^linux/|^\S*\.:\d+|^\s'
   sample: "[INFO] SIGTERM: Shutting down servers then terminating"
+- name: farewell_of_addon # Calico logs why it ends as a warning, and then always these words
+  pattern: '(?:^|: )Terminating$|^Calico node failed to start$'
+  sample: "Calico node failed to start"
 - name: setting_of_addon
   pattern: '(?:Configuration(?:\.\w+)*\.|plugin/)(?P<subject>\w+)(?::| of type)'
   sample: "KubeProxyConfiguration.ConfigSyncPeriod: Invalid value: -1s: must be greater than 0"
