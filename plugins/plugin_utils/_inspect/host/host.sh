@@ -97,13 +97,13 @@ kr_host_bridge() {
     [ ! -r /proc/sys/net/bridge/bridge-nf-call-iptables ] || read -r kr_w </proc/sys/net/bridge/bridge-nf-call-iptables
     kr_val bridge "$kr_b $kr_w"
   done
-  # Without br_netfilter, Flannel exits before it creates its bridge.
+  # After a boot, there is no bridge until a pod starts. Without br_netfilter, Flannel exits before it creates its own.
   [ ! -d /proc/sys/net/bridge ] && [ ! -d /sys/class/net/cni0 ] || return 0
   for kr_f in /etc/cni/net.d/*; do
     case $kr_f in *.conf | *.conflist | *.json) ;; *) continue ;; esac
     [ -f "$kr_f" ] || continue
     while read -r kr_w || [ -n "$kr_w" ]; do
-      case $kr_w in *'"flannel"'*) kr_val bridge "cni0 missing"; return ;; esac
+      case $kr_w in *'"flannel"'* | *'"bridge"'*'"cni0"'*) kr_val bridge "cni0 missing"; return ;; esac
     done <"$kr_f"
     return
   done

@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import re
+from dataclasses import replace
 from typing import Any, TypedDict
 
 from ..._diagnose.edits.changes import changes_of
@@ -116,11 +117,17 @@ def _ways(cluster: Cluster, host: str, component: str) -> tuple[RevertCandidate,
 
 def _may_start(cluster: Cluster, node: Node, trouble: ConfigProblem) -> bool:
     """Return whether a unit is only stopped, or fails for a known reason that is not in its files."""
-    failure = trouble.failure
+    failure = trouble.failure and failure_of(_as_read(cluster), node, trouble.failure.component)
     if failure is None or failure.is_own or not all(parses(each.form, each.text) for each in trouble.files.values()):
         return False
     seen = failed_component(cluster, node, failure.component)
     return failure.rule is not None or (seen is not None and seen.is_stopped)
+
+
+@once
+def _as_read(cluster: Cluster) -> Cluster:
+    """Return the cluster in which the logs still count. A repair that --check assumes makes no edit a suspect."""
+    return replace(cluster, predicted=frozenset()) if cluster.predicted else cluster
 
 
 def units_to_revert(node: Node, cluster: Cluster) -> dict[str, str]:

@@ -190,3 +190,10 @@ def test_the_probe_names_the_command_without_its_arguments(shell, tmp_path):
     section = probe_section(shell, f"kr_log_end() {{ echo '{said}'; }}; kr_ending journal kubelet kubelet ''", tools)
     assert ending_of(section, "journal", True).failed_command == "ExecStartPre 2 /b"
     assert "hunter2" not in repr(section)
+
+
+def test_a_repair_that_the_preview_assumes_makes_no_edit_a_suspect():
+    said = 'E0102 03:04:05.678901 9 run.go:72] "command failed" err="running with swap on is not supported"'
+    cluster = failing("Environment=A=1", said=said, reason="", active="activating")
+    result = judged(replace(cluster, predicted=frozenset({("swap_off", "w1")})))
+    assert [(each.code, each.repair) for each in result.findings] == [("kubelet.down", "kubelet_start")]

@@ -327,9 +327,14 @@ def test_a_name_in_a_comment_of_the_hosts_file_is_no_entry(shell: list[str], tmp
 
 @pytest.mark.parametrize(
     ("config", "told"),
-    [('{"type": "flannel"}', "bridge cni0 missing\n"), ('{"type": "cilium-cni"}', ""), ("", "")],
+    [
+        ('{"type": "bridge", "bridge": "cni0"}', "bridge cni0 missing\n"),
+        ('{"type": "flannel"}', "bridge cni0 missing\n"),
+        ('{"type": "cilium-cni"}', ""),
+        ("", ""),
+    ],
 )
-def test_flannel_without_br_netfilter_never_makes_its_bridge(
+def test_br_netfilter_is_missed_before_the_bridge_is_made(
     shell: list[str], tmp_path: Path, config: str, told: str
 ) -> None:
     (tmp_path / "10-own.conflist").write_text(config, encoding="utf-8")
