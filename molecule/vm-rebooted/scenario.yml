@@ -17,6 +17,8 @@ steps:
   swap_off: [w1]
   ip_forward: [w1]
   bridge_netfilter: [w1]
+# Without swap, systemd may start the kubelet before the run gets to it.
+also:
   kubelet_start: [w1]
 undo: false
 rebooted: [w1]
