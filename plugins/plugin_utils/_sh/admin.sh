@@ -8,11 +8,11 @@ KR_CONF=
 # kr_with SECONDS METHOD PATH [CURL_ARG…]: send a request; set KR_BODY to the response and KR_CODE to its HTTP code.
 # If kube-apiserver is in the middle of a restart, the request is sent again after that.
 kr_with() {
-  kr_request "$@"
-  ! kr_awaits_api "$2" || kr_request "$@"
+  kr_send_as_admin "$@"
+  ! kr_awaits_api "$2" || kr_send_as_admin "$@"
 }
 
-kr_request() {
+kr_send_as_admin() {
   kr_secs_each=$1 kr_method=$2 kr_path=$3
   shift 3
   KR_BODY=$(kr_as "$KR_CONF" "$KR_ARG_CA" "$kr_secs_each" "$KR_URL$kr_path" -X "$kr_method" "$@")
@@ -29,7 +29,7 @@ kr_send() {
 kr_request_piped() {
   KR_BODY=$(printf %s "$5" | {
     exec 6<&0 </dev/null
-    kr_request "$1" "$2" "$3" -H "Content-Type: application/$4" --data @/proc/self/fd/6
+    kr_send_as_admin "$1" "$2" "$3" -H "Content-Type: application/$4" --data @/proc/self/fd/6
     printf '%s %s' "$KR_CODE" "$KR_BODY"
   })
   KR_CODE=${KR_BODY%% *} KR_BODY=${KR_BODY#* }
