@@ -9,16 +9,15 @@ from __future__ import annotations
 from ..._inspect.excerpt import excerpt
 from ..._inspect.kubelet.kubelet import KubeletFacts
 from ..._inspect.runtime.runtime import RuntimeFacts
-from ..._inspect.text.scalars import integer
 from ...model import Cluster, Node, facts_of
 from ..edits.failure_rules import matching
-from ..edits.named import values_of
 from ..engine import Found, NotApplicable, Ok, Verdict, check
 from ..kubelet.kubelet_exit import rejected_driver
 from ..kubelet.kubelet_flags_file import has_damaged_flags
 from ..sizes import counted
+from .runtime import runc_table
 
-__all__ = ["runc_table"]
+__all__: list[str] = []
 
 _OF_ITS_PODS = ("start_pod@here", "pod_to_pod@here", "service@here", "dns@here")
 
@@ -52,13 +51,6 @@ def _kubelet(node: Node, cluster: Cluster) -> Verdict:
             "this starts all pods of the node again: one node at a time",
         ),
     )
-
-
-def runc_table(text: str) -> str:
-    """Return the name of runc's table in a configuration of containerd, which depends on the version of its format."""
-    is_new = any((integer(each) or 0) >= 3 for each in values_of(text, "version")[:1])
-    plugin = "'io.containerd.cri.v1.runtime'" if is_new else '"io.containerd.grpc.v1.cri"'
-    return f"plugins.{plugin}.containerd.runtimes.runc"
 
 
 @check("runtime.cgroup_driver", needs=("kubelet", "runtime"), breaks=_OF_ITS_PODS)

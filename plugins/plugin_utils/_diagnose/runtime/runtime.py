@@ -3,9 +3,11 @@
 from __future__ import annotations
 
 from ..._inspect.runtime.runtime import RuntimeFacts
+from ..._inspect.text.scalars import integer
 from ...model import Cluster, Node, facts_of, once
+from ..edits.named import values_of
 
-__all__ = ["config_donors", "config_problem", "is_masked", "is_off", "is_restorable"]
+__all__ = ["config_donors", "config_problem", "is_masked", "is_off", "is_restorable", "runc_table"]
 
 
 def is_off(node: Node) -> bool:
@@ -64,3 +66,10 @@ def _texts(cluster: Cluster, kind: str, path: str) -> frozenset[str]:
     return frozenset(
         n.runtime.config.content for n in _configured(cluster).get((kind, path), ()) if n.runtime and n.runtime.config
     )
+
+
+def runc_table(text: str) -> str:
+    """Return the name of runc's table in a configuration of containerd, which depends on the version of its format."""
+    is_new = any((integer(each) or 0) >= 3 for each in values_of(text, "version")[:1])
+    plugin = "'io.containerd.cri.v1.runtime'" if is_new else '"io.containerd.grpc.v1.cri"'
+    return f"plugins.{plugin}.containerd.runtimes.runc"

@@ -2,7 +2,6 @@
 # End the sandboxes that containerd has made with the cgroup driver cgroupfs. A container gets the driver of its
 # sandbox, and the kubelet makes a new sandbox, after it has stopped the pod's containers gracefully.
 # KR_ARG_RESTART: containerd may not have read its configuration yet.
-# Requires: unit
 # Optional: restart
 
 kr_end_sandbox() {

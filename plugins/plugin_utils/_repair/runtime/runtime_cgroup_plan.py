@@ -7,7 +7,7 @@ from typing import NotRequired
 
 from ..._diagnose.edits.changes import files_of
 from ..._diagnose.edits.failure import RUNTIME
-from ..._diagnose.runtime.cgroup_driver_checks import runc_table
+from ..._diagnose.runtime.runtime import runc_table
 from ..._inspect.kubelet.kubelet import KubeletFacts
 from ..._inspect.runtime.runtime import RuntimeFacts
 from ...model import Cluster, Finding, Node, facts_of
