@@ -45,6 +45,7 @@ def power_off(lab: Lab, node: Node) -> None:
 def _call(lab: Lab, node: Node, command: str, arguments: dict[str, Any]) -> dict[str, Any]:
     """Send one command and return its result. The agent serves one client at a time."""
     token = secrets.randbelow(2**31)
+    answer: dict[str, Any]
     try:
         with lock(f"agent-{lab.name}-{node.name}"), socket.socket(socket.AF_UNIX) as line:
             line.settimeout(_ANSWER)

@@ -1,9 +1,11 @@
 #!/bin/sh
-# Runs once in a chroot, and turns the disk of a container into that of a machine that was set up as kubeadm's documentation asks.
+# Runs once in a chroot, and turns the disk of a container into that of a machine that was set up as
+# kubeadm's documentation asks.
 set -eu
 export DEBIAN_FRONTEND=noninteractive SYSTEMD_OFFLINE=1
 
-systemctl unmask systemd-udevd.service systemd-udevd-kernel.socket systemd-udevd-control.socket systemd-modules-load.service
+systemctl unmask systemd-udevd.service systemd-udevd-kernel.socket systemd-udevd-control.socket
+systemctl unmask systemd-modules-load.service
 systemctl disable own-swaps.service
 rm /usr/sbin/swapon /usr/sbin/swapoff
 apt-get update -qq
