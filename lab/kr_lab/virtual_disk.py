@@ -8,6 +8,7 @@ from pathlib import Path
 from kr_lab import qemu
 from kr_lab.base import tree_hash
 from kr_lab.host import LAB_DIR, LabError, run, step
+from kr_lab.layouts import LAYOUTS
 from kr_lab.node import inside
 from kr_lab.state import Lab, Node
 from kr_lab.store import attach, clone, detach
@@ -41,8 +42,13 @@ def check_virtual(lab: Lab) -> None:
     names = [node.name for node in lab.nodes]
     if unknown := [name for name in lab.virtual.split() if name not in names]:
         raise LabError(f"--vm {' '.join(unknown)}: the nodes of this lab are {', '.join(names)}")
-    if lab.virtual and (lab.runtime != "containerd" or lab.profile == "modern" or lab.layout != "kubeadm"):
-        raise LabError("--vm needs the layout kubeadm, and a profile with containerd on Debian 12, such as v1.31")
+    if lab.virtual and (lab.runtime != "containerd" or lab.profile == "modern"):
+        raise LabError("--vm needs a profile with containerd on Debian 12, such as v1.31")
+    if lab.virtual and not LAYOUTS[lab.layout].virtual:
+        able = [name for name, layout in LAYOUTS.items() if layout.virtual]
+        raise LabError(f"--vm needs the layout {' or '.join(able)}")
+    if lab.layout == "ipvs" and not lab.virtual:
+        raise LabError("the layout ipvs needs a node with a kernel of its own: add --vm w1")
     if lab.virtual and not shutil.which(qemu.PROGRAM):
         raise LabError("--vm needs QEMU: run 'lab/setup-host.sh --vm'")
 

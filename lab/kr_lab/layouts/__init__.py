@@ -3,7 +3,18 @@
 from __future__ import annotations
 
 from kr_lab.host import LabError
-from kr_lab.layouts import cilium, dual_stack, external_etcd, flannel, kubeasz, kubekey, kubespray, sealos
+from kr_lab.layouts import (
+    cilium,
+    dual_stack,
+    external_etcd,
+    flannel,
+    kubeasz,
+    kubekey,
+    kubespray,
+    node_cache,
+    proxy_modes,
+    sealos,
+)
 from kr_lab.layouts.layout import KUBEADM, Layout
 
 __all__ = ["LAYOUTS", "Layout", "layout_of"]
@@ -18,6 +29,9 @@ LAYOUTS = {
     "vxlan": flannel.VXLAN,
     "cilium": cilium.LAYOUT,
     "dual-stack": dual_stack.LAYOUT,
+    "ipvs": proxy_modes.IPVS,
+    "nftables": proxy_modes.NFTABLES,
+    "nodelocaldns": node_cache.LAYOUT,
     "etcd-units": external_etcd.UNITS,
     "etcd-pods": external_etcd.PODS,
 }

@@ -35,6 +35,8 @@ class Layout:
     kubelet_credential: str = "/var/lib/kubelet/pki/kubelet-client-current.pem"
     # The only profile whose nodes can run this layout, or "" for any.
     profile: str = ""
+    # Whether its nodes can be virtual machines.
+    virtual: bool = False
 
 
-KUBEADM = Layout()
+KUBEADM = Layout(virtual=True)

@@ -12,10 +12,21 @@ import yaml
 
 from kr_lab.build import ensure_image
 from kr_lab.cluster import kubectl
-from kr_lab.node import node_sh
+from kr_lab.node import disk_of, is_on, node_sh
 from kr_lab.state import Lab, Node
 
-__all__ = ["configure", "external_etcd", "import_image", "substitute", "wait_for_pods"]
+__all__ = ["configure", "external_etcd", "import_image", "substitute", "wait_for_daemonset", "wait_for_pods"]
+
+_IMPORT = "ctr -n k8s.io images import /root/image.tar && rm /root/image.tar"
+# A containerd that starts no pod does the work, at the speed of this machine.
+_IMPORT_ON_DISK = f"""set -e
+mount -t tmpfs run /run
+printf 'version = 2\\ndisabled_plugins = ["io.containerd.grpc.v1.cri"]\\n' >/run/containerd.toml
+containerd --config /run/containerd.toml --log-level error &
+timeout 60 sh -c 'until [ -S /run/containerd/containerd.sock ]; do sleep 0.1; done'
+{_IMPORT} || exit
+kill $!; wait
+"""
 
 
 def configure(lab: Lab, **settings: Any) -> None:
@@ -33,11 +44,11 @@ def external_etcd(members: Sequence[Node], ca: str, cert: str, key: str) -> dict
 
 
 def import_image(lab: Lab, image: str, tag: str, recipes: Sequence[str]) -> None:
-    """Build an image from these recipes, and import it on every node."""
+    """Build an image from these recipes, and import it on every node. A virtual machine must be switched off."""
     archive = ensure_image(image, tag, recipes)
     for node in lab.nodes:
-        shutil.copyfile(archive, lab.root(node) / "root/image.tar")
-        node_sh(lab, node, "ctr -n k8s.io images import /root/image.tar && rm /root/image.tar")
+        shutil.copyfile(archive, disk_of(lab, node) / "root/image.tar")
+        node_sh(lab, node, _IMPORT if is_on(lab, node) else _IMPORT_ON_DISK)
 
 
 def substitute(lab: Lab, namespace: str, name: str, pattern: str, replacement: str) -> None:
@@ -45,6 +56,11 @@ def substitute(lab: Lab, namespace: str, name: str, pattern: str, replacement: s
     stored = json.loads(kubectl(lab, "-n", namespace, "get", "configmap", name, "-o", "json"))
     stored["data"] = {key: re.sub(pattern, replacement, text) for key, text in stored["data"].items()}
     kubectl(lab, "replace", "-f", "-", stdin=json.dumps(stored))
+
+
+def wait_for_daemonset(lab: Lab, name: str) -> None:
+    """Wait until the pods of a DaemonSet of kube-system are ready."""
+    kubectl(lab, "-n", "kube-system", "rollout", "status", f"daemonset/{name}", "--timeout=400s", timeout=420)
 
 
 def wait_for_pods(lab: Lab) -> None:

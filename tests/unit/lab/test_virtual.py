@@ -40,6 +40,7 @@ def test_the_only_link_is_a_tap_that_the_lab_puts_on_its_bridge():
         ({"virtual": "w2"}, "--vm w2: the nodes of this lab are m1, w1"),
         ({"runtime": "docker"}, "a profile with containerd"),
         ({"layout": "kubeasz"}, "the layout kubeadm"),
+        ({"layout": "ipvs", "virtual": ""}, "add --vm w1"),
     ],
 )
 def test_what_cannot_be_a_virtual_machine_is_refused(fields, words):
