@@ -11,11 +11,12 @@ from ..._inspect.packets.netfilter import Act, Chain, Match
 from ..._inspect.packets.packets import Kernel
 from .interfaces import wrong_sysctl
 from .matching import every, holds
-from .owners import FIREWALLS, PROXY, advice, is_deliberate, owner_of, restart
-from .routing import is_local, source_for
+from .owners import FIREWALLS, advice, is_deliberate, owner_of
+from .routing import is_local, source_for, way_back
 from .rule_changes import PAYLOAD, can_move, delete_rule, exempt
 from .scopes import covers, may_meet, needed, own_scope
-from .trip import NO_RULES, Ends, Lost, Packet, Trip, Unknown, as_typed
+from .services import entries, untranslated
+from .trip import Ends, Lost, Packet, Trip, Unknown, as_typed
 
 __all__ = ["Passage", "all_hold", "shown"]
 
@@ -68,23 +69,10 @@ class Passage:
         host, address, world = self._host, self._packet.daddr, self._world
         if not world.is_service(address) or is_local(self._kernel, address):
             return
-        own = _service_rules(self._kernel, address)
-        if any("has no endpoints" in each for each in own):
-            raise Lost(host, "Service", f"kube-proxy on {host} knows no endpoint of the Service {address}", code="")
-        if own and self._bypass:
+        own = entries(self._kernel, address)
+        if self._bypass and own and all(each.has_endpoints for each in own):
             raise self._misled(*self._bypass, f"keeps {self._packet} from the rules of their Service")
-        port = rf"--dport {self._packet.dport}\b"
-        is_served = any(re.search(port, t) for k in world.kernels.values() for t in _service_rules(k, address))
-        has_proxy = any(each.name == "KUBE-FORWARD" for each in self._kernel.chains)
-        if self._kernel.gaps or not (is_served or (has_proxy and not own and address in world.services)):
-            raise Unknown(host, "Service", f"no rule that was read on {host} translates {self._packet}")
-        raise Lost(
-            *(host, "Service", f"the NAT rules of kube-proxy for the Service {address} are missing on {host}"),
-            elsewhere=lambda kernel: "".join(_service_rules(kernel, address)[:1]),
-            owner=PROXY,
-            command=restart(PROXY),
-            code=NO_RULES,
-        )
+        raise untranslated(world, host, self._packet)
 
     def _track(self) -> None:
         packet, self._is_tracked = self._packet, True
@@ -146,7 +134,11 @@ class Passage:
         return self._trip.choose((self._host, chain.key, at), None if answer else self._doubt(chain, at))
 
     def _doubt(self, chain: Chain, at: int) -> Unknown:
-        return Unknown(self._host, "filter", f"a rule on {self._host} cannot be evaluated: {shown(chain, at)}")
+        steps = chain.rules[at].steps
+        needs = next((f" without the program {it.needs}" for it in steps if isinstance(it, Match) and it.needs), "")
+        is_verdict = all(it.kind in ("accept", "drop", "reject", "return") for it in steps if isinstance(it, Act))
+        says = f"a rule on {self._host} cannot be evaluated{needs}: {shown(chain, at)}"
+        return Unknown(self._host, "filter", says, (self._host, chain.key, at) if is_verdict else None)
 
     def _act(self, chain: Chain, at: int, act: Act) -> str:
         packet = self._packet
@@ -214,7 +206,8 @@ class Passage:
         if chain.hook and at >= len(chain.rules) - 1:
             owner = owner or next((each for each in FIREWALLS if each in self._met), "")
         command = advice(owner, self._world, self._host, self._packet, chain) if owner else ""
-        return Lost(self._host, kind, says, (), shown(chain, at), tuple(words), elsewhere, owner, command)
+        lost = Lost(self._host, kind, says, (), shown(chain, at), tuple(words), elsewhere, owner, command)
+        return replace(lost, place=(self._host, chain.key, at))
 
     def _misled(self, chain: Chain, at: int, does: str) -> Lost:
         """Blame a NAT rule. Only the cluster has a use for a rule about the addresses of pods or Services."""
@@ -263,6 +256,9 @@ def all_hold(conditions: list[Match], kernel: Kernel, packet: Packet, first: End
     for name, address in (("stype", packet.saddr), ("dtype", packet.daddr)):
         if any(name in each.fields for each in conditions):
             fields[name] = "local" if is_local(kernel, address) else "unicast"
+    for name, mark in (("way back", 0), ("marked way back", packet.mark)):
+        if any(name in each.fields for each in conditions) and (way := way_back(kernel, packet, mark)):
+            fields[name] = way
     return every(holds(each, fields) for each in conditions)
 
 
@@ -273,12 +269,8 @@ def _reversed(ends: Ends) -> Ends:
 def shown(chain: Chain, at: int) -> str:
     """Return a rule, or after the last rule the policy, in the words of its tool."""
     text = PAYLOAD.sub(r"\1 blanked", chain.rules[at].text) if at < len(chain.rules) else None
+    if text is not None and not chain.rules[at].is_whole:
+        text += " (with a port or mark that only nft shows)"
     if chain.tool == "nft":
         return f"nft chain {' '.join(chain.key[1:])}: {'policy drop' if text is None else text}"
     return f"{chain.tool} -t {chain.table} " + (f"-P {chain.name} DROP" if text is None else f"-A {chain.name} {text}")
-
-
-def _service_rules(kernel: Kernel, address: str) -> list[str]:
-    """Return kube-proxy's iptables rules for the address of a Service."""
-    chains = (each for each in kernel.chains if each.name == "KUBE-SERVICES")
-    return [rule.text for chain in chains for rule in chain.rules if f"-d {address}/" in rule.text]

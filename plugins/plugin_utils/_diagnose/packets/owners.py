@@ -30,6 +30,8 @@ _OWNERS = {
     "Tailscale": r"ts-",
     "libvirt": r"LIBVIRT_|libvirt",
 }
+# Calico's drops that no policy asks for: of interfaces and tunnel peers that it does not know, and of forged sources.
+_OF_CALICO_ITSELF = re.compile(r'"Unknown interface"|"Drop \w+ packets from non-|-m rpfilter|fib saddr')
 # How a comment or the name of a chain says that somebody wants a rule: in words, or with the number of a ticket.
 _DELIBERATE = re.compile(
     r"(?i:(do.?n.{0,2}t|never|must.not)[ _-](be.)?(remov|delet|touch|chang|edit|modif|open|disabl)|quarantin|isolat"
@@ -47,7 +49,8 @@ def is_deliberate(chain: Chain, *rules: str) -> bool:
 def owner_of(chain: Chain, text: str = "") -> str:
     """Return the component that manages the chain, or its rule with this text, or ""."""
     names = (chain.table, chain.name, *re.findall(r'comment "?(.*)', text))
-    return next((owner for owner, pattern in _OWNERS.items() if any(re.match(pattern, name) for name in names)), "")
+    found = next((owner for owner, pattern in _OWNERS.items() if any(re.match(pattern, name) for name in names)), "")
+    return PLUGIN if found == POLICY and _OF_CALICO_ITSELF.search(text) else found
 
 
 def restart(owner: str) -> str:

@@ -9,9 +9,9 @@ from ..._inspect.packets.packets import Kernel
 from . import changes
 from .matching import every, fits
 from .owners import PLUGIN, restart
-from .trip import Lost, Packet, Trip, Unknown, World
+from .trip import Fork, Lost, Packet, Trip, Unknown, World
 
-__all__ = ["TUNNELS", "best_route", "is_local", "look_up", "route_of", "source_for"]
+__all__ = ["TUNNELS", "best_route", "is_local", "look_up", "route_of", "source_for", "way_back"]
 
 TUNNELS = ("vxlan", "ipip", "geneve", "wireguard", "tun", "gre", "openvswitch")
 _SELECTORS = {
@@ -60,6 +60,25 @@ def look_up(trip: Trip, host: str, packet: Packet) -> tuple[RouteRule | None, Ro
         if route and not is_skipped and route.length > int(word_after(rule.text, "suppress_prefixlength") or -1):
             return rule, route
     return None, None
+
+
+def way_back(kernel: Kernel, packet: Packet, mark: int) -> str:
+    """Say where the route to a packet's source leads: to the "same" interface, an "other" one, "nowhere", or "".
+
+    The empty answer means that the route is unknown.
+    """
+    if packet.iif == "lo":
+        return "same"
+    try:
+        reply = Packet("", packet.daddr, 0, packet.saddr, 0, mark=mark)
+        route = look_up(Trip(World({"": kernel}, {})), "", reply)[1]
+    except Fork:
+        return ""
+    if is_local(kernel, packet.saddr) or (route and "nexthop" in route.text):
+        return ""
+    if route is None or route.kind != "unicast":
+        return "nowhere"
+    return "same" if route.device == packet.iif else "other"
 
 
 def _selects(rule: RouteRule, packet: Packet) -> bool | None:

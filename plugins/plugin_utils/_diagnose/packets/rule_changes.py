@@ -36,12 +36,13 @@ def is_ours(chain: Chain) -> bool:
 def can_move(chain: Chain, at: int) -> bool:
     """Tell whether the rule can be found by its text, and would do the same in another chain.
 
-    A verdict map is several rules in one, and an exception would skip them all.
+    A map is several rules in one, and an exception would skip them all.
     """
     rule = chain.rules[at]
     leaves = any(isinstance(each, Act) and each.kind in ("return", "goto") for each in rule.steps)
     is_first = all(each.text != rule.text for each in chain.rules[:at])
-    return bool(rule.text) and rule.text.isprintable() and " vmap " not in rule.text and is_first and not leaves
+    is_plain = rule.text.isprintable() and rule.is_whole and not re.search(" v?map ", rule.text)
+    return bool(rule.text) and is_plain and is_first and not leaves
 
 
 def delete_rule(chain: Chain, at: int) -> Change:

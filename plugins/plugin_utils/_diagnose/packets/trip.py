@@ -11,12 +11,27 @@ from ..._inspect.packets.ip_text import Space, is_within, version_of
 from ..._inspect.packets.packets import Kernel
 from ..network.hops import Hop
 
-__all__ = ["LOST", "NO_RULES", "Change", "Ends", "Fork", "Lost", "Packet", "Trip", "Unknown", "World", "as_typed"]
+__all__ = [
+    "LOST",
+    "NO_RULES",
+    "Change",
+    "Ends",
+    "Fork",
+    "Lost",
+    "Packet",
+    "Place",
+    "Trip",
+    "Unknown",
+    "World",
+    "as_typed",
+]
 
 LOST = "network.packets_lost"
 NO_RULES = "network.service_rules_missing"
 # Source address and port, destination address and port.
 Ends = tuple[str, int, str, int]
+# A node, the key of a chain, and the index of a rule.
+Place = tuple[str, tuple[str, ...], int]
 
 
 @dataclass(frozen=True)
@@ -137,6 +152,10 @@ class Lost(Exception):
     also_on: tuple[str, ...] = ()
     # The changes only exempt some packets from the culprit.
     stays: bool = False
+    # Where the culprit is, if it is a rule or a chain's policy.
+    place: Place | None = None
+    # The TCP port on which the network plugin learns from other nodes what is missing here.
+    learns_on: int = 0
 
 
 @dataclass(eq=False)
@@ -146,6 +165,8 @@ class Unknown(Exception):
     host: str
     kind: str
     says: str
+    # The rule that cannot be evaluated, if that rule only gives a verdict: it changes no packet and calls no chain.
+    place: Place | None = None
 
 
 @dataclass(eq=False)
@@ -173,9 +194,12 @@ class Trip:
     narrow: Lost | None = None
 
     def note(self, host: str, kind: str, says: str, state: Literal["passes", "unread"] = "passes") -> None:
-        """Record the first hop of each kind on a node. A doubt replaces a pass."""
-        if state == "unread" or (host, kind) not in self.hops:
+        """Record the first hop of each kind on a node. A doubt replaces a pass, and is added to other doubts."""
+        known = self.hops.get((host, kind))
+        if known is None or (known.state, state) == ("passes", "unread"):
             self.hops[host, kind] = Hop(kind, host, state, says)
+        elif state == "unread" and says not in known.says:
+            self.hops[host, kind] = Hop(kind, host, state, f"{known.says}; {says}")
 
     def choose(self, key: object, doubt: Unknown | None) -> bool:
         """Return whether a rule applies on this walk. Raise Fork if that is still open."""

@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import math
 import re
 from collections.abc import Callable, Iterator, Mapping
 from dataclasses import dataclass, replace
@@ -15,13 +16,14 @@ from .filtering import Passage
 from .interfaces import attachment, check_forwarding, check_link, check_neighbour, check_source, wrong_sysctl
 from .owners import PLUGIN, restart
 from .routing import TUNNELS, best_route, is_local, route_of, source_for
-from .trip import Fork, Lost, Packet, Trip, Unknown, World
+from .trip import Fork, Lost, Packet, Place, Trip, Unknown, World
 
 __all__ = ["Outcome", "overlays", "walk"]
 
 _WALKS = 200  # for all forks of one connection
 _EBPF = ("cilium_host", "bpfin.cali")
 _OVERLAY = re.compile(r"flannel|vxlan.*\.calico|cilium_|genev_sys|vxlan_sys|vxlan-6784")
+_OF_SOURCE = re.compile(r"-m rpfilter|fib saddr .*oif")
 # The node at which a packet has arrived, and that packet.
 _Arrival = tuple[str, Packet]
 
@@ -78,13 +80,30 @@ def _explore(
         trip.note(unknown.host, unknown.kind, unknown.says, "unread")
     except Fork as fork:
         ways = [_explore(send, world, connection, {**choices, fork.key: way}, budget) for way in (True, False)]
-        if fork.doubt is None or len({each.lost and (each.lost.says, each.lost.culprit) for each in ways}) == 1:
+        if fork.doubt is None:
             return min(ways, key=lambda each: (each.lost is None, each.is_open))
+        if len({each.lost and (each.lost.host, each.lost.culprit or each.lost.says) for each in ways}) == 1:
+            return min(reversed(ways), key=lambda each: each.is_open)
+        if farther := _lost_farther(ways, fork.doubt.place):
+            return Outcome(
+                (*farther.hops, Hop(fork.doubt.kind, fork.doubt.host, "unread", fork.doubt.says)), farther.lost
+            )
         trip.note(fork.doubt.host, fork.doubt.kind, fork.doubt.says, "unread")
-        if ways[1].lost and (own := ways[0].lost) and own.culprit and fork.doubt.says.endswith(own.culprit):
-            # The rule can only drop, so what drops the packets later does so in any case.
-            return Outcome((*ways[1].hops, trip.hops[fork.doubt.host, fork.doubt.kind]), ways[1].lost)
     return Outcome(tuple(trip.hops.values()))
+
+
+def _lost_farther(ways: list[Outcome], doubt: Place | None) -> Outcome | None:
+    """Return the way that gets farther, if both lose the packets and the other one ends in the doubtful rule's chain.
+
+    That rule only decides whether the packets get so far. What loses them there is a fault in any case.
+    """
+
+    def end(way: Outcome) -> float:
+        place = way.lost and way.lost.place
+        return place[2] if place and doubt and place[:2] == doubt[:2] and place[2] >= doubt[2] else math.inf
+
+    near, far = sorted(ways, key=end)
+    return far if far.lost and end(near) < math.inf else None
 
 
 def _kernel(trip: Trip, host: str) -> Kernel:
@@ -159,6 +178,11 @@ def _route(trip: Trip, host: str, packet: Packet) -> Route:
         raise
 
 
+def _route_back(trip: Trip, host: str, packet: Packet) -> None:
+    """Raise Lost if the route to the packet's source is wrong. A reverse path filter only follows that route."""
+    _route(trip, host, Packet(packet.protocol, *packet.ends[2:], *packet.ends[:2], turn=1, iif=packet.oif))
+
+
 def _send(trip: Trip, host: str, packet: Packet) -> _Arrival:
     """Send a packet from a pod or a process of the node."""
     kernel = trip.world.kernels[host]
@@ -192,7 +216,12 @@ def _receive(trip: Trip, host: str, packet: Packet) -> _Arrival:
     if not is_filtered and is_bridged():
         return host, packet
     passage, asked = Passage(trip, host, packet), packet.daddr
-    passage.hook("prerouting")
+    try:
+        passage.hook("prerouting")
+    except Lost as lost:
+        if _OF_SOURCE.search(lost.culprit):
+            _route_back(trip, host, packet)
+        raise
     passage.require_backend()
     if is_filtered and is_bridged():
         packet.oif = packet.iif
@@ -208,7 +237,7 @@ def _receive(trip: Trip, host: str, packet: Packet) -> _Arrival:
         route = _route(trip, host, packet)
         packet.oif = route.device
     if martian := check_source(trip, host, packet):
-        _route(trip, host, Packet(packet.protocol, *packet.ends[2:], *packet.ends[:2], turn=1, iif=packet.oif))
+        _route_back(trip, host, packet)
         raise martian
     if route is None:
         return _deliver(trip, host, packet, passage)

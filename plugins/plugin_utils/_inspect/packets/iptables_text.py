@@ -6,7 +6,7 @@ import re
 from collections.abc import Collection, Iterator
 from functools import partial
 
-from .netfilter import Act, Chain, Match, Rule, match
+from .netfilter import Act, Chain, Match, Rule, match, reverse_path
 
 __all__ = ["read_iptables"]
 
@@ -18,14 +18,13 @@ _FIELDS = {
     **{"--ctorigdst": "first_daddr", "--ctorigdstport": "first_dport"},
 }
 _NO_CONDITION = ("--comment", "--nfacct-name", "--mode", "--packet", "--set", "--name", "--mask", "--rsource")
-# Modules that test something without any option.
-_BARE = ("socket", "rpfilter")
+_OF_RPFILTER = ("--loose", "--validmark", "--invert", "--accept-local")
 _NO_EFFECT = ("LOG", "NFLOG", "TRACE", "AUDIT", "TCPMSS", "CHECKSUM", "CLASSIFY", "DSCP", "TOS", "CT", "CONNMARK")
 _WORD = re.compile(r'"(?:\\.|[^"\\])*"|\S+')
 
 
-def read_iptables(tool: str, saved: str, ipsets: str) -> Iterator[Chain]:
-    """Yield the chains of all tables."""
+def read_iptables(tool: str, saved: str, ipsets: str | None) -> Iterator[Chain]:
+    """Yield the chains of all tables. `ipsets` is None if the sets were not listed."""
     family = "ip6" if tool.startswith("ip6") else "ip"
     for table, body in re.findall(r"(?ms)^\*(\w+)$(.*?)^COMMIT$", saved):
         policies = dict(re.findall(r"(?m)^:(\S+) (\S+)", body))
@@ -51,7 +50,7 @@ def _options(text: str) -> list[tuple[str, list[str], bool]]:
     return found
 
 
-def _steps(text: str, chains: Collection[str], ipsets: str) -> Iterator[Match | Act]:
+def _steps(text: str, chains: Collection[str], ipsets: str | None) -> Iterator[Match | Act]:
     options, module = _options(text), ""
     for at, (option, words, is_negated) in enumerate(options):
         if option in ("-j", "-g"):
@@ -62,7 +61,7 @@ def _steps(text: str, chains: Collection[str], ipsets: str) -> Iterator[Match | 
             return
         if option == "-m":
             module = words[0]
-            yield from [match(module)] * (module in _BARE)
+            yield from _of_module(module, [each[0] for each in options])
         elif option in _FIELDS:
             yield match(_FIELDS[option], *_values(_FIELDS[option], words[0]), is_negated=is_negated)
         elif (module, option) == ("mark", "--mark"):
@@ -71,8 +70,16 @@ def _steps(text: str, chains: Collection[str], ipsets: str) -> Iterator[Match | 
             yield match("flags", f"{_flags(words[1])}/{_flags(words[0])}", is_negated=is_negated)
         elif option == "--match-set":
             yield _in_set(words[0], words[1].split(","), ipsets, is_negated)
-        elif option not in _NO_CONDITION:
+        elif option not in (*_NO_CONDITION, *_OF_RPFILTER):
             yield match("chance" if module == "statistic" else option)
+
+
+def _of_module(module: str, options: list[str]) -> Iterator[Match]:
+    """Yield the condition of a module that tests something even without an option."""
+    if module == "rpfilter":
+        yield reverse_path("--loose" not in options, "--validmark" in options, "--invert" in options)
+    elif module == "socket":
+        yield match(module)
 
 
 def _values(name: str, text: str) -> list[str]:
@@ -85,8 +92,10 @@ def _flags(names: str) -> int:
     return sum(1 << bit for bit, name in enumerate(("FIN", "SYN", "RST", "PSH", "ACK", "URG")) if name in names)
 
 
-def _in_set(name: str, ends: list[str], ipsets: str, is_negated: bool) -> Match:
+def _in_set(name: str, ends: list[str], ipsets: str | None, is_negated: bool) -> Match:
     """Return the condition of an ipset of addresses, networks and ports."""
+    if ipsets is None:
+        return Match((f"ipset {name}",), needs="ipset")
     made = re.search(rf"(?m)^create {re.escape(name)} (hash|bitmap):((?:ip|net|port|,)+) (?!.*netmask)", ipsets)
     entries = re.findall(rf"(?m)^add {re.escape(name)} (\S+)(.*)", ipsets)
     if not made or made[2].count(",") >= len(ends) or any("nomatch" in rest for __, rest in entries):

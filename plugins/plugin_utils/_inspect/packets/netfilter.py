@@ -6,7 +6,7 @@ from collections.abc import Callable, Iterable
 from dataclasses import dataclass, field
 from functools import cached_property
 
-__all__ = ["Act", "Chain", "Match", "Rule", "match"]
+__all__ = ["Act", "Chain", "Match", "Rule", "match", "reverse_path"]
 
 
 @dataclass(frozen=True)
@@ -20,6 +20,10 @@ class Match:
     # A value is a word, NAME*, NETWORK/PREFIX, LOW-HIGH or NUMBER/MASK.
     rows: tuple[tuple[str, ...], ...] = ()
     is_negated: bool = False
+    # The program without which the condition is unknown.
+    needs: str = ""
+    # The rule's text does not show the condition.
+    is_hidden: bool = False
 
 
 @dataclass(frozen=True)
@@ -51,6 +55,11 @@ class Rule:
         except (ValueError, LookupError, TypeError):
             return (Act("unknown"),)
 
+    @property
+    def is_whole(self) -> bool:
+        """Tell whether the text has all conditions, so that it would make the same rule again."""
+        return not any(isinstance(each, Match) and each.is_hidden for each in self.steps)
+
 
 @dataclass(frozen=True)
 class Chain:
@@ -77,3 +86,9 @@ class Chain:
 def match(name: str, *values: str, is_negated: bool = False) -> Match:
     """Return the condition that one field has one of the values."""
     return Match((name,), tuple((each,) for each in values), is_negated)
+
+
+def reverse_path(is_strict: bool, has_mark: bool, is_negated: bool) -> Match:
+    """Return the condition that a route leads back to the source; if strict, through the packet's own interface."""
+    ways = ("same",) if is_strict else ("same", "other")
+    return match("marked way back" if has_mark else "way back", *ways, is_negated=is_negated)

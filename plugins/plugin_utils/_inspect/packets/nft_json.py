@@ -4,11 +4,11 @@ from __future__ import annotations
 
 import json
 import re
-from collections.abc import Iterable, Iterator, Mapping
+from collections.abc import Iterator, Mapping
 from functools import partial
 from typing import Any
 
-from .netfilter import Act, Chain, Match, Rule, match
+from .netfilter import Act, Chain, Match, Rule, match, reverse_path
 
 __all__ = ["read_nftables"]
 
@@ -19,17 +19,19 @@ _FIELDS = {
     **{"ct state": "state", "ct status": "state", "payload protocol": "protocol", "payload nexthdr": "protocol"},
     **{f"payload {name}": name for name in ("saddr", "daddr", "sport", "dport")},
 }
+# Expressions that spread connections over the entries of a map.
+_BY_CHANCE = ("numgen", "jhash", "symhash")
 _MARK = {"meta": {"key": "mark"}}
 _FLAGS = {"payload": {"protocol": "tcp", "field": "flags"}}
 
 
-def read_nftables(dumped: str, listed: str, known: Iterable[Chain]) -> tuple[list[Chain], list[str]]:
-    """Return the chains that iptables has not listed, and clauses that say what cannot be evaluated."""
+def read_nftables(dumped: str, listed: str) -> tuple[list[Chain], list[str]]:
+    """Return the chains, also those of iptables, and clauses that say what cannot be evaluated."""
     try:
         objects = [next(iter(each.items())) for each in json.loads(dumped)["nftables"]] if dumped.strip() else []
     except ValueError:
         return [], ["nft has printed invalid JSON"]
-    texts, seen = _texts(listed), {each.key[1:] for each in known}
+    texts = _texts(listed)
     sets: dict[tuple[str, str], dict[str, list[Any]]] = {}
     rules: dict[tuple[str, str, str], list[Rule]] = {}
     for each in (each for kind, each in objects if kind in ("set", "map")):
@@ -43,7 +45,7 @@ def read_nftables(dumped: str, listed: str, known: Iterable[Chain]) -> tuple[lis
     chains, gaps = [], []
     for each in (each for kind, each in objects if kind == "chain"):
         key, hook = (each["family"], each["table"], each["name"]), each.get("hook", "")
-        if key in seen or key[:2] in dormant:
+        if key[:2] in dormant:
             continue
         if key[0] in ("ip", "ip6", "inet") and hook != "ingress":
             how = (hook, each.get("prio", 0), each.get("policy", "accept"), each.get("type") == "nat")
@@ -64,16 +66,24 @@ def _texts(listed: str) -> dict[tuple[str, str, int], str]:
 
 
 def _unfolded(statements: list[Any], sets: _Sets) -> Iterator[list[Any]]:
-    """Yield a rule's statements; for a verdict map, once for each entry."""
-    vmap = statements[-1].get("vmap") if statements and isinstance(statements[-1], dict) else None
-    if not vmap:
+    """Yield a rule's statements; for a map of verdicts or of DNAT's destinations, once for each entry."""
+    last = statements[-1] if statements and isinstance(statements[-1], dict) else {}
+    dnat = last.get("dnat") or {}
+    choice = last.get("vmap") or (dnat["addr"].get("map") if isinstance(dnat.get("addr"), dict) else None)
+    if not choice:
         yield statements
         return
-    entries = _members(vmap["data"], sets)
-    for number, (key, verdict) in enumerate(entries, 1):
-        is_certain = "numgen" in vmap["key"] and number == len(entries)
-        condition = [] if is_certain else [{"match": {"op": "==", "left": vmap["key"], "right": key}}]
-        yield [*statements[:-1], *condition, verdict]
+    entries = _members(choice["data"], sets)
+    for number, (key, value) in enumerate(entries, 1):
+        is_certain = any(kind in choice["key"] for kind in _BY_CHANCE) and number == len(entries)
+        condition = [] if is_certain else [{"match": {"op": "==", "left": choice["key"], "right": key}}]
+        yield [*statements[:-1], *condition, _dnat_to(value, dnat) if dnat else value]
+
+
+def _dnat_to(value: Any, dnat: dict[str, Any]) -> dict[str, Any]:
+    """Return the statement for one entry of a map, which is an address, or an address with a port."""
+    parts = value.get("concat", [value]) if isinstance(value, dict) else [value]
+    return {"dnat": {**dnat, **dict(zip(("addr", "port"), parts, strict=False))}}
 
 
 def _members(value: Any, sets: _Sets) -> list[Any]:
@@ -98,6 +108,8 @@ def _steps(statements: list[Any], sets: _Sets) -> Iterator[Match | Act]:
             yield Act("dnat" if kind in ("dnat", "redirect") else "snat", to, port) if is_plain else Act("unknown")
         elif kind == "mangle" and value["key"] == _MARK:
             yield _marking(value["value"])
+        elif (kind == "set" and "stmt" not in value) or (kind == "xt" and value and value["name"] == "comment"):
+            continue  # such a set only remembers the packet, as for session affinity
         elif kind in ("limit", "quota", "meter") or (kind == "xt" and value and value["type"] == "match"):
             yield match(kind)
         elif kind not in ("counter", "log", "continue"):
@@ -115,7 +127,11 @@ def _marking(value: Any) -> Act:
 
 def _conditions(operator: str, left: Any, members: list[Any]) -> Iterator[Match]:
     """Yield a comparison, after the condition that the packet has the header which is compared."""
-    mask = ""
+    mask, fib = "", left.get("fib", {})
+    if fib.get("result") == "oif" and "saddr" in fib["flags"] and members[0] in (True, False, "0"):
+        is_missing = (members[0] is not True) == (operator == "==")
+        yield reverse_path("iif" in fib["flags"], "mark" in fib["flags"], is_missing)
+        return
     if "&" in left and left["&"][0] == _MARK:
         left, mask = _MARK, f"/{left['&'][1]}"
     parts = left.get("concat", [left])
@@ -137,7 +153,7 @@ def _field(expression: Any) -> str:
     if kind == "fib" and value["result"] == "type" and value["flags"] in (["saddr"], ["daddr"]):
         return f"{value['flags'][0][0]}type"
     if kind not in ("meta", "ct", "payload") or value.get("protocol") == "ether":
-        return "chance" if kind == "numgen" else "expression"
+        return "chance" if kind in _BY_CHANCE else "expression"
     return _FIELDS.get(f"{kind} {value.get('key') or value.get('field')}", "expression")
 
 

@@ -10,10 +10,11 @@ from .ip_text import Space, network_of, read_space
 from .iptables_text import read_iptables
 from .netfilter import Chain
 from .nft_json import read_nftables
+from .old_iptables import completed
 
 __all__ = ["Dumps", "Kernel", "parse", "read_kernel"]
 
-_WITHOUT_STATUS = ("sysctls", "cni", "pods", "boot")
+_WITHOUT_STATUS = ("sysctls", "cni", "pods", "boot", "proxy")
 
 
 @dataclass(frozen=True)
@@ -50,6 +51,8 @@ class Kernel:
     # Clauses that say which rules are unknown.
     gaps: tuple[str, ...]
     login: str
+    # kube-proxy runs, so its rules should be there.
+    runs_proxy: bool = False
 
 
 def parse(section: Section) -> Dumps:
@@ -79,22 +82,13 @@ def read_kernel(dumps: Dumps) -> Kernel:
     def text(name: str) -> str:
         return dumps.texts.get(name, "")
 
-    def saved(back_end: str) -> list[Chain]:
-        names = (name for name in dumps.texts if name.startswith(f"{back_end}."))
-        return [each for name in names for each in read_iptables(name.partition(".")[2], text(name), text("ipsets"))]
-
-    translated = saved("nft")
-    native, gaps = read_nftables(text("nft_json"), text("nft_text"), translated)
-    tools = [name.rpartition(".")[2].removesuffix("_json") for name in dumps.failed if re.search(r"\.|json", name)]
-    gaps += [f"the rules of {tool} could not be listed" for tool in tools]
-    if not any(name.startswith(("nft", "legacy")) for name in dumps.texts):
-        gaps.append("neither iptables nor nft has listed any rules")
+    chains, gaps = _read_rules(dumps)
     own = "\n".join(map(text, ("links", "addresses", "routes")))
     remotes = {(m[2], m[1]): m[3] for m in re.finditer(r"(?m)^(\S+) dev (\S+) dst (\S+)", text("fdb"))}
     return Kernel(
         own=read_space(own, {4: text("rules4"), 6: text("rules6")}, text("neighbours")),
         pods=tuple(read_space(each, {}, "") for each in text("pods").split("@\n")[1:]),
-        chains=(*translated, *saved("legacy"), *native),
+        chains=tuple(chains),
         sysctls=dict(re.findall(r"(?m)^/proc/sys/(\S+):(\d+)$", text("sysctls"))),
         qdiscs=tuple(text("qdiscs").splitlines()),
         remotes=remotes if "fdb" in dumps.texts else None,
@@ -103,4 +97,30 @@ def read_kernel(dumps: Dumps) -> Kernel:
         boot=tuple(text("boot").splitlines()),
         gaps=tuple(gaps),
         login=dumps.login,
+        runs_proxy=bool(text("proxy").strip()),
     )
+
+
+def _read_rules(dumps: Dumps) -> tuple[list[Chain], list[str]]:
+    """Return the chains of all tools, and clauses that say which rules are unknown."""
+    texts = dumps.texts
+    listed, gaps = read_nftables(texts.get("nft_json", ""), texts.get("nft_text", ""))
+    twins = {each.key[1:]: each for each in listed}
+    saved: dict[str, list[Chain]] = {"nft": [], "legacy": []}
+    for back_end, tool in (name.split(".", 1) for name in texts if "." in name):
+        text = texts[f"{back_end}.{tool}"]
+        chains = list(read_iptables(tool, text, texts.get("ipsets")))
+        if back_end == "nft":
+            chains, unknown = completed(tool, text, chains, twins)
+            gaps += unknown
+        saved[back_end] += chains
+    translated = {each.key[1:] for each in saved["nft"]}
+    chains = [*saved["nft"], *saved["legacy"], *(each for key, each in twins.items() if key not in translated)]
+    tools = [name.rpartition(".")[2].removesuffix("_json") for name in dumps.failed if re.search(r"\.|json", name)]
+    gaps += [f"the rules of {tool} could not be listed" for tool in tools]
+    if not any(name.startswith(("nft", "legacy")) for name in texts):
+        gaps.append("neither iptables nor nft has listed any rules")
+    elif texts.get("proxy", "").strip() and "nft_json" not in (*texts, *dumps.failed):
+        is_seen = any(each.name in ("KUBE-SERVICES", "KUBE-FORWARD") for each in chains)
+        gaps += ["kube-proxy may use nftables, and the program nft is missing"] * (not is_seen)
+    return chains, gaps

@@ -18,6 +18,32 @@ kr_pod_spaces() {
   done
 }
 
+# kr_agents NAMES: print /proc/PID for each process with such a name in the node's own network and user namespaces.
+kr_agents() {
+  grep -lxE "$1" /proc/[0-9]*/comm 2>/dev/null | while read -r kr_f; do
+    kr_f=${kr_f%/comm}
+    # shellcheck disable=SC3013 # every shell of a node has -ef
+    if [ "$kr_f/ns/net" -ef /proc/self/ns/net ] && [ "$kr_f/ns/user" -ef /proc/self/ns/user ]; then echo "$kr_f"; fi
+  done
+}
+
+# kr_lender PROGRAM: set kr_lent to the words that run the program from the image of kube-proxy or Calico, if the node
+# lacks it. The program runs as root, so only a process that may load modules and administer the system lends it:
+# such a privileged pod gains nothing by that.
+kr_lender() {
+  kr_lent=
+  ! kr_have "$1" || return 0
+  for kr_agent in $(kr_agents 'kube-proxy|calico-node'); do
+    kr_may=$(sed -n 's/^CapEff:.*\(......\)$/\1/p' "$kr_agent/status" 2>/dev/null)
+    [ $((0x${kr_may:-0} & 0x210000)) = $((0x210000)) ] || continue
+    kr_lent="nsenter --mount=$kr_agent/ns/mnt"
+    # shellcheck disable=SC2086 # a command
+    ! kr_limit 5 $kr_lent "$1" -v >/dev/null 2>&1 </dev/null || return 0
+  done
+  kr_lent=
+}
+
+# shellcheck disable=SC2086 # kr_lent is a command
 # kr_rule_sets: dump iptables and nftables. Ask the legacy back end only if it has tables: asking loads its modules.
 kr_rule_sets() {
   for kr_v in ip ip6; do
@@ -29,9 +55,13 @@ kr_rule_sets() {
     kr_val legacy "$kr_old"
     kr_dump "legacy.$kr_old" "$kr_old-save"
   done
-  kr_dump nft_json nft -j list ruleset
-  kr_dump nft_text nft -a -s list ruleset
-  [ ! -d /sys/module/ip_set ] || kr_dump ipsets ipset save
+  kr_out proxy kr_agents kube-proxy
+  kr_lender nft
+  kr_dump nft_json $kr_lent nft -j list ruleset
+  kr_dump nft_text $kr_lent nft -a -s list ruleset
+  [ -d /sys/module/ip_set ] || return 0
+  kr_lender ipset
+  kr_dump ipsets $kr_lent ipset save
 }
 
 # kr_boot_lines: print FILE:LINE:TEXT for the lines that set rules, routes or sysctls at boot.

@@ -1,0 +1,64 @@
+"""Say why a node has not translated the address of a Service. kube-proxy may use iptables or nftables."""
+
+from __future__ import annotations
+
+from collections.abc import Iterator
+from typing import NamedTuple
+
+from ..._inspect.packets.netfilter import Match
+from ..._inspect.packets.packets import Kernel
+from .owners import PROXY, restart
+from .trip import NO_RULES, Lost, Packet, Unknown, World
+
+__all__ = ["Entry", "entries", "untranslated"]
+
+_TABLE = "kube-proxy"
+_CHAINS = ("services", "service-endpoints-check")
+
+
+class Entry(NamedTuple):
+    """A rule of kube-proxy, or an element of its maps, for one port of a Service."""
+
+    text: str
+    port: str
+    has_endpoints: bool
+
+
+def entries(kernel: Kernel, address: str) -> list[Entry]:
+    """Return what kube-proxy has written for the address of a Service."""
+    return [*_in_iptables(kernel, address), *_in_nftables(kernel, address)]
+
+
+def _in_iptables(kernel: Kernel, address: str) -> Iterator[Entry]:
+    rules = (rule for chain in kernel.chains if chain.name == "KUBE-SERVICES" for rule in chain.rules)
+    for rule in (each for each in rules if f"-d {address}/" in each.text):
+        ports = (each.rows[0][0] for each in rule.steps if isinstance(each, Match) and each.fields == ("dport",))
+        yield Entry(rule.text, next(ports, ""), "has no endpoints" not in rule.text)
+
+
+def _in_nftables(kernel: Kernel, address: str) -> Iterator[Entry]:
+    for chain in (each for each in kernel.chains if each.table == _TABLE and each.name in _CHAINS):
+        conditions = (each for rule in chain.rules for each in rule.steps if isinstance(each, Match))
+        rows = (row for each in conditions if each.fields == ("daddr", "protocol", "dport") for row in each.rows)
+        for row in (each for each in rows if each[0] == address):
+            yield Entry(f"{' . '.join(row)} in the nftables table {_TABLE}", row[2], chain.name == _CHAINS[0])
+
+
+def untranslated(world: World, host: str, packet: Packet) -> Lost | Unknown:
+    """Return the end of a packet that has passed the node's NAT rules with the address of a Service."""
+    kernel, address, port = world.kernels[host], packet.daddr, str(packet.dport)
+    own = entries(kernel, address)
+    if any(not each.has_endpoints for each in own):
+        return Lost(host, "Service", f"kube-proxy on {host} knows no endpoint of the Service {address}", code="")
+    is_served = any(each.port == port for other in world.kernels.values() for each in entries(other, address))
+    has_proxy = kernel.runs_proxy or any(each.name == "KUBE-FORWARD" or each.table == _TABLE for each in kernel.chains)
+    if kernel.gaps or not (is_served or (has_proxy and not own and address in world.services)):
+        says = "; ".join((f"no rule that was read on {host} translates {packet}", *kernel.gaps))
+        return Unknown(host, "Service", says)
+    return Lost(
+        *(host, "Service", f"the NAT rules of kube-proxy for the Service {address} are missing on {host}"),
+        elsewhere=lambda other: "".join(each.text for each in entries(other, address)[:1]),
+        owner=PROXY,
+        command=restart(PROXY),
+        code=NO_RULES,
+    )
