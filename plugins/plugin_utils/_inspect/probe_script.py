@@ -15,7 +15,7 @@ _FIRST = (
     "base",
     *("probe_lib", "redact", "process", "kubeconfig", "unit_log", "api", "reclaimable", "list", "rows", "encryption"),
     *("own_api", "configs", "connections", "units", "discover", "settings", "platform", "secrets", "pods", "pod_needs"),
-    "ending",
+    *("ending", "container_starts"),
 )
 
 # Seconds that a section may take before all of it is "could not tell". `host` scans every file of a full disk.

@@ -10,7 +10,7 @@ from .._diagnose.edits.changes import Changes, Difference, Event, Reference, cha
 from .._diagnose.edits.failure import broken
 from .._diagnose.edits.peers import troubled_hosts
 from .._inspect.edits.history import History
-from ..model import Cluster, Judgement, Node
+from ..model import Cluster, Finding, Judgement, Node
 
 __all__ = ["ChangedFile", "Happening", "NodeChanges", "what_changed"]
 
@@ -73,13 +73,19 @@ class NodeChanges:
 def what_changed(judgement: Judgement, cluster: Cluster) -> list[NodeChanges]:
     """Return the recent changes of each node that has a problem now and had the second look."""
     nodes = map(cluster.node, troubled_hosts(cluster, judgement.findings))
-    return [_of_node(cluster, node, node.history) for node in nodes if node.history]
+    hinted = [finding for finding in judgement.findings if finding.own_summary]
+    return [_of_node(cluster, node, node.history, hinted) for node in nodes if node.history]
 
 
-def _of_node(cluster: Cluster, node: Node, history: History) -> NodeChanges:
-    """Return the node's events, oldest first, and its changed files, newest first."""
+def _of_node(cluster: Cluster, node: Node, history: History, hinted: list[Finding]) -> NodeChanges:
+    """Return the node's events, oldest first, and its changed files, newest first.
+
+    An edit with which its component has worked since is only shown if one of the `hinted` findings names it.
+    """
     down = broken(cluster, node)
     every = {name: changes_of(cluster, node, name) for name in history.files}
+    hints = " ".join(finding.summary for finding in hinted if finding.host == node.name)
+    every |= {name: own.with_worked for name, own in every.items() if any(path in hints for path in own.worked)}
     # Leave out the starts and stops of components that work.
     events = {e: None for name, each in every.items() for e in each.events if name in down or e.subject != name}
     files = {f.path: f for name, each in every.items() for f in _files(name, each, name in down)}
@@ -93,7 +99,7 @@ def _of_node(cluster: Cluster, node: Node, history: History) -> NodeChanges:
 
 def _files(component: str, changes: Changes, is_broken: bool) -> Iterator[ChangedFile]:
     """Yield the component's recently changed files and, if it is broken, older ones that differ from a reference."""
-    for file in (each for each in changes.files if each.form != "other"):
+    for file in (each for each in changes.files if each.form != "other" and each.path not in changes.worked):
         by = changes.best(file.path) or Reference("peer", "", (), ())
         found = tuple(each for each in by.differences if each.file == file.path)
         source = by.source if by.files else ""

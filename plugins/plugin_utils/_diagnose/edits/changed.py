@@ -26,6 +26,8 @@ _LAYERS = {
 }
 # An object of the API causes these findings, and no file of the node that reports them.
 _OF_OBJECTS = ("node.none_schedulable", "controllers.pods_denied")
+# A pod may start in spite of these findings, so they can come from an edit with which pods have started.
+_BEYOND_A_START = ("node.takes_no_pods", "node.logs_unavailable", "node.pods_killed", "runtime.image_missing")
 _FIRST_START = "--initial-cluster"  # a running etcd ignores these flags, and replacing a member sets them
 _MAX_LINES = 3  # the most lines that a summary names
 
@@ -35,6 +37,13 @@ class _Edit(NamedTuple):
     path: str
     # empty if no reference has the file
     lines: list[Difference]
+    # the component has worked since
+    has_worked: bool
+
+    def may_explain(self, finding: Finding) -> bool:
+        """Return whether the edit is a suspect for the finding."""
+        is_beyond = finding.code in _BEYOND_A_START or finding.about == "dns"
+        return not self.has_worked or is_beyond or self.is_in(finding)
 
     def has_value_in(self, finding: Finding) -> bool:
         """Return whether a new value is a word of the finding's summary."""
@@ -70,7 +79,7 @@ def with_changes(findings: tuple[Finding, ...], cluster: Cluster) -> tuple[Findi
             others = (*own, *grave) if edit.lines else (each for each in own if each.code in COMPONENTS_OF)
             if _LAYERS[edit.component] == ("controllers",):  # nothing else on a node needs them
                 others = (each for each in others if each in own or edit.has_value_in(each))
-            about = next(chain(filter(edit.is_in, grave), others), None)
+            about = next(filter(edit.may_explain, chain(filter(edit.is_in, grave), others)), None)
             if about and about not in told:
                 hinted = f"{about.summary}; changed shortly before: {_describe_edit(edit)}"
                 told[about] = replace(about, summary=hinted, own_summary=about.summary)
@@ -94,13 +103,15 @@ def _unexplained_edits(cluster: Cluster, node: Node) -> list[_Edit]:
     named = {(place.file, place.line) for failure in failures for place in failure.places[:1]}
     found = []
     for name in able:
-        changes = changes_of(cluster, node, name)
+        worked = changes_of(cluster, node, name).worked
+        changes = changes_of(cluster, node, name).with_worked
         for file in (f for f in changes.files if f.path in changes.recent and f.state == "ok" and f.form != "other"):
             lines = [one for __, one in changes.suspects if one.file == file.path]
             lines = [one for one in lines if name in down or not one.key.startswith(_FIRST_START)]
             is_new = bool(lines) and named.isdisjoint((one.file, one.line) for one in lines)
             if is_new or (name in down and changes.best(file.path) is None and file.path not in dict(named)):
-                found.append(((name not in down, not lines, -file.changed), _Edit(name, file.path, lines)))
+                edit = _Edit(name, file.path, lines, file.path in worked)
+                found.append(((edit.has_worked, name not in down, not lines, -file.changed), edit))
     return [edit for __, edit in sorted(found, key=lambda each: each[0])]
 
 

@@ -3,19 +3,22 @@
 from __future__ import annotations
 
 from collections.abc import Iterator
-from dataclasses import dataclass
+from dataclasses import dataclass, replace
 from functools import partial
 from typing import Literal
 
 from ..._inspect.edits.history import ConfigFile, History, Peer
 from ..._inspect.host.units import HOLD
+from ..._inspect.text.manifests import CONTROL_PLANE
 from ...model import Cluster, Node, once
 from ..nodes.backups import saved
 from ..nodes.node_values import as_own, is_own_value
+from .components import failed_component
 from .config_diff import Difference, differences, parsed
 from .mirror_manifest import is_unknown_to_mirror, manifest_of, with_command
 from .recent import DAY, is_recent, last_good_start
 from .setting_lines import Line, is_yaml
+from .worked import has_worked_with
 
 __all__ = ["Changes", "ConfigFile", "Difference", "Event", "Reference", "changes_of", "files_of"]
 
@@ -66,6 +69,13 @@ class Changes:
     references: tuple[Reference, ...] = ()
     # paths of the files that changed shortly before the component broke, the newest first
     recent: tuple[str, ...] = ()
+    # paths of the files that changed lately, too, but with which the component has worked since
+    worked: tuple[str, ...] = ()
+
+    @property
+    def with_worked(self) -> Changes:
+        """Return the changes as they count for a failure that the start of a pod does not rule out."""
+        return replace(self, recent=(*self.recent, *self.worked), worked=())
 
     def best(self, path: str) -> Reference | None:
         """Return the most reliable reference that has this file, or None."""
@@ -110,9 +120,18 @@ def _changes_of(cluster: Cluster, host: str, component: str) -> Changes:
     # The time of a missing file is that of its directory. It only counts if the file is known to belong there.
     lost = {one.file for each in references if each.source != "backup" for one in each.differences}
     dated = sorted((f for f in files if f.state != "missing" or f.path in lost), key=lambda f: -f.changed)
-    recent = [file for file in dated if is_recent(history, component, file.changed) and _HELD not in file.path]
+    lately = [file for file in dated if is_recent(history, component, file.changed) and _HELD not in file.path]
+    is_provable = not _may_have_been_replaced(cluster, node, component)
+    worked = tuple(file.path for file in lately if is_provable and has_worked_with(history, component, file))
+    recent = [file for file in lately if file.path not in worked]
     events = sorted(_events(history, component, recent), key=lambda event: event.at)
-    return Changes(files, tuple(events), references, tuple(file.path for file in recent))
+    return Changes(files, tuple(events), references, tuple(file.path for file in recent), worked)
+
+
+def _may_have_been_replaced(cluster: Cluster, node: Node, component: str) -> bool:
+    """Return whether the component fails, and another control plane node may have done its work for the pods."""
+    is_shared = component in CONTROL_PLANE and len(cluster.control_plane) > 1
+    return is_shared and failed_component(cluster, node, component) is not None
 
 
 def _events(history: History, component: str, recent: list[ConfigFile]) -> Iterator[Event]:
@@ -125,8 +144,8 @@ def _events(history: History, component: str, recent: list[ConfigFile]) -> Itera
     yield from (Event(at, "reboot") for at in history.boots if is_recent(history, component, at))
     if began := last_good_start(history, component):
         yield Event(began, "worked", component)
-    if component in history.runs:
-        yield Event(history.runs[component][1], "stopped", component)
+    if run := history.last_ended_run(component):
+        yield Event(run.ended, "stopped", component)
 
 
 def _name(path: str) -> str:

@@ -14,7 +14,8 @@ _SETUP = 30  # seconds after the kubelet's first start in which an installer sti
 def last_good_start(history: History, component: str) -> int:
     """Return when the component last started and then worked, or 0 if unknown."""
     pods = history.stored.pods.get(component, ()) if history.stored else ()
-    return max((pod.ready for pod in pods), default=history.runs.get(component, (0, 0))[0])
+    run = history.last_ended_run(component)
+    return max((pod.ready for pod in pods), default=run.began if run else 0)
 
 
 def is_recent(history: History, component: str, at: int) -> bool:

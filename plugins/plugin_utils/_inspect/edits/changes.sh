@@ -1,6 +1,6 @@
 # shellcheck shell=sh
 # Section changes of the second look: read each component's configuration files and their backups, and find when files
-# and packages last changed and when the node booted.
+# and packages last changed, when the node booted, and when its containers were started.
 
 KR_LISTED=$NL KR_TIMED=''
 
@@ -60,14 +60,14 @@ kr_each_line() {
 
 kr_but_first() { shift; "$@"; }
 
-# kr_config_unit UNIT: report the unit's file, drop-ins and environment files, and its last long run.
+# kr_config_unit UNIT: report the unit's file, drop-ins and environment files, and its last long runs.
 kr_config_unit() {
   kr_unit_list=$(kr_unit_files "$1")
   kr_each_line "$kr_unit_list" kr_config unit
   for kr_d in $KR_UNIT_DIRS; do [ ! -d "$kr_d/$1.service.d" ] || KR_TIMED=$KR_TIMED$NL$kr_d/$1.service.d; done
   # shellcheck disable=SC2086 # a list of paths
   kr_each_line "$(IFS=$NL; set -f; sed -n 's/^EnvironmentFile=-\{0,1\}//p' /dev/null $kr_unit_list)" kr_config env
-  ! kr_have journalctl || kr_val "ran.$KR_COMPONENT" "$(kr_unit_events "$1" | kr_last_long_run)"
+  ! kr_have journalctl || kr_each_line "$(kr_unit_events "$1" | kr_long_runs)" kr_val "ran.$KR_COMPONENT"
   kr_progress
 }
 
@@ -78,18 +78,22 @@ kr_unit_events() (
   kr_limit 3 journalctl _PID=1 "UNIT=$1.service" -n 20000 -o short-iso --no-pager 2>/dev/null </dev/null
 )
 
-# kr_last_long_run <JOURNAL: print start and end of the last ended run that lasted at least 30 seconds. A component that
-# rejects its configuration exits sooner.
-kr_last_long_run() {
+# kr_long_runs <JOURNAL: print the last ten runs of at least 30 seconds: a component that rejects its configuration
+# exits sooner. A line has the start, the end, and "failed" if nobody asked for the end. The end is "-" if it was not
+# logged: the run goes on, or the power was cut.
+kr_long_runs() {
   awk '
     function second(time) { return substr(time, 12, 2) * 3600 + substr(time, 15, 2) * 60 + substr(time, 18, 2) }
-    /: Started / { began = substr($1, 1, 19) }
-    began != "" && /: Stopp(ing|ed) |[Mm]ain process exited/ {
-      ended = substr($1, 1, 19)
-      if (substr(began, 1, 10) != substr(ended, 1, 10) || second(ended) - second(began) >= 30) last = began " " ended
+    function is_long(end) { return substr(began, 1, 10) != substr(end, 1, 10) || second(end) - second(began) >= 30 }
+    /: Started / { if (began != "") run[++runs] = began " -"; began = substr($1, 1, 19) }
+    began != "" && /: Stopp(ing|ed) |[Mm]ain process exited|Failed with result/ {
+      if (is_long(ended = substr($1, 1, 19))) run[++runs] = began " " ended (/: Stopp(ing|ed) / ? "" : " failed")
       began = ""
     }
-    END { print last }'
+    END {
+      if (began != "") run[++runs] = began " -"
+      for (i = (runs > 10 ? runs - 9 : 1); i <= runs; i++) print run[i]
+    }'
 }
 
 # kr_config_flag --FLAG=VALUE: report the file that the flag names; only state and time if all of it may be secret.
@@ -204,6 +208,8 @@ kr_section_changes() {
   kr_config_of_plane kube-scheduler "$SCHEDULER_MANIFEST" "$SCHEDULER_UNIT" "$SCHEDULER_TEXT"
   # The kubelet makes these at its first start: what is older came with the installation.
   stat -c "val${TAB}set_up$TAB%Y" "$KUBELET_PKI"/* "$KUBELET_ROOT/plugins" "$KUBELET_ROOT/plugins_registry" 2>/dev/null
+  kr_out starts kr_container_starts
+  kr_out networked kr_networked_pods
   kr_config_stamps
   kr_packages
   kr_boots

@@ -12,10 +12,11 @@ from typing import Literal, cast
 import yaml
 
 from ..records import Section
+from ..runtime.container_starts import ContainerStart, container_starts
 from ..text.yaml_text import load_yaml
 from .mirror_pods import Stored
 
-__all__ = ["BLANKED", "COMPONENTS", "ConfigFile", "Form", "History", "Package", "Peer", "Process", "parse"]
+__all__ = ["BLANKED", "COMPONENTS", "ConfigFile", "Form", "History", "LongRun", "Package", "Peer", "Process", "parse"]
 
 COMPONENTS = ("runtime", "kubelet", "etcd", "kube-apiserver", "kube-controller-manager", "kube-scheduler")
 BLANKED = "blanked"  # what the node writes in place of a secret
@@ -68,6 +69,17 @@ class Process:
 
 
 @dataclass(frozen=True)
+class LongRun:
+    """A run of a component that did not end at once."""
+
+    began: int
+    # 0 if no end was logged: the run goes on, or the power was cut
+    ended: int = 0
+    # nobody asked for its end
+    has_failed: bool = False
+
+
+@dataclass(frozen=True)
 class Peer:
     """The files with which a component works on another node."""
 
@@ -96,14 +108,20 @@ class History:
     directories: dict[str, int] = field(default_factory=dict)
     # by component
     processes: dict[str, Process] = field(default_factory=dict)
-    # component -> start and end of its unit's last long run
-    runs: dict[str, tuple[int, int]] = field(default_factory=dict)
+    # component -> the last long runs of its unit, the oldest first
+    runs: dict[str, tuple[LongRun, ...]] = field(default_factory=dict)
+    # of the pods that came from the API and got an address of their own
+    pod_starts: tuple[ContainerStart, ...] = ()
     packages: tuple[Package, ...] = ()
     boots: tuple[int, ...] = ()
     # None if section stored was not read
     stored: Stored | None = None
     # by component
     peers: dict[str, Peer] = field(default_factory=dict)
+
+    def last_ended_run(self, component: str) -> LongRun | None:
+        """Return the last long run of the component's unit whose end was logged, or None."""
+        return next((run for run in reversed(self.runs.get(component, ())) if run.ended), None)
 
 
 def parse(section: Section) -> History:
@@ -125,7 +143,8 @@ def parse(section: Section) -> History:
     copies: dict[str, dict[str, ConfigFile]] = {}
     for original, __, path in (row.partition("\t") for row in section.all("copy")):
         copies.setdefault(original, {})[path] = file(path, forms[original])
-    runs = {name: section.value(f"ran.{name}").split() for name in files}
+    networked = set(section.text("networked").split())
+    starts = container_starts(section.text("starts"))
     return History(
         files={name: tuple(own.values()) for name, own in files.items()},
         now=section.number("now"),
@@ -133,7 +152,8 @@ def parse(section: Section) -> History:
         copies={path: tuple(each.values()) for path, each in copies.items()},
         directories={path: at for path, at in times.items() if path.endswith(".service.d")},
         processes={name: _process(section, name) for name in files if section.number(f"started.{name}")},
-        runs={name: (_utc(run[0]), _utc(run[1])) for name, run in runs.items() if run},
+        runs={name: tuple(_long_run(*row.split()) for row in section.all(f"ran.{name}") if row) for name in files},
+        pod_starts=tuple(start for start in starts if start.uid in networked and not start.is_static),
         packages=tuple(sorted(_packages(section), key=lambda each: each.at)),
         boots=_boots(section),
     )
@@ -144,6 +164,10 @@ def _process(section: Section, component: str) -> Process:
     with suppress(yaml.YAMLError, ValueError, TypeError):  # the process has ended meanwhile
         command = tuple(map(str, load_yaml(section.bodies.get(f"command.{component}", ("", 0))[0])))
     return Process(section.number(f"started.{component}"), section.value(f"container.{component}"), command)
+
+
+def _long_run(began: str, ended: str, how: str = "") -> LongRun:
+    return LongRun(_utc(began), 0 if ended == "-" else _utc(ended), how == "failed")
 
 
 def _utc(text: str) -> int:

@@ -96,8 +96,16 @@ def _trouble(cluster: Cluster, host: str, component: str) -> ConfigProblem:
     return ConfigProblem(changes_of(cluster, node, component), failure_of(cluster, node, component), *usual)
 
 
-@once
 def _ways(cluster: Cluster, host: str, component: str) -> tuple[RevertCandidate, ...]:
+    """Return the reverts of suspect edits, or else of those with which the component has worked since.
+
+    Only a finding that names such an edit leads to its revert (_is_named).
+    """
+    return _reverts(cluster, host, component) or _reverts(cluster, host, component, with_worked=True)
+
+
+@once
+def _reverts(cluster: Cluster, host: str, component: str, *, with_worked: bool = False) -> tuple[RevertCandidate, ...]:
     """Return the reverts to try, or nothing if the component has another repair, which needs no consent."""
     node = cluster.node(host)
     if node.history is None or is_torn(cluster, node, component):
@@ -108,6 +116,10 @@ def _ways(cluster: Cluster, host: str, component: str) -> tuple[RevertCandidate,
     if kubelet is not None and (is_obsolete(kubelet) or _OF_ITS_OWN & set(needed_to_start(node, cluster))):
         return ()
     trouble = _trouble(cluster, host, component)
+    if with_worked:
+        if not trouble.changes.worked:
+            return ()
+        trouble = replace(trouble, changes=trouble.changes.with_worked)
     if component in upgraded(node, cluster) and any(
         "/kubeadm-backup" in each.where for each in trouble.changes.references
     ):
@@ -117,17 +129,11 @@ def _ways(cluster: Cluster, host: str, component: str) -> tuple[RevertCandidate,
 
 def _may_start(cluster: Cluster, node: Node, trouble: ConfigProblem) -> bool:
     """Return whether a unit is only stopped, or fails for a known reason that is not in its files."""
-    failure = trouble.failure and failure_of(_as_read(cluster), node, trouble.failure.component)
+    failure = trouble.failure
     if failure is None or failure.is_own or not all(parses(each.form, each.text) for each in trouble.files.values()):
         return False
     seen = failed_component(cluster, node, failure.component)
     return failure.rule is not None or (seen is not None and seen.is_stopped)
-
-
-@once
-def _as_read(cluster: Cluster) -> Cluster:
-    """Return the cluster in which the logs still count. A repair that --check assumes makes no edit a suspect."""
-    return replace(cluster, predicted=frozenset()) if cluster.predicted else cluster
 
 
 def units_to_revert(node: Node, cluster: Cluster) -> dict[str, str]:
@@ -139,7 +145,7 @@ def units_to_revert(node: Node, cluster: Cluster) -> dict[str, str]:
     for component in (each for each in COMPONENTS if unit_of(node, each) and exits(cluster, node, each)):
         seen = failed_component(cluster, node, component)
         is_certain = CONSENT in cluster.allow or (seen is not None and seen.ending.is_fresh)
-        if is_certain and _ways(cluster, node.name, component):
+        if is_certain and _reverts(cluster, node.name, component):
             found[unit_of(node, component)] = component
     return found
 
@@ -167,18 +173,21 @@ def _components(finding: Finding, cluster: Cluster) -> list[str]:
 def _is_suspect(cluster: Cluster, finding: Finding, component: str) -> bool:
     """Return whether the component has a revert to try. Skip a controller that works: the other one may be down."""
     is_down = component not in _CONTROLLERS or _trouble(cluster, finding.host, component).failure is not None
-    return is_down and bool(_ways(cluster, finding.host, component))
+    return is_down and bool(_reverts(cluster, finding.host, component))
 
 
 def _is_named(cluster: Cluster, finding: Finding, component: str) -> bool:
     """Return whether the finding names a value that a revert of the component's files would remove."""
     # Our own hint names each recent flag, whether or not it has anything to do with the problem.
-    summary = finding.own_summary if finding.own_summary and finding.code in _IF_NAMED else finding.summary
-    said = " ".join((summary, *finding.evidence))
+    has_worked = not _reverts(cluster, finding.host, component)
+    summary = finding.own_summary if has_worked or finding.code in _IF_NAMED else ""
+    said = " ".join((summary or finding.summary, *finding.evidence))
     for way in _ways(cluster, finding.host, component):
         for path, text in way.texts.items():
             old = _trouble(cluster, finding.host, component).files[path].text
             gone = {each.rpartition("://")[2] for each in set(_VALUE.findall(old)) - set(_VALUE.findall(text or ""))}
+            # A plain word, such as "systemd", is too weak a sign against an edit that has worked.
+            gone = {each for each in gone if not (has_worked and each.isalpha())}
             if any(re.search(rf"(?<![\w.-]){re.escape(each)}(?![\w-])", said) for each in gone if each):
                 return True
     return False

@@ -75,8 +75,11 @@ def test_a_partly_overwritten_pod_is_not_sent(shell, tmp_path):
     assert stored(shell, tmp_path, WAL.replace(b"--leader-elect=true", b"\0\0\0\0other-data-here")).bodies == {}
 
 
-def test_the_last_long_run_is_not_one_of_the_crash_loop(shell, tmp_path):
+def test_the_long_runs_are_not_those_of_the_crash_loop(shell, tmp_path):
     events = (
+        ("06:00:00", "Started kubelet."),
+        ("07:00:00", "Started kubelet."),
+        ("07:59:00", "kubelet.service: Main process exited, code=killed, status=9/KILL"),
         ("08:00:00", "Started kubelet."),
         ("09:00:00", "Stopping kubelet..."),
         ("09:00:01", "Started kubelet."),
@@ -84,5 +87,6 @@ def test_the_last_long_run_is_not_one_of_the_crash_loop(shell, tmp_path):
         ("09:00:12", "Started kubelet."),
     )
     (tmp_path / "journal").write_text("".join(f"2026-01-02T{at}+0000 w1 systemd[1]: {text}\n" for at, text in events))
-    said = probe_output(shell, f"{second_look(tmp_path)}kr_last_long_run <{tmp_path}/journal")
-    assert said.split() == ["2026-01-02T08:00:00", "2026-01-02T09:00:00"]
+    said = probe_output(shell, f"{second_look(tmp_path)}kr_long_runs <{tmp_path}/journal")
+    runs = ["06:00:00 -", "07:00:00 07:59:00 failed", "08:00:00 09:00:00", "09:00:12 -"]
+    assert said.replace("2026-01-02T", "").splitlines() == runs

@@ -15,7 +15,13 @@ from ansible_collections.kuberevive.cluster.plugins.plugin_utils._inspect.edits.
     Run,
     ending_of,
 )
-from ansible_collections.kuberevive.cluster.plugins.plugin_utils._inspect.edits.history import ConfigFile, History, Peer
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._inspect.edits.history import (
+    ConfigFile,
+    History,
+    LongRun,
+    Peer,
+)
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._inspect.runtime.container_starts import ContainerStart
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._repair.plan import plan
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._run.judgement import judged
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._run.proving import late_steps, steps_of
@@ -192,8 +198,12 @@ def test_the_probe_names_the_command_without_its_arguments(shell, tmp_path):
     assert "hunter2" not in repr(section)
 
 
-def test_a_repair_that_the_preview_assumes_makes_no_edit_a_suspect():
+def test_the_preview_offers_no_revert_of_an_edit_that_has_worked():
     said = 'E0102 03:04:05.678901 9 run.go:72] "command failed" err="running with swap on is not supported"'
     cluster = failing("Environment=A=1", said=said, reason="", active="activating")
+    start = ContainerStart(NOW - 800, "shop/web", "1-2", "web", 0)
+    cluster = changed(
+        cluster, "w1", "history", boots=(NOW - 900,), runs={"kubelet": (LongRun(NOW - 890),)}, pod_starts=(start,)
+    )
     result = judged(replace(cluster, predicted=frozenset({("swap_off", "w1")})))
     assert [(each.code, each.repair) for each in result.findings] == [("kubelet.down", "kubelet_start")]
