@@ -51,7 +51,7 @@ class Path:
     def title(self) -> str:
         """Name both ends, as in "kubelet on w1 to the API server at 10.0.0.1:6443"."""
         each = self.connection
-        client = "a pod" if each.client == "pod" else each.client
+        client = {"pod": "a pod", "node": "a client"}.get(each.client, each.client)
         return f"{client} on {each.host} to {_SERVERS.get(each.server, each.server)} at {each.at}"
 
 
@@ -62,4 +62,5 @@ _SERVERS = {
     "pod": "a pod",
     "service": "a Service",
     "dns": "DNS",
+    "node_port": "a NodePort",
 }

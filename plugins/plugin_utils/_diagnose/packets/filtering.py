@@ -11,6 +11,7 @@ from ..._inspect.packets.netfilter import Act, Chain, Match
 from ..._inspect.packets.packets import Kernel
 from .interfaces import wrong_sysctl
 from .matching import every, holds
+from .node_ports import unserved_port
 from .owners import FIREWALLS, advice, is_deliberate, owner_of
 from .routing import is_local, source_for, way_back
 from .rule_changes import PAYLOAD, can_move, delete_rule, exempt
@@ -67,6 +68,9 @@ class Passage:
     def require_backend(self) -> None:
         """Raise Lost or Unknown if the packet still has the address of a Service."""
         host, address, world = self._host, self._packet.daddr, self._world
+        is_node_port = (address, self._packet.dport) == self._trip.node_port and is_local(self._kernel, address)
+        if is_node_port and (lost := unserved_port(world, host, self._packet.dport)):
+            raise self._misled(*self._bypass, f"keeps {self._packet} from their NodePort") if self._bypass else lost
         if not world.is_service(address) or is_local(self._kernel, address):
             return
         own = entries(self._kernel, address)
@@ -253,6 +257,8 @@ def all_hold(conditions: list[Match], kernel: Kernel, packet: Packet, first: End
         **{"family": "ip6" if version_of(packet.daddr) == 6 else "ip", "flags": _TCP_FLAGS[packet.turn]},
         **{"first_daddr": first[2], "first_dport": first[3]},
     }
+    if not packet.length:
+        del fields["length"]
     for name, address in (("stype", packet.saddr), ("dtype", packet.daddr)):
         if any(name in each.fields for each in conditions):
             fields[name] = "local" if is_local(kernel, address) else "unicast"

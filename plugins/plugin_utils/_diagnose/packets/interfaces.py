@@ -11,7 +11,15 @@ from . import changes
 from .routing import best_route, look_up
 from .trip import LOST, Lost, Packet, Trip, Unknown
 
-__all__ = ["attachment", "check_forwarding", "check_link", "check_neighbour", "check_source", "wrong_sysctl"]
+__all__ = [
+    "attachment",
+    "check_forwarding",
+    "check_link",
+    "check_neighbour",
+    "check_source",
+    "outer_end",
+    "wrong_sysctl",
+]
 
 _NEW_POD = "delete the pod, so that its successor gets a new network: kubectl get pods -A -o wide"
 _DISCARDS = re.compile(r"qdisc (netem .* (loss|corrupt) ([2-9]\d|100)\b|blackhole |\w+ .* limit 0[pb]?\b)")
@@ -104,7 +112,7 @@ def attachment(trip: Trip, host: str, address: str, other: str) -> str:
     if "UP" not in inner.flags or route is None or route.kind != "unicast":
         lacks = f"has no route to {other}" if "UP" in inner.flags else "has an interface that is down"
         raise Lost(host, "pod", f"the pod with the address {address} on {host} {lacks}", command=_NEW_POD)
-    outer = _outer_end(kernel, inner)
+    outer = outer_end(kernel, inner)
     if outer is None or route.device != own.device:
         raise Unknown(host, "pod", f"the pod with the address {address} is not connected to {host} by a veth pair")
     check_link(trip, host, outer.name, is_sending=True)
@@ -134,7 +142,8 @@ def attachment(trip: Trip, host: str, address: str, other: str) -> str:
     return bridge.name
 
 
-def _outer_end(kernel: Kernel, inner: Link) -> Link | None:
+def outer_end(kernel: Kernel, inner: Link) -> Link | None:
+    """Return the node's end of a pod's veth pair, or None."""
     pairs = (each for each in kernel.own.links.values() if each.kind == "veth")
     return next((each for each in pairs if (each.index, each.peer) == (inner.peer, inner.index)), None)
 
@@ -145,7 +154,7 @@ def _detached(kernel: Kernel, host: str, outer: Link, own: Address) -> Lost:
     if name not in kernel.own.links:
         return Lost(host, "interface", f"the bridge {name} of the pods on {host} is gone", (changes.add_bridge(name),))
     inner = (pod.link(each.device) for pod in kernel.pods for each in pod.addresses if is_within(each.text, own.text))
-    loose = [end for each in inner if (end := _outer_end(kernel, each)) and not end.master]
+    loose = [end for each in inner if (end := outer_end(kernel, each)) and not end.master]
     made = []
     for end in loose:
         made.append(changes.set_link(end, f"master {name}", "nomaster", master=name))

@@ -38,7 +38,7 @@ def fits(name: str, actual: object, wanted: str) -> bool | None:
         if isinstance(actual, frozenset):
             return wanted in actual if wanted in _STATES else None
         if isinstance(actual, int):
-            return _is_port(actual, wanted) if name.endswith("port") else _has_bits(actual, wanted)
+            return _is_port(actual, wanted) if name.endswith(("port", "length")) else _has_bits(actual, wanted)
         if name.endswith("addr"):
             return _is_address(str(actual), wanted)
     except (ValueError, TypeError):

@@ -97,6 +97,8 @@ class Packet:
     mark: int = 0
     # The words of conntrack; "invalid" until conntrack has seen the packet.
     state: frozenset[str] = frozenset({"invalid"})
+    # The least size that is lost; 0 if the size does not matter.
+    length: int = 0
 
     @property
     def ends(self) -> Ends:
@@ -105,6 +107,8 @@ class Packet:
 
     def __str__(self) -> str:
         """Describe such packets for a sentence."""
+        if self.length:
+            return f"packets above {self.length - 1:,} bytes from {self.saddr} to {self.daddr}"
         if self.turn == 1:
             return f"replies from {self.saddr} to {self.daddr}"
         return f"packets from {self.saddr} to {self.protocol.upper()} port {self.dport} of {self.daddr}"
@@ -192,6 +196,8 @@ class Trip:
     crossings: int = 0
     # What would lose large packets only.
     narrow: Lost | None = None
+    # The address and the port that kube-proxy has to translate, if the connection goes to a NodePort.
+    node_port: tuple[str, int] | None = None
 
     def note(self, host: str, kind: str, says: str, state: Literal["passes", "unread"] = "passes") -> None:
         """Record the first hop of each kind on a node. A doubt replaces a pass, and is added to other doubts."""

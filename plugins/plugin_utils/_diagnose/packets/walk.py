@@ -14,8 +14,10 @@ from ..network.hops import Hop
 from . import changes
 from .filtering import Passage
 from .interfaces import attachment, check_forwarding, check_link, check_neighbour, check_source, wrong_sysctl
+from .node_ports import for_all_clients
 from .owners import PLUGIN, restart
 from .routing import TUNNELS, best_route, is_local, route_of, source_for
+from .sizes import check_mtu, check_pod_mtu, check_route_mtu
 from .trip import Fork, Lost, Packet, Place, Trip, Unknown, World
 
 __all__ = ["Outcome", "overlays", "walk"]
@@ -47,6 +49,8 @@ def walk(world: World, connection: Connection) -> Outcome:
     Each backend of a Service is tried. A rule that cannot be evaluated is tried both ways, which must end alike.
     """
     outcome = _explore(_converse, world, connection, {}, iter(range(_WALKS, 0, -1)))
+    if outcome.lost and connection.server == "node_port":
+        return replace(outcome, lost=for_all_clients(world, outcome.lost, connection.port))
     if outcome.lost or outcome.is_open or connection.server != "pod":
         return outcome
     return replace(outcome, lost=_explore(_try_overlays, world, connection, {}, iter(range(_WALKS, 0, -1))).lost)
@@ -121,7 +125,10 @@ def _converse(trip: Trip, connection: Connection) -> None:
         raise Unknown(host, "eBPF", f"eBPF programs carry the packets of pods on {host}, and are not evaluated")
     first = Packet(connection.protocol, connection.source, 0, connection.address, connection.port)
     first.saddr = first.saddr or _source(trip, host, first)
-    server, got = _send(trip, host, replace(first))
+    trip.node_port = (first.daddr, first.dport) if connection.server == "node_port" else None
+    server, got = _send(trip, host, replace(first, length=connection.size))
+    if connection.size:  # the small packets have passed both ways
+        return
     __, reply = _send(trip, server, Packet(got.protocol, *got.ends[2:], *got.ends[:2], turn=1))
     if reply.ends[:2] != first.ends[2:]:
         path = _bridge_switch(first)
@@ -188,6 +195,7 @@ def _send(trip: Trip, host: str, packet: Packet) -> _Arrival:
     kernel = trip.world.kernels[host]
     if (trip.world.pod(host, packet.saddr) and trip.world.is_pod(packet.saddr)) or not is_local(kernel, packet.saddr):
         packet.iif = attachment(trip, host, packet.saddr, packet.daddr)
+        check_pod_mtu(trip, host, packet, packet.saddr)
         return _receive(trip, host, packet)
     passage = Passage(trip, host, packet)
     packet.oif = "lo" if is_local(kernel, packet.daddr) else _route(trip, host, packet).device
@@ -266,6 +274,8 @@ def _leave(trip: Trip, host: str, packet: Packet, passage: Passage, route: Route
     link = check_link(trip, host, route.device, is_sending=True)
     if pod := world.pod(host, packet.daddr):
         check_neighbour(trip, host, link.name, packet.daddr, pod)
+        check_pod_mtu(trip, host, packet, packet.daddr)
+        check_mtu(host, packet, link, *(each for each in pod.links.values() if each.kind == "veth"))
         return host, packet
     home, near = world.home(packet.daddr), route.via or packet.daddr
     if home in ("", host) or trip.crossings > 20:
@@ -273,7 +283,7 @@ def _leave(trip: Trip, host: str, packet: Packet, passage: Passage, route: Route
     trip.crossings += 1
     far = _kernel(trip, home).own
     if link.kind in TUNNELS:
-        device = _tunnel(trip, host, home, link, near)
+        device = _tunnel(trip, host, home, link, near, packet.length)
     elif entry := far.holder(near):
         check_neighbour(trip, host, link.name, near, far)
         device = entry.device
@@ -283,18 +293,23 @@ def _leave(trip: Trip, host: str, packet: Packet, passage: Passage, route: Route
         if not way or not way.device:
             raise Unknown(home, "network", f"it is unknown how packets for {packet.daddr} arrive at {home}")
         device = way.device
+    check_route_mtu(host, packet, route)
+    check_mtu(host, packet, link, far.link(device))
+    check_mtu(home, packet, far.link(device), link)
     if (mtu := far.link(device).mtu) < link.mtu and world.is_pod(packet.daddr):
         says = f"the MTU of {device} on {home} is {mtu}, but {host} sends packets of {link.mtu} bytes"
         trip.narrow = Lost(home, "MTU", says, words=("mtu", str(mtu)), command=f"ip link set {device} mtu {link.mtu}")
-    return _receive(trip, home, Packet(packet.protocol, *packet.ends, turn=packet.turn, iif=device))
+    return _receive(
+        trip, home, Packet(packet.protocol, *packet.ends, turn=packet.turn, iif=device, length=packet.length)
+    )
 
 
-def _tunnel(trip: Trip, host: str, home: str, link: Link, near: str) -> str:
+def _tunnel(trip: Trip, host: str, home: str, link: Link, near: str, length: int) -> str:
     """Send the packet that wraps another, and return the interface that unwraps it."""
     kernel, end = trip.world.kernels[host], trip.world.kernels[home].own.links.get(link.name)
     _check_ends(trip.world, link.name, (host, home))
     if link.kind == "ipip" and end:
-        _wrapped(trip, host, link, near)
+        _wrapped(trip, host, link, near, length)
         return end.name
     if link.kind != "vxlan" or " nolearning " not in link.text or " external " in link.text or kernel.remotes is None:
         raise Unknown(host, "tunnel", f"the tunnel {link.name} of {host} is not evaluated")
@@ -306,7 +321,7 @@ def _tunnel(trip: Trip, host: str, home: str, link: Link, near: str) -> str:
     if mac != end.mac or not remote:
         says = f"the tunnel {link.name} of {host} has no entry for {home}, whose end has the MAC address {end.mac}"
         raise Lost(host, "tunnel", says, owner=PLUGIN, command=restart(PLUGIN))
-    _wrapped(trip, host, link, remote)
+    _wrapped(trip, host, link, remote, length)
     return end.name
 
 
@@ -320,9 +335,10 @@ def _check_ends(world: World, name: str, hosts: tuple[str, str]) -> None:
         raise Lost(host, "tunnel", says, owner=PLUGIN, command=restart(PLUGIN), also_on=tuple(others))
 
 
-def _wrapped(trip: Trip, host: str, link: Link, remote: str) -> None:
+def _wrapped(trip: Trip, host: str, link: Link, remote: str, length: int = 0) -> None:
     """Send a tunnel's own packet. Nothing answers it, so conntrack always takes it for a new one."""
     outer = Packet("ipencap", "", 0, remote, 0) if link.kind == "ipip" else Packet("udp", "", 0, remote, _port(link))
+    outer.length = length and length + (20 if version_of(remote) == 4 else 40) + 30 * (link.kind != "ipip")
     outer.saddr = _source(trip, host, outer)
     trip.note(host, "tunnel", f"{link.name} sends {outer}")
     try:

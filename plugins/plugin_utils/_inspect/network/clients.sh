@@ -132,7 +132,7 @@ kr_follow() {
   # shellcheck disable=SC2086 # INDEX END CLIENT PID SOURCE PROTOCOL ADDRESS PORT NAME
   set -- $1
   set +f
-  [ "$3" != balancer ] || return 0
+  case $3 in balancer | node) return 0 ;; esac
   kr_client "$3"
   [ "$3" != pod ] || return 0
   KR_HAS_COMPONENT=yes kr_server_at=$7

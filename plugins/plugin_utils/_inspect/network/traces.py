@@ -20,9 +20,9 @@ class Connection:
 
     # The client's node, by its inventory name.
     host: str
-    # kubelet | kube-controller-manager | kube-scheduler | kube-apiserver | etcd | balancer | pod
+    # kubelet | kube-controller-manager | kube-scheduler | kube-apiserver | etcd | balancer | pod | node
     client: str
-    # apiserver | etcd | kubelet | webhook | pod | service | dns
+    # apiserver | etcd | kubelet | webhook | pod | service | dns | node_port
     server: str
     # The address that the client connects to; empty if the name does not resolve.
     address: str
@@ -39,6 +39,8 @@ class Connection:
     function: str = ""
     # How the connection failed; empty if it works.
     error: str = field(default="", compare=False)
+    # If only large packets are lost: the least size that is.
+    size: int = 0
 
     @property
     def at(self) -> str:

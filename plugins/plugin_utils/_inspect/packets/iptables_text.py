@@ -15,7 +15,7 @@ _FIELDS = {
     **{"-s": "saddr", "-d": "daddr", "--src-range": "saddr", "--dst-range": "daddr", "-i": "iif", "-o": "oif"},
     **{"-p": "protocol", "--sport": "sport", "--sports": "sport", "--dport": "dport", "--dports": "dport"},
     **{"--ctstate": "state", "--state": "state", "--src-type": "stype", "--dst-type": "dtype"},
-    **{"--ctorigdst": "first_daddr", "--ctorigdstport": "first_dport"},
+    **{"--ctorigdst": "first_daddr", "--ctorigdstport": "first_dport", "--length": "length"},
 }
 _NO_CONDITION = ("--comment", "--nfacct-name", "--mode", "--packet", "--set", "--name", "--mask", "--rsource")
 _OF_RPFILTER = ("--loose", "--validmark", "--invert", "--accept-local")
@@ -85,7 +85,7 @@ def _of_module(module: str, options: list[str]) -> Iterator[Match]:
 def _values(name: str, text: str) -> list[str]:
     if name in ("iif", "oif"):
         return [re.sub(r"\+$", "*", text)]
-    return (text.replace(":", "-") if name.endswith("port") else text).lower().split(",")
+    return (text.replace(":", "-") if name.endswith(("port", "length")) else text).lower().split(",")
 
 
 def _flags(names: str) -> int:

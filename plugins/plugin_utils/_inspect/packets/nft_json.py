@@ -4,7 +4,7 @@ from __future__ import annotations
 
 import json
 import re
-from collections.abc import Iterator, Mapping
+from collections.abc import Callable, Iterator, Mapping
 from functools import partial
 from typing import Any
 
@@ -22,6 +22,14 @@ _FIELDS = {
 # Expressions that spread connections over the entries of a map.
 _BY_CHANCE = ("numgen", "jhash", "symhash")
 _MARK = {"meta": {"key": "mark"}}
+_LENGTHS = ({"meta": {"key": "length"}}, {"payload": {"protocol": "ip", "field": "length"}})
+# A comparison with a length -> the range of lengths that meet it.
+_BEYOND: dict[str, Callable[[int], str]] = {
+    ">": lambda length: f"{length + 1}-65535",
+    ">=": lambda length: f"{length}-65535",
+    "<": lambda length: f"0-{length - 1}",
+    "<=": lambda length: f"0-{length}",
+}
 _FLAGS = {"payload": {"protocol": "tcp", "field": "flags"}}
 
 
@@ -138,6 +146,9 @@ def _conditions(operator: str, left: Any, members: list[Any]) -> Iterator[Match]
     for header in (part["payload"].get("protocol") for part in parts if "payload" in part):
         if header in ("ip", "ip6", "tcp", "udp", "sctp", "icmp", "icmpv6"):
             yield match("family" if header.startswith("ip") else "protocol", header)
+    if left in _LENGTHS and operator in _BEYOND:
+        yield match("length", _BEYOND[operator](members[0]))
+        return
     if operator not in ("==", "!=", "in"):
         yield match(operator)
         return
@@ -150,6 +161,8 @@ def _conditions(operator: str, left: Any, members: list[Any]) -> Iterator[Match]
 
 def _field(expression: Any) -> str:
     kind, value = next(iter(expression.items()))
+    if expression in _LENGTHS:
+        return "length"
     if kind == "fib" and value["result"] == "type" and value["flags"] in (["saddr"], ["daddr"]):
         return f"{value['flags'][0][0]}type"
     if kind not in ("meta", "ct", "payload") or value.get("protocol") == "ether":

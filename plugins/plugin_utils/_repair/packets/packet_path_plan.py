@@ -21,6 +21,7 @@ from ..registry import KINDS, Case, Planned, Refuse, StepKind, Undoing
 __all__ = ["KernelChange", "PacketPathArgs"]
 
 _CONSENT = "network.open_path"
+_ASKING = ("pod", "node")  # the clients whose connections are tests of functions
 _SCOPES = {PROXY: "proxy", PLUGIN: "network"}
 
 
@@ -79,8 +80,8 @@ def _plan(node: Node, cluster: Cluster, findings: tuple[Finding, ...]) -> Planne
     args = PacketPathArgs(
         changes=[{"host": at.host, "do": [*c.do], "undo": [*c.undo]} for at in mending.mended for c in at.changes],
         restarts=restarts,
-        functions=sorted({each.function for each in failed if each.client == "pod"}),
-        connections=[[each.host, each.client, each.server] for each in failed if each.client != "pod"],
+        functions=sorted({each.function for each in failed if each.client in _ASKING}),
+        connections=[[each.host, each.client, each.server] for each in failed if each.client not in _ASKING],
         diff=diff,
         notes=notes,
     )
