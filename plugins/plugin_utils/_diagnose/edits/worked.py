@@ -15,6 +15,7 @@ __all__ = ["has_worked_with"]
 
 _NEEDED_BY_A_POD = ("runtime", "kubelet", "etcd", "kube-apiserver")
 _LONG = 30  # seconds; a component that rejects its configuration exits sooner
+_BACK_OFF = 330  # seconds within which the kubelet starts a crashing container again
 
 
 def has_worked_with(history: History, component: str, file: ConfigFile) -> bool:
@@ -43,9 +44,10 @@ def _has_started_a_pod(history: History, run: LongRun) -> bool:
     by_container: dict[tuple[str, str], list[ContainerStart]] = defaultdict(list)
     for start in history.pod_starts:
         by_container[start.uid, start.container].append(start)
+    ended = run.ended or min((at for at in history.boots if at > run.began), default=history.now)
     for starts in by_container.values():
-        during = [start for start in starts if run.began <= start.at <= (run.ended or start.at)]
+        during = [start for start in starts if run.began <= start.at <= ended]
         # Between the attempts of a crash loop, only the link of the last attempt is left.
-        if len(during) == 1 and (len(starts) > 1 or not during[0].restarts):
+        if len(during) == 1 and (len(starts) > 1 or during[0].restarts <= 1 or ended - during[0].at > _BACK_OFF):
             return True
     return False
