@@ -35,9 +35,9 @@ def report(step, state):
 
 
 def runs(steps, state):
-    """For each step: it ends in that state, the steps before it change nothing, and those after it are left out.
+    """Yield each step with the reports of two runs in which that step ends in the given state.
 
-    They are left out on its host, as after a failure, or on all hosts.
+    Earlier steps change nothing. One run leaves out all later steps, and the other only those on the step's host.
     """
     for at, step in enumerate(steps):
         before = [report(each, "done") for each in steps[:at]]
