@@ -11,7 +11,11 @@ steps:
       apiVersion: v1
       kind: Service
       metadata: {name: dashboard}
-      spec: {selector: {app: dashboard}, externalIPs: ["${2%.*}.10"], ports: [{port: 6443, targetPort: 8443}]}
+      spec:
+        selector: {app: dashboard}
+        externalIPs: ["${2%.*}.10"]
+        publishNotReadyAddresses: true
+        ports: [{port: 6443, targetPort: 8443}]
       EOF
       sleep 8 # until kube-proxy has followed
   - nodes: [m1, w1]

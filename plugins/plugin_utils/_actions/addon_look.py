@@ -5,7 +5,7 @@ from __future__ import annotations
 from collections.abc import Callable, Sequence
 from dataclasses import replace
 
-from .._diagnose.addons.suspects import detail_paths, list_paths, reader
+from .._diagnose.addons.suspects import detail_paths, list_paths, providers, reader
 from .._inspect.addons.addon_facts import AddonFacts, parse, with_objects
 from .._inspect.records import Section
 from ..model import Cluster
@@ -31,7 +31,7 @@ def is_known(cluster: Cluster, host: str) -> bool:
 
 def read_addons(ask: _Ask, cluster: Cluster, host: str, pods: Sequence[str]) -> AddonFacts:
     """Ask the host about these pods. The reader also lists the workloads, and then reads what belongs to them."""
-    given = {"PODS": " ".join(pod.replace("/", "_") for pod in pods)}
+    given = {"PODS": _listed(pods), "WORKLOADS": _listed(providers(cluster).get(host, ()))}
     if not _is_reader(cluster, host):
         return parse(ask(host, ["addon_node"], given)["addon_node"])
     lists = list_paths(cluster)
@@ -44,6 +44,10 @@ def read_addons(ask: _Ask, cluster: Cluster, host: str, pods: Sequence[str]) -> 
     if not paths:
         return facts
     return with_objects(facts, paths, ask(host, ["addon_objects"], {"PATHS": _whole(paths)})["addon_objects"])
+
+
+def _listed(names: Sequence[str]) -> str:
+    return " ".join(name.replace("/", "_") for name in names)
 
 
 def _whole(paths: Sequence[str]) -> str:

@@ -35,7 +35,14 @@ _Ask = Callable[[str, str], "Section | str"]  # host and section -> its answer, 
 def second_look(action: Any, task_vars: Mapping[str, Any], cluster: Cluster, findings: Collection[Finding]) -> bool:
     """Add what explains the problems to the run store. Return whether there is anything new to judge."""
     is_new = _read_histories(action, task_vars, cluster, findings) | _read_addons(action, task_vars, cluster, findings)
-    return is_new | follow_connections(action, task_vars, cluster)
+    return is_new | follow_connections(action, task_vars, _with_addons(cluster) if is_new else cluster)
+
+
+def _with_addons(cluster: Cluster) -> Cluster:
+    """Return the cluster with what was just read about add-ons, whose logs may name further connections."""
+    store = RunStore.of_this_run()
+    nodes = (replace(node, addons=seen.addons) if (seen := store.node(node.name)) else node for node in cluster.nodes)
+    return replace(cluster, nodes=tuple(nodes))
 
 
 def follow_connections(action: Any, task_vars: Mapping[str, Any], cluster: Cluster) -> bool:

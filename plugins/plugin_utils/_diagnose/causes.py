@@ -17,6 +17,7 @@ from collections.abc import Callable, Collection, Iterator, Mapping
 from dataclasses import replace
 
 from ..model import LAYERS, Cluster, Finding, Node, Severity, once
+from .complaints.following import with_error_causes
 from .edits.failure import RUNTIME, Failure, failure_of
 from .etcd.etcd_membership import places
 from .etcd.etcd_volume import unmounted
@@ -152,7 +153,7 @@ def link(
     first = _first(findings, cluster)
 
     def cause_of(f: Finding) -> str:
-        causes = with_breakers(f, explained_by.get(f.code, ()))
+        causes = with_error_causes(f, cluster, with_breakers(f, explained_by.get(f.code, ())))
         return f.cause or _cause(f, first, cluster, causes) or _failing_disk(f, cluster)
 
     linked = tuple(replace(f, cause="" if f.cause == f.id else cause_of(f)) for f in findings)

@@ -10,6 +10,7 @@ from typing import Literal
 from .._inspect.distributions import foreign
 from ..model import LAYERS, Cluster, Finding, Node, Outcome, Severity, once
 from .causes import link
+from .complaints.following import with_headlines
 from .edits.changed import with_changes
 from .functions.functions import declare
 from .network.paths import with_hops
@@ -200,8 +201,8 @@ def judge(cluster: Cluster, layers: Iterable[str] = LAYERS) -> tuple[tuple[Findi
                 outcomes.append(_outcome(each, node, verdict))
                 if isinstance(verdict, Found):
                     findings.append(_finding(each, node, verdict))
-    linked = with_changes(link(with_hops(tuple(findings), cluster), cluster, causes()), cluster)
-    return linked, explained(_uncovered(outcomes), findings, cluster, layers_of())
+    linked = with_headlines(link(with_hops(tuple(findings), cluster), cluster, causes()), cluster)
+    return with_changes(linked, cluster), explained(_uncovered(outcomes), findings, cluster, layers_of())
 
 
 def _rank(each: Check) -> tuple[int, int]:

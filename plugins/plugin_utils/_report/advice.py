@@ -6,6 +6,7 @@ import shlex
 from typing import NamedTuple
 
 from .._diagnose.addons.faults import fault_of, network_fault
+from .._diagnose.complaints.following import advice_on
 from .._diagnose.edits.components import unit_of
 from .._diagnose.edits.failure import RUNTIME, broken, failure_of
 from .._diagnose.network.paths import broken_at
@@ -128,6 +129,8 @@ def advice_for(finding: Finding, cluster: Cluster) -> Advice:
         failures = filter(None, (failure_of(cluster, node, name) for name in broken(cluster, node)))
         remedy = next((each.program.advice for each in failures if each.program), remedy)
         return Advice(remedy or _LOG, _log(node, "kubelet"), bool(remedy))
+    if followed := _for_complaint(finding, cluster):
+        return followed
     if usual.command:
         return usual
     components = _COMPONENTS[finding.code.partition(".")[0]]
@@ -143,6 +146,23 @@ def advice_for(finding: Finding, cluster: Cluster) -> Advice:
         where += f" ({place.key})" if place.key else ""
         text = f"correct {where}" if text == _LOG else f"open {where}, and {text}"
     return Advice(text, _log(node, failure.component), bool(failure.places))
+
+
+def _for_complaint(finding: Finding, cluster: Cluster) -> Advice | None:
+    """Return the advice for an error that a running program repeats, unless a line of its configuration is at fault."""
+    if (found := advice_on(finding, cluster)) is None:
+        return None
+    complaint, text = found
+    node = cluster.node(complaint.host)
+    if complaint.pod:
+        space, pod = complaint.pod.split("/")
+        command = shlex.join(("kubectl", "-n", space, "logs", pod, "-c", complaint.container, "--tail", "40"))
+    elif (failure := failure_of(cluster, node, complaint.component)) and failure.is_own:
+        return None
+    else:
+        command = _log(node, complaint.component)
+        text += f" (its log is on {complaint.host})" * (complaint.host != finding.host)
+    return Advice(text, command, is_exact=not complaint.may_pass)
 
 
 def _for_addon(finding: Finding, node: Node, cluster: Cluster) -> Advice | None:

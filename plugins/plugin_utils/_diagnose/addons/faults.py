@@ -13,10 +13,12 @@ from ..edits.failure_rules import first_named, search
 from ..object_edits import Field, ObjectEdit
 from ..pods.network_files import FileFault, file_fault, removed_plugin
 from ..pods.pods import pods_of
+from ..rbac.denials import lost_default
 from . import corefile
 from .addons import may_be_replaced
 from .crashes import Crash, complaint_of, crash_of, in_arguments, in_files
 from .elsewhere import has_proven_map, has_proven_template
+from .permissions import denials, missing_rules
 from .revisions import reverted
 from .roles import DNS, NETWORK, PROXY, Role, role_of
 from .serving import domain_of, in_corefile, in_service
@@ -93,10 +95,10 @@ def network_fault(node: Node, cluster: Cluster) -> FileFault | None:
 
 
 def edits_for(finding: Finding, cluster: Cluster) -> list[ObjectEdit]:
-    """Return the edit that would remove the finding, if one is known."""
+    """Return the edits that would remove the finding, if they are known."""
     fault = fault_of(finding, cluster)
-    edit = fault.cause.edit if fault and fault.cause else None
-    return [edit] if edit and (edit.fields or edit.creates) else []
+    cause = fault.cause if fault else None
+    return [*cause.before, cause.edit] if cause and (cause.edit.fields or cause.edit.creates) else []
 
 
 def last_words(cluster: Cluster, workload: str) -> tuple[str, ...]:
@@ -160,6 +162,13 @@ def _causes(addon: Addon, crash: Crash | None, cluster: Cluster) -> Iterator[Cau
     may_be_template = is_read and not (down and has_proven_template(addon, cluster))
     if is_read and down:
         yield from _missing_maps(addon, cluster, may_be_template)
+    if is_read and (denied := denials(addon, cluster)):
+        # No other edit removes a denial. A default role that is missing has a finding and a repair of its own.
+        if not any(lost_default(each, cluster) for each in denied):
+            said = f"it may not {next(iter(denied))}"
+            yield reverted(addon, "permission", said, cluster.now) if may_be_template else None
+            yield missing_rules(addon, cluster)
+        may_be_template = False
     if is_read and crash and crash.is_own:
         line = in_files(addon, crash, domain_of(addon.facts))
         yield None if line and has_proven_map(addon, line.edit.path, cluster) else line

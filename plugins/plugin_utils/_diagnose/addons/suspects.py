@@ -14,13 +14,26 @@ from ..apiserver.webhooks import unanswered
 from ..apiserver.working_apiservers import serving
 from ..controllers.leases import heartbeats
 from ..functions.answers import failed_questions
+from ..network.failed import doubted_connections
 from ..pods.network_files import is_suspect
-from ..pods.pods import faltering
+from ..pods.pods import faltering, pods_of
 from .roles import DNS, role_of, workload_of
 from .workloads import DAEMONSETS, KUBEADM, PROXY_MAP, Addon, addons_in, listing
 
-__all__ = ["Down", "detail_paths", "down_pods", "failed_functions", "list_paths", "nodes_to_ask", "pod_paths", "reader"]
+__all__ = [
+    "SERVICES",
+    "Down",
+    "detail_paths",
+    "down_pods",
+    "failed_functions",
+    "list_paths",
+    "nodes_to_ask",
+    "pod_paths",
+    "providers",
+    "reader",
+]
 
+SERVICES = "/api/v1/services"
 # Pods of one workload, and nodes with a suspect CNI configuration, that one look reads.
 _PODS, _NODES = 3, 20
 # The most pods of one workload that are listed, and the nodes whose pods stand for those of a larger one.
@@ -76,15 +89,34 @@ def nodes_to_ask(cluster: Cluster, findings: Collection[Finding]) -> dict[str, l
         asked = {name: [] for name in (*suspects[:_NODES], *peers[:1])}
     for node, pod in (each for pods in down_pods(cluster).values() for each in pods):
         asked.setdefault(node.name, []).append(pod.name)
+    for host in providers(cluster):
+        asked.setdefault(host, [])
     is_idle = any(role_of(each.name) and not each.ready for each in master.controllers.workloads or ())
     edits = any(each.code in _EDITING for each in findings)
-    return {master.name: [], **asked} if asked or is_idle or edits or failed_functions(cluster) else {}
+    has_failures = failed_functions(cluster) or doubted_connections(cluster)
+    return {master.name: [], **asked} if asked or is_idle or edits or has_failures else {}
+
+
+@once
+def providers(cluster: Cluster) -> dict[str, list[str]]:
+    """Map a few hosts to the add-ons of kube-system whose function fails. Their pods may look ready, or be young."""
+    master = reader(cluster)
+    asking = list(dict.fromkeys(each.host for each in failed_questions(cluster)))[:_PODS]
+    found: dict[str, list[str]] = {}
+    for each in (master.controllers.workloads or ()) if master and master.controllers and asking else ():
+        name = f"kube-system/{each.name}"
+        if (role := role_of(name)) and failed_functions(cluster) & set(role.functions):
+            waiting = [n.name for n in cluster.nodes if n.kubelet and name in map(workload_of, pods_of(n).waiting)]
+            for host in dict.fromkeys((*asking, *waiting[:_PODS])):
+                found.setdefault(host, []).append(name)
+    return found
 
 
 def list_paths(cluster: Cluster) -> list[str]:
-    """Return the lists in which the add-ons are."""
+    """Return the lists in which the add-ons are, and the Services if one of them may have taken an address."""
     spaces = sorted({"kube-system", *(name.partition("/")[0] for name in down_pods(cluster))})
-    return [DAEMONSETS, *(listing(space, "deployments") for space in spaces)]
+    services = [SERVICES] if doubted_connections(cluster) else []
+    return [DAEMONSETS, *(listing(space, "deployments") for space in spaces), *services]
 
 
 def detail_paths(cluster: Cluster, facts: AddonFacts) -> list[str]:

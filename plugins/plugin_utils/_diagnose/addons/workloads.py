@@ -45,6 +45,8 @@ class Cause:
     # Without fields if the right value is unknown.
     edit: ObjectEdit
     evidence: tuple[str, ...] = ()
+    # The edits of other objects that have to come before it.
+    before: tuple[ObjectEdit, ...] = ()
 
 
 @dataclass(frozen=True)

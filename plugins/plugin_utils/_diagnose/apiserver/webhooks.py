@@ -3,12 +3,16 @@
 from __future__ import annotations
 
 from ..._inspect.apiserver.webhooks import Webhook
-from ...model import Cluster, Finding
+from ...model import Cluster, Finding, once
+from ..complaints.complaints import complaints
+from ..complaints.errors import webhook_in
+from ..edits.failure_rules import cleaned
 from ..object_edits import ObjectEdit
 from ..rbac.rbac import reporting_master
 
-__all__ = ["hooks", "orphan_edits", "ready_again", "unanswered", "why_unknown"]
+__all__ = ["failed_calls", "hooks", "orphan_edits", "ready_again", "unanswered", "why_unknown"]
 
+_WARMING = 15  # seconds in which kube-proxy follows a change of the endpoints
 _WHAT = {
     "webhooks": "admission webhooks",
     "services": "the services of admission webhooks",
@@ -33,10 +37,25 @@ def why_unknown(cluster: Cluster, *more: str) -> str:
 
 
 def unanswered(cluster: Cluster) -> tuple[Webhook, ...]:
-    """Return the webhooks that reject everything because they have no ready pod or an expired CA bundle."""
+    """Return the webhooks that reject everything: without a ready pod or a valid CA bundle, or whose calls fail."""
     return tuple(
-        each for each in hooks(cluster) if each.closed and (each.ready is False or _has_expired_ca(each, cluster))
+        each
+        for each in hooks(cluster)
+        if each.closed and (each.ready is False or _has_expired_ca(each, cluster) or each.name in failed_calls(cluster))
     )
+
+
+@once
+def failed_calls(cluster: Cluster) -> dict[str, str]:
+    """Map each webhook to its error, if that has stopped a canary, or has repeated since the webhook's pods changed."""
+    refusals = (*cluster.canary_messages.values(), *(each.not_started for each in cluster.pod_canaries.values()))
+    found = {name: cleaned(each) for each in refusals if (name := webhook_in(each))}
+    stable_for = {each.name: (cluster.now - each.since).total_seconds() for each in hooks(cluster) if each.since}
+    has_started = any(not each.untried and not each.not_started for each in cluster.pod_canaries.values())
+    for each in (each for each in complaints(cluster) if each.webhook and not each.pod and not has_started):
+        if each.age + _WARMING < stable_for.get(each.webhook, float("inf")):
+            found.setdefault(each.webhook, each.said)
+    return found
 
 
 def _has_expired_ca(each: Webhook, cluster: Cluster) -> bool:

@@ -3,13 +3,13 @@
 from __future__ import annotations
 
 from ..._inspect.apiserver.apiserver import ApiserverFacts
-from ..._inspect.apiserver.webhooks import Blocked
+from ..._inspect.apiserver.webhooks import Blocked, Webhook
 from ..._inspect.rbac.rbac import RbacFacts
 from ...model import Cluster, Node, facts_of
 from ..engine import CouldNotTell, Found, Ok, Verdict, check
 from ..pki.certificates import age
 from ..rbac.rbac import SHOWN, reporting_master, short_list
-from .webhooks import hooks, ready_again, unanswered, why_unknown
+from .webhooks import failed_calls, hooks, ready_again, unanswered, why_unknown
 
 __all__: list[str] = []
 
@@ -52,7 +52,8 @@ def _unavailable(node: Node, cluster: Cluster) -> Verdict:
     if not dead:
         return _ok_if_read(cluster)
     blocked = tuple(dict.fromkeys(r for each in dead for r in each.resources))
-    began = [at for each in dead if (at := each.since if each.ready is False else each.ca_expires)]
+    expired = [each.ca_expires for each in dead if each.ca_expires and each.ca_expires <= cluster.now]
+    began = [*expired, *(each.since for each in dead if each.ready is False and each.since)]
     waiting = tuple(each.workload for each in _blocked(node) if each.name in {hook.name for hook in dead})
     services = tuple(dict.fromkeys(each.service for each in dead))
     return Found(
@@ -60,18 +61,19 @@ def _unavailable(node: Node, cluster: Cluster) -> Verdict:
         f"no {short_list(blocked)} can be created or changed, "
         f"because the admission webhook of {short_list(services)} does not answer"
         + (f", at least since {age(min(began), cluster.now)}" if began else ""),
-        tuple(
-            f"{each.configuration}: {each.name}, failurePolicy: Fail, "
-            + (
-                f"its caBundle expired {each.ca_expires:%Y-%m-%d}"
-                if each.ready is not False
-                else f"no pod of {each.service} is ready"
-            )
-            for each in dead[:SHOWN]
-        )
+        tuple(f"{each.configuration}: {each.name}, failurePolicy: Fail, {_why(each, cluster)}" for each in dead[:SHOWN])
         + ((f"kube-system lacks pods of {short_list(waiting)}",) if waiting else ()),
         settling=True,
     )
+
+
+def _why(webhook: Webhook, cluster: Cluster) -> str:
+    """Return a clause that says why the webhook does not answer."""
+    if webhook.ready is False:
+        return f"no pod of {webhook.service} is ready"
+    if webhook.ca_expires is not None and webhook.ca_expires <= cluster.now:
+        return f"its caBundle expired {webhook.ca_expires:%Y-%m-%d}"
+    return f"calls fail although a pod of {webhook.service} is ready: {failed_calls(cluster)[webhook.name]}"
 
 
 def _ok_if_read(cluster: Cluster, *lists: str) -> Verdict:

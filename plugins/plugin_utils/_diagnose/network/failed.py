@@ -6,35 +6,57 @@ import re
 from collections.abc import Iterator
 from dataclasses import replace
 
+from ..._inspect.addons.addon_facts import dig
 from ..._inspect.excerpt import excerpt
 from ..._inspect.functions.questions import Question
+from ..._inspect.network.connections import KUBELET_PORT
 from ..._inspect.network.traces import Connection
-from ..._inspect.text.logs import is_relayed
 from ...model import Cluster, Node, once
+from ..addons.roles import PROXY, role_of, workload_of
+from ..addons.workloads import listing
 from ..apiserver.webhooks import hooks
 from ..apiserver.working_apiservers import is_serving, serving
+from ..complaints.complaints import API, Complaint, logged
+from ..complaints.errors import Unreachable, read_error
 from ..controllers.leases import heartbeats
 from ..functions.answers import failed_questions
 from .client_side import address_in, is_loopback
 from .connections import blocked, kubelets_tried
 
-__all__ = ["failed_connections", "fails_no_more", "left_behind", "onward", "to_ask", "working_peer", "works"]
+__all__ = [
+    "connects",
+    "doubted_connections",
+    "failed_connections",
+    "fails_no_more",
+    "left_behind",
+    "onward",
+    "to_ask",
+    "working_peer",
+    "works",
+]
 
 _MOST = 40  # clients' nodes per judgement; the rest get their turn once these are repaired
 _RETRY = 30  # seconds within which every client tries again
 _RENEWAL = 20  # seconds: a kubelet renews its lease every 10
 _URL = re.compile(r"https://\[?((?<=\[)[0-9a-fA-F:.]+|[\w.-]+)\]?(?::(\d+))?")
-# How Go's clients say that they did not get to a server.
-_NOT_REACHED = re.compile(r"(proxyconnect|dial tcp|TLS handshake timeout|context deadline|Client\.Timeout)[^\"\\]*")
-_DIALLED = re.compile(r"^dial tcp \[?([0-9a-f:.]+?)\]?:\d+: ")
 
 
 @once
 def failed_connections(cluster: Cluster) -> tuple[Connection, ...]:
     """Return the connections that are worth following."""
-    sources = (_of_kubelet, _of_controllers, _to_etcd, _of_apiserver)
-    logged = (each for node in cluster.nodes if node.reachable for source in sources for each in source(cluster, node))
-    return tuple(dict.fromkeys((*logged, *_between_nodes(cluster), *_of_pods(cluster))))
+    nodes = (node for node in cluster.nodes if node.reachable)
+    own = (each for node in nodes for source in (_of_kubelet, _of_logs) for each in source(cluster, node))
+    return tuple(dict.fromkeys((*own, *_between_nodes(cluster), *_of_pods(cluster))))
+
+
+@once
+def doubted_connections(cluster: Cluster) -> tuple[Connection, ...]:
+    """Return the failed connections, and those of kubelets that still report although a new connection has failed."""
+    found = list(failed_connections(cluster))
+    for node, kubelet in ((n, n.kubelet) for n in cluster.nodes if n.reachable and n.kubelet is not None):
+        if error := next((to.how for to in kubelet.unreached if to.how), kubelet.needs.pods.unread):
+            found += _to_url(cluster, node, "kubelet", "apiserver", kubelet.kubeconfig_server, error)
+    return tuple(dict.fromkeys(found))
 
 
 def works(cluster: Cluster, host: str, client: str, server: str) -> bool:
@@ -42,10 +64,20 @@ def works(cluster: Cluster, host: str, client: str, server: str) -> bool:
     node = cluster.node(host)
     if client == "kubelet":
         return _reports(cluster, node)
+    if client == "pod" and server in ("apiserver", "kubelet"):  # only add-ons have such connections
+        waiting = node.kubelet.needs.pods.waiting if node.kubelet is not None else None
+        has_failures = any(each.host == host for each in failed_questions(cluster))
+        return waiting is not None and not has_failures and not any(role_of(workload_of(pod)) for pod in waiting)
     if client == "pod":
         questions = cluster.asked[host].questions if host in cluster.asked else ()
         return any(q.function == server and q.resolver != "own" and not q.has_failed for q in questions)
     return is_serving(node, cluster) and fails_no_more(cluster, host, client, server)
+
+
+def connects(cluster: Cluster, host: str, client: str, server: str) -> bool:
+    """Tell whether the client on the host makes new connections to the server, whatever its earlier ones do."""
+    doubted = {(each.host, each.client, each.server) for each in doubted_connections(cluster)}
+    return cluster.node(host).reachable and (host, client, server) not in doubted
 
 
 def fails_no_more(cluster: Cluster, host: str, client: str, server: str) -> bool:
@@ -102,15 +134,19 @@ def _holders(cluster: Cluster) -> dict[str, str]:
 
 def _to_url(cluster: Cluster, node: Node, client: str, server: str, text: str, error: str) -> Iterator[Connection]:
     """Yield the connection to the first URL in the text, if there is one."""
-    if (url := _URL.search(text)) is None:
-        return
-    name, address = ("", url[1]) if address_in(url[1]) else (url[1], "".join(_DIALLED.findall(error)))
+    if url := _URL.search(text):
+        yield _to_server(cluster, node, client, server, Unreachable(url[1], int(url[2] or 443), how=error))
+
+
+def _to_server(cluster: Cluster, node: Node, client: str, server: str, error: Unreachable) -> Connection:
+    """Return the connection that has failed with this error."""
+    name, address = ("", error.host) if address_in(error.host) else (error.host, error.address)
     endpoint = node.kubelet.endpoint if node.kubelet is not None else None
     if endpoint is not None and endpoint.name == name:
         address = endpoint.address
     to_host = node.name if is_loopback(address or name) else _holders(cluster).get(address, "")
-    port = int(url[2] or 443)
-    yield Connection(node.name, client, server, address, port, name=name, to_host=to_host, error=excerpt(error, 160))
+    how = excerpt(error.how, 160)
+    return Connection(node.name, client, server, address, error.port, name=name, to_host=to_host, error=how)
 
 
 @once
@@ -137,55 +173,77 @@ def _of_kubelet(cluster: Cluster, node: Node) -> Iterator[Connection]:
     log_error = "it could not have a request for logs authorized" if "Authorization error" in log else ""
     if kubelet is None or not kubelet.running or not serving(cluster) or (_reports(cluster, node) and not log_error):
         return
-    logged = kubelet.needs.api_error or (node.controllers.kubelet_error if node.controllers is not None else "")
-    error = logged or next((to.how for to in kubelet.unreached), "") or log_error
+    said = kubelet.needs.api_error or (node.controllers.kubelet_error if node.controllers is not None else "")
+    error = said or next((to.how for to in kubelet.unreached), "") or log_error
     # "Unauthorized" is an answer of the server. "Forbidden" may be that of a proxy.
     if error != "Unauthorized" and (error or (beats is not None and _has_served(cluster))):
         error = error or "its lease is not renewed"
         yield from _to_url(cluster, node, "kubelet", "apiserver", kubelet.kubeconfig_server, error)
 
 
-def _of_controllers(cluster: Cluster, node: Node) -> Iterator[Connection]:
-    """Yield the connection of each running controller whose newest log lines say that it reaches no API server."""
-    if node.controllers is None or node.apiserver is None or not (is_serving(node, cluster) and _has_served(cluster)):
-        return
-    beats = heartbeats(cluster)
-    for each in node.controllers.controllers:
-        has_leader = beats is not None and (pulse := beats.component(each.name)) is not None and pulse.fresh
-        if each.started and node.apiserver.now - each.log_written < _RETRY:
-            for line in (line for line in each.log_tail[-5:] if "/api" in line and not is_relayed(line)):
-                # While a leader works, a timeout is usually left from the last restart of the API server.
-                if (error := _NOT_REACHED.search(line)) and (error[1] == "proxyconnect" or not has_leader):
-                    yield from _to_url(cluster, node, each.name, "apiserver", line, error[0])
+def _of_logs(cluster: Cluster, node: Node) -> Iterator[Connection]:
+    """Yield the connections to working servers that the control plane or an add-on logs as failed."""
+    found = [each for each in logged(cluster, node.name) if each.component != "kubelet"]
+    for answer in (each.log for each in cluster.asked.values() if is_serving(node, cluster)):
+        # The API server has passed on why it could not read a log.
+        found += [Complaint(node.name, API, error, answer, 1, 0)] if (error := read_error(answer)) else []
+    for each in found:
+        if isinstance(each.error, Unreachable) and (server := _wanted(cluster, each, each.error)):
+            client = "pod" if each.pod else API if server == "webhook" else each.component
+            connection = _to_server(cluster, node, client, server, each.error)
+            if each.pod:
+                yield from _from_addon(cluster, each, connection)
+            elif _should_work(cluster, each, connection):
+                yield replace(connection, function="logs" * (server == "kubelet"))
 
 
-def _to_etcd(cluster: Cluster, node: Node) -> Iterator[Connection]:
-    """Yield the connections to working etcd members on other machines, of an API server that complains about them."""
-    if node.apiserver is None or is_serving(node, cluster):
-        return
-    for url in node.apiserver.etcd_servers:
-        lines = (line for line in reversed(node.apiserver.log_tail) if url.rpartition("//")[2] in line)
-        error = next(filter(None, map(_NOT_REACHED.search, lines)), None)
-        for each in _to_url(cluster, node, "kube-apiserver", "etcd", url, error[0]) if error else ():
-            members = (n.etcd for n in cluster.etcd_hosts if each.to_host in ("", n.name))
-            if not is_loopback(each.address) and any(etcd is not None and etcd.linearizable for etcd in members):
-                yield each
+def _wanted(cluster: Cluster, complaint: Complaint, error: Unreachable) -> str:
+    """Tell by its address which server of the cluster the client wanted to reach; "" for any other."""
+    services = {"{1}.{0}.svc".format(*each.service.split("/")) for each in hooks(cluster) if each.closed and each.ready}
+    if error.is_relayed:
+        return "webhook" if error.host in services else ""
+    api = cluster.node(complaint.host).apiserver
+    members = (_URL.search(url.replace("http:", "https:")) for url in (api.etcd_servers if api else ()))
+    if any(url and (url[1], int(url[2] or 0)) == (error.host, error.port) for url in members):
+        return "etcd"
+    if error.port == KUBELET_PORT:
+        return "kubelet"
+    if complaint.pod:  # a pod writes its own log, so only an address of the cluster is tried
+        return "apiserver" if error.host == cluster.services.api or error.port in _api_ports(cluster) else ""
+    return "apiserver" if complaint.component != API and error.path.startswith("/api") else ""
 
 
-def _of_apiserver(cluster: Cluster, node: Node) -> Iterator[Connection]:
-    """Yield the connections to kubelets, and to needed webhooks with a ready pod, that an API server logs as failed."""
-    api = node.apiserver
-    if api is None:
-        return
-    lines = [*api.log_tail] if api.now - api.log_written < 2 * _RETRY else []
-    lines += [each.log for each in cluster.asked.values() if is_serving(node, cluster)]
-    needed = [each.name for each in hooks(cluster) if each.closed and each.ready]
-    for line, error in ((line, found[0]) for line in lines if (found := _NOT_REACHED.search(line))):
-        if "calling webhook" in line and any(name in line for name in needed):
-            yield from _to_url(cluster, node, "kube-apiserver", "webhook", line, error)
-        elif ":10250/" in line and error.startswith("proxyconnect"):  # kubelets_tried has the other failures
-            found_there = _to_url(cluster, node, "kube-apiserver", "kubelet", line, error)
-            yield from (replace(each, function="logs") for each in found_there)
+@once
+def _api_ports(cluster: Cluster) -> frozenset[int]:
+    return frozenset(master.apiserver.port for master in cluster.masters if master.apiserver is not None)
+
+
+def _should_work(cluster: Cluster, complaint: Complaint, connection: Connection) -> bool:
+    """Tell whether the server of a component's connection works, and the error is not left from that server's start."""
+    node, is_proxied = cluster.node(connection.host), connection.error.startswith("proxyconnect")
+    if connection.server == "etcd":
+        members = (n.etcd for n in cluster.etcd_hosts if connection.to_host in ("", n.name))
+        is_served = any(etcd is not None and etcd.linearizable for etcd in members)
+        return is_served and not is_serving(node, cluster) and not is_loopback(connection.address)
+    if connection.server == "apiserver":
+        beats, facts = heartbeats(cluster), node.controllers and node.controllers.controller(complaint.component)
+        has_leader = beats is not None and (pulse := beats.component(complaint.component)) is not None and pulse.fresh
+        is_current = bool(facts and facts.started) and complaint.age < _RETRY
+        # While a leader works, a timeout is usually left from the last restart of the API server.
+        return is_current and is_serving(node, cluster) and _has_served(cluster) and (is_proxied or not has_leader)
+    # kubelets_tried has the other failures of connections to kubelets.
+    return complaint.age < 2 * _RETRY and (connection.server == "webhook" or is_proxied)
+
+
+def _from_addon(cluster: Cluster, complaint: Complaint, connection: Connection) -> Iterator[Connection]:
+    """Yield the connection as it begins in the add-on's own network, if it keeps failing and has a known source."""
+    space, name = complaint.pod.split("/")
+    read = (m.addons.objects.get(f"{listing(space, 'pods')}/{name}", ()) for m in cluster.masters if m.addons)
+    pod = next((each for objects in read for each in objects), None)
+    is_of_node = dig(pod, "spec", "hostNetwork") if pod else role_of(complaint.component) is PROXY
+    source = "" if is_of_node else dig(pod, "status", "podIP")
+    if source is not None and connection.address and complaint.count > 1 and _has_served(cluster):
+        yield replace(connection, source=source, error=f"{complaint.name}: {connection.error}")
 
 
 def _between_nodes(cluster: Cluster) -> Iterator[Connection]:

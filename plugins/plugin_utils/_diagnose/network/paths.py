@@ -15,6 +15,7 @@ from .failed import failed_connections, left_behind, onward
 from .hops import Hop, Path
 from .names import name_hop, resolver_hop
 from .proxies import environment_hop
+from .taken import taken_hop
 
 __all__ = ["broken_at", "paths", "symptoms_of", "with_hops"]
 
@@ -28,7 +29,9 @@ _SYMPTOMS = {
     ("kube-controller-manager", "apiserver"): _OF_CONTROLLERS,
     ("kube-scheduler", "apiserver"): _OF_CONTROLLERS,
     ("kube-apiserver", "etcd"): ("apiserver.down", "apiserver.not_ready"),
-    ("kube-apiserver", "webhook"): ("apiserver.admission_failing", "apiserver.canary_failed"),
+    ("kube-apiserver", "webhook"): (
+        *("apiserver.admission_failing", "apiserver.webhook_unavailable", "apiserver.canary_failed"),
+    ),
 }
 # The findings on the server's node.
 _AT_THE_SERVER = {
@@ -96,6 +99,9 @@ def _hops(cluster: Cluster, connection: Connection) -> Iterator[Hop]:
             yield name_hop(cluster, connection, facts)
     if any((q.host, q.destination) == (connection.host, connection.address) for q in left_behind(cluster)):
         return  # the cluster owes no way to that address
+    if taken := taken_hop(cluster, connection):
+        yield taken
+        return  # the packets go to the pods of that Service, so the rest of the path says nothing about the server
     if connection.address:
         yield from _network(cluster, connection)
     if connection.client != "pod":

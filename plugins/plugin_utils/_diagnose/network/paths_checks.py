@@ -5,14 +5,16 @@ from __future__ import annotations
 from dataclasses import replace
 
 from ...model import Cluster, Node
-from ..engine import Found, Verdict, check
+from ..engine import Found, NotApplicable, Verdict, check
 from .balancers import BALANCER
 from .client_side import Edit
 from .failed import left_behind
+from .hops import Path
 from .names import CLUSTER_DNS, HOSTS_LINE, OLD_PODS
 from .path_verdict import hop_verdict
 from .paths import broken_at
 from .proxies import PROXY
+from .taken import TAKEN, diverted, taken_hop
 
 __all__: list[str] = []
 
@@ -45,6 +47,27 @@ def _balancer(node: Node, cluster: Cluster) -> Verdict:
     Repair: `connection_setting`, with consent: lists the control plane nodes instead.
     """
     return hop_verdict(node, cluster, BALANCER)
+
+
+@check(TAKEN, layer="controllers", on="masters", needs=())
+def _taken(node: Node, cluster: Cluster) -> Verdict:
+    """A Service has the address and port of the API server, of etcd, of a kubelet or of the cluster's DNS, as an
+    external IP, a load balancer's address or a node port. kube-proxy sends new connections to its pods.
+
+    Repair: `object_change`, with consent: takes the external IP or the node port off that Service.
+    """
+    found = [each for each in diverted(cluster).values() if each.host == node.name]
+    if not found:
+        return NotApplicable("no failed connection was followed to a Service that this node has read")
+    shown = list({each.says: each for each in found[::-1]}.values())
+    hops = [hop for each in shown if (hop := taken_hop(cluster, each.connection))]
+    evidence = (
+        *(line for hop in hops for line in (hop.says * (hop is not hops[0]), hop.origin)),
+        *(line for each in shown if each.cause for line in each.cause.evidence),
+        *(f"to {hop.advice} by hand: {hop.command}" for hop in hops if hop.command),
+        *(f"{Path(each.connection, ()).title}: {each.connection.error}" for each in found[:3]),
+    )
+    return Found("critical", hops[0].says, tuple(filter(None, evidence)))
 
 
 @check(CLUSTER_DNS, needs=(), breaks=("dns@here",))

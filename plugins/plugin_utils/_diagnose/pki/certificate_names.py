@@ -6,6 +6,8 @@ from urllib.parse import urlsplit
 
 from ..._inspect.pki.certificates import Cert
 from ...model import Cluster, Node, once
+from ..complaints.complaints import complaints
+from ..complaints.errors import Refused
 from ..etcd.etcd_servers import hosts_of
 from ..node_gates import briefly
 from ..nodes.node_names import canonical_address, owns_address
@@ -74,14 +76,20 @@ def _sans_of_all_peers(node: Node, cluster: Cluster) -> frozenset[str]:
 
 
 def _cluster_wide_sans(node: Node, cluster: Cluster) -> frozenset[str]:
-    """Return the peers' SANs that lead to any API server: those of the kubernetes Service and of load balancers."""
+    """Return the SANs that lead to any API server: those of the kubernetes Service and of load balancers.
+
+    One counts if a peer has it, or if a client keeps refusing the certificate for lack of it.
+    """
     primary = node.apiserver.service_networks[:1] if node.apiserver is not None else ()
     shared = {
         "DNS:kubernetes.default.svc",
         *_balancers(cluster),
         *(f"IP:{each.network_address + 1}" for each in primary),
     }
-    return frozenset(name for m in cluster.masters if m is not node for name in _names(m, "apiserver") & shared)
+    refusals = (each.error for each in complaints(cluster) if isinstance(each.error, Refused))
+    missed = {san_of(each.name) for each in refusals if each.name and not each.is_relayed} - _balancers(cluster)
+    of_peers = {name for m in cluster.masters if m is not node for name in _names(m, "apiserver")}
+    return frozenset((of_peers | missed) & shared)
 
 
 @once

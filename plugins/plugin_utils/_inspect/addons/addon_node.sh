@@ -1,17 +1,22 @@
 # shellcheck shell=sh
-# Section addon_node: the last words of the pods KR_SET_PODS (NAMESPACE_NAME), and the CNI configuration of this node.
+# Section addon_node: the last words of the pods KR_SET_PODS, and of all pods of the workloads KR_SET_WORKLOADS (both
+# NAMESPACE_NAME), and the CNI configuration of this node.
 kr_section_addon_node() {
   kr_setting clusterDomain cluster-domain
   kr_val domain "$KR_PICK"
   kr_pick "$KCM_TEXT" cluster-cidr
   kr_val pod_network "$KR_PICK"
-  for kr_addon_pod in ${KR_SET_PODS:-}; do
-    for kr_d in /var/log/pods/"$kr_addon_pod"_*/*; do
-      # shellcheck disable=SC2012 # names made by kubelet, by time
-      for kr_f in $(ls -1t "$kr_d"/*.log 2>/dev/null | head -n 2); do kr_out "$kr_f" kr_addon_words "$kr_f"; done
-    done
-  done
+  for kr_addon_pod in ${KR_SET_PODS:-}; do kr_addon_logs "${kr_addon_pod}_"; done
+  for kr_addon_pod in ${KR_SET_WORKLOADS:-}; do kr_addon_logs "$kr_addon_pod-"; done
   kr_cni_files
+}
+
+# kr_addon_logs PREFIX: report the last two runs of each container of the pods whose log directories begin like that.
+kr_addon_logs() {
+  for kr_d in /var/log/pods/"$1"*/*; do
+    # shellcheck disable=SC2012 # names made by kubelet, by time
+    for kr_f in $(ls -1t "$kr_d"/*.log 2>/dev/null | head -n 2); do kr_out "$kr_f" kr_addon_words "$kr_f"; done
+  done
 }
 
 kr_addon_words() { kr_limit 3 tail -n 2000 "$1" | tr -d '\000' | kr_last_words; }

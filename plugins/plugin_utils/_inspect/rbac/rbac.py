@@ -15,6 +15,7 @@ from ..lists import Listed, read_lists, why_unread
 from ..pki.certificates import fingerprints
 from ..pods.scheduling import DoomedNamespace, PendingPod, doomed, pending
 from ..records import Section
+from .grants import Grant, grant_of
 from .rbac_defaults import has_kubeadm_subject, known
 
 __all__ = ["AggregatedApi", "AuthConfig", "RbacFacts", "RbacObject", "parse"]
@@ -96,6 +97,8 @@ class RbacFacts:
     modes: tuple[str, ...] = ()
     # default objects and their possible substitutes, by "<Kind> [<namespace>/]<name>"
     objects: dict[str, RbacObject] = field(default_factory=dict)
+    # all bindings of the cluster, of kube-system and of kube-public
+    grants: tuple[Grant, ...] = ()
     # namespace/name in kube-system and kube-public
     config_maps: tuple[str, ...] = ()
     # None if the ConfigMap is absent or was not read
@@ -158,6 +161,8 @@ def _by_api(section: Section) -> dict[str, Any]:
         raise ValueError(f"not all requests succeeded ({why})")
     objects: dict[str, RbacObject] = {}
     created: list[str] = []
+    rules: dict[str, dict[str, Any]] = {}
+    grants: list[Grant] = []
     kinds = (_KINDS[0], _KINDS[1], _KINDS[2], _KINDS[2], _KINDS[3], _KINDS[3])
     for kind, listed in zip(kinds, roles, strict=True):
         for item in _objects(listed):
@@ -165,6 +170,10 @@ def _by_api(section: Section) -> dict[str, Any]:
             created.append(str(item["metadata"].get("creationTimestamp") or ""))
             if known(key) or has_kubeadm_subject(item):
                 objects[key] = _object(item)
+            if "roleRef" in item:  # the lists of roles come before those of their bindings
+                grants.append(grant_of(key, item, rules))
+            else:
+                rules[key] = {name: item.get(name) for name in ("rules", "aggregationRule")}
     names = [
         f"{namespace}/{row[0]}"
         for namespace, listed in zip(("kube-system", "kube-public"), maps, strict=True)
@@ -200,6 +209,7 @@ def _by_api(section: Section) -> dict[str, Any]:
         "pending": pending(line for each in unbound for line in each.lines),
         "doomed": doomed(line for each in deleted for line in each.lines),
         "objects": objects,
+        "grants": tuple(grants),
         "config_maps": tuple(names),
         "oldest": datetime.fromisoformat(first.replace("Z", "+00:00"))
         if (first := min(filter(None, created), default=""))

@@ -8,6 +8,7 @@ from functools import partial
 
 from ansible.errors import AnsibleError
 
+from ..._diagnose.network.failed import connects
 from ..._diagnose.pods.pod_choice import Scope, choose, is_of_workload
 from ..._inspect.pods.listed_pods import ListedPod
 from ..._transport.waiting import wait
@@ -15,7 +16,7 @@ from ...model import Cluster, Finding, Step
 from ..pods.pod_replacement import Replacer
 from ..step_report import Part
 from ..trial import Act, on_trial
-from ..trial_criteria import functions_work
+from ..trial_criteria import connections_work, functions_work
 from ..work import Criterion, StepRefused, Work
 from .object_change_plan import ChangeArgs, Request
 
@@ -48,12 +49,16 @@ class _Change:
         self.ready = {name: sum(self._readiness(name)) for r in requests if (name := r["restarts"] or r["awaits"])}
         for each in requests:
             yield Act(partial(self._forth, each), partial(self._back, each), f"the change of {each['diff'][0]}")
+        for host, bypass in self.step.args.get("bypasses", {}).items():
+            yield Act(partial(self._await_proxy, host, bypass))
         for name in dict.fromkeys(each["restarts"] for each in requests if each["restarts"]):
             left = f"pods of {name} that have read the change"
             yield Act(partial(self._replace_pods, name), partial(self._replace_again, name), left, is_last=True)
 
     def criterion(self) -> Criterion:
         """Ask that the workloads get ready pods, and that the functions work. A pod may fail at a second mistake."""
+        if connections := self.step.args.get("connections"):
+            return connections_work(self.work, connections, connects)
         functions = functions_work(self.work, self.step.args["functions"])
         # A pod that may not be replaced reads the change after the kubelet's longest back-off.
         patience = [_READY * (2 if any(each["restarts"] for each in self.step.args["requests"]) else 1)]
@@ -81,6 +86,11 @@ class _Change:
         except StepRefused as refusal:
             if is_certain or refusal.code != "changed":
                 raise
+
+    def _await_proxy(self, host: str, bypass: dict[str, str]) -> Iterator[Part]:
+        """Wait until kube-proxy on the host has followed the change of a Service."""
+        part = self.work.outcome(self.work.pipe("service_bypass.sh", bypass, at=host), self.step.title)
+        yield replace(part, lines=tuple(f"{host}: {line}" for line in part.lines))
 
     def _replace_pods(self, workload: str) -> Iterator[Part]:
         """Evict the workload's broken pods, or all its pods if none is broken."""

@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 from collections.abc import Callable, Iterator, Sequence
-from typing import TypedDict
+from typing import NotRequired, TypedDict
 
 from ..._diagnose.addons.faults import edits_for
 from ..._diagnose.addons.roles import CODES
@@ -12,6 +12,7 @@ from ..._diagnose.addons.workloads import addons_in
 from ..._diagnose.apiserver.webhooks import orphan_edits
 from ..._diagnose.apiserver.working_apiservers import serving
 from ..._diagnose.functions.functions import broken_by
+from ..._diagnose.network.taken import TAKEN, diverted, releasing_edits
 from ..._diagnose.object_edits import ObjectEdit
 from ..._diagnose.scheduling.closed_nodes import opening_edits
 from ...model import Cluster, Finding, Node
@@ -27,6 +28,7 @@ _EDITS: dict[str, Callable[[Finding, Cluster], Sequence[ObjectEdit]]] = {
     **dict.fromkeys(CODES, edits_for),
     "apiserver.aggregated_api_down": orphan_edits,
     "node.none_schedulable": opening_edits,
+    TAKEN: releasing_edits,
 }
 
 
@@ -51,6 +53,10 @@ class ChangeArgs(TypedDict):
     requests: list[Request]
     # The functions of the cluster by which the change is verified.
     functions: list[str]
+    # In their place: the connections that must work afterwards, each as its host, client and server.
+    connections: NotRequired[list[list[str]]]
+    # Host -> the arguments of service_bypass.sh, where kube-proxy's rule may keep kube-proxy from seeing the change.
+    bypasses: NotRequired[dict[str, dict[str, str]]]
 
 
 def _edits(finding: Finding, cluster: Cluster) -> list[ObjectEdit]:
@@ -75,6 +81,12 @@ def _plan(node: Node, cluster: Cluster, findings: tuple[Finding, ...]) -> Planne
         raise Refuse(f"{title}: this needs consent", consent, diff=tuple(line for each in edits for line in each.diff))
     functions = sorted({function for each in findings for function in broken_by(each)})
     args = ChangeArgs(master=masters[0].name, requests=[_request(each) for each in allowed], functions=functions)
+    for each in (each for each in diverted(cluster).values() if each.cause and each.cause.edit in allowed):
+        own = each.connection
+        args.setdefault("connections", []).append([own.host, own.client, own.server])
+        if each.bypass and not cluster.node(own.host).outside:
+            bypass = {"tool": each.bypass[0], "address": own.address, "port": str(own.port)}
+            args.setdefault("bypasses", {})[own.host] = bypass
     return Planned(title, args, consent, sh=admin_args(masters[0]))
 
 

@@ -1,0 +1,94 @@
+"""Follow a repeated error to the findings that can explain its kind. Without one, the error is the headline. Pure."""
+
+from __future__ import annotations
+
+from dataclasses import replace
+
+from ...model import Cluster, Finding
+from ..rbac.denials import lost_default
+from .complaints import Complaint, complaint_behind
+from .errors import Forbidden, Refused, Undecryptable, Unreachable
+
+__all__ = ["advice_on", "with_error_causes", "with_headlines"]
+
+_OF_KEYS = ("key_differs", "config_not_loaded", "mixed_keys", "records_unreadable", "config_missing", "config_invalid")
+_OF_PATH = ("network.address_taken", "network.packets_lost", "network.service_rules_missing")
+_CLOCKS = ("host.clock_wrong", "host.clock_wrong@master")
+_OF_REFUSAL = {
+    "dates": (
+        *_CLOCKS,
+        *(f"pki.{each}@master" for each in ("ca_expired", "cert_expired", "cert_not_yet_valid", "served_cert_stale")),
+    ),
+    "names": ("pki.certs_copied@master", "pki.names_missing@master", "pki.served_cert_stale@master"),
+    "authority": (
+        *("pki.ca_differs@master", "pki.cert_untrusted@master", "pki.keys_not_loaded@master"),
+        *("pki.ca_copy_differs", "addon.change_unfinished@any"),
+    ),
+    "credential": (
+        *("pki.account_key_differs@master", "pki.account_key_lost@any", "pki.tokens_rejected@any"),
+        *("pki.ca_differs@master", "pki.keys_not_loaded@master", "addon.change_unfinished@any", *_CLOCKS),
+    ),
+}
+_ADVICE_ON_REFUSAL = {
+    "dates": "compare the clocks of both ends, and renew the certificate of that server",
+    "names": "connect by a name that is in the certificate of that server, or add this name to it",
+    "authority": "give it the CA that has signed the certificate of that server",
+    "credential": "give it a credential that the server accepts",
+}
+
+
+def with_error_causes(finding: Finding, cluster: Cluster, causes: tuple[str, ...]) -> tuple[str, ...]:
+    """Add the causes that the finding's error calls for to the declared ones (see causes.py).
+
+    A denial or an undecryptable record names its cause, which then comes first.
+    """
+    complaint = complaint_behind(finding, cluster)
+    error = complaint.error if complaint is not None else None
+    if isinstance(error, Forbidden) and (code := lost_default(error, cluster)):
+        return (f"{code}@any", *causes)
+    if isinstance(error, Undecryptable) and not error.is_of_plugin:
+        own = [f"apiserver.encryption_{each}" for each in _OF_KEYS]
+        return (*own, *causes, *(f"{each}@master" for each in own))
+    if isinstance(error, Refused) and not error.is_relayed:
+        return (*causes, *_OF_REFUSAL[error.why])
+    if isinstance(error, Unreachable) and complaint is not None and complaint.pod:
+        return (*causes, *(f"{each}@any" for each in _OF_PATH))
+    return causes
+
+
+def with_headlines(findings: tuple[Finding, ...], cluster: Cluster) -> tuple[Finding, ...]:
+    """Add its error to the summary of each linked finding that nothing explains."""
+    return tuple(each if each.cause else _with_headline(each, cluster) for each in findings)
+
+
+def _with_headline(finding: Finding, cluster: Cluster) -> Finding:
+    complaint = _unexplained(finding, cluster)
+    if complaint is None or complaint.said in finding.summary:
+        return finding
+    who = complaint.name + f" on {complaint.host}" * (complaint.host != finding.host)
+    return replace(finding, summary=f"{finding.summary}; {who} keeps failing with: {complaint.said}")
+
+
+def _unexplained(finding: Finding, cluster: Cluster) -> Complaint | None:
+    """Return the finding's error, unless the finding's own check has followed it."""
+    is_followed = finding.code.startswith("addon.") and finding.code != "addon.not_ready"
+    return None if is_followed or finding.code == "apiserver.down" else complaint_behind(finding, cluster)
+
+
+def advice_on(finding: Finding, cluster: Cluster) -> tuple[Complaint, str] | None:
+    """Return the error of a finding that nothing explains, and what the operator can do about it; or None."""
+    if (complaint := _unexplained(finding, cluster)) is None:
+        return None
+    error, name = complaint.error, complaint.name
+    if isinstance(error, Unreachable):
+        return complaint, f"let {name} reach port {error.port} of {error.host}, or correct that address"
+    if isinstance(error, Forbidden):
+        return complaint, f"find out why {error.user} may not {error}"
+    if isinstance(error, Refused):
+        return complaint, f"{name} has a certificate or a token refused: {_ADVICE_ON_REFUSAL[error.why]}"
+    if isinstance(error, Undecryptable):
+        what = (
+            "start its KMS plugin" if error.is_of_plugin else "give it the configuration with the keys of its records"
+        )
+        return complaint, f"{name} cannot decrypt what is in etcd: {what}"
+    return complaint, f"remove the cause of the error that {name} keeps logging"
