@@ -1,4 +1,4 @@
-"""Which workloads the cluster needs, in any namespace, and what for. Pure."""
+"""Which workloads the cluster needs, and what for. Pure."""
 
 from __future__ import annotations
 
@@ -42,6 +42,9 @@ _ROLES = (
     Role("addon.failing", r"kube-vip.*|(metallb-)?speaker|metallb-controller", "virtual addresses may not answer"),
     Role("addon.failing", r"metrics-server", "autoscalers get no metrics"),
 )
+# Teams run programs with these names, too. Such a workload is only an add-on in the namespaces of its installers.
+_ALSO_OF_TEAMS = ("coredns", "kube-dns", "kube-proxy", "canal", "speaker")
+_OF_THE_CLUSTER = re.compile(r"kube-system|calico-system|metallb(-system)?|coredns|kube-dns")
 # The code of each finding about an add-on -> the functions that it breaks.
 CODES = {role.code: role.functions for role in _ROLES}
 # The codes of the findings about a CNI file.
@@ -50,7 +53,10 @@ OF_FILES = ("network.config_wrong", "network.plugin_removed")
 
 def role_of(workload: str) -> Role | None:
     """Return the role of the workload NAME or NAMESPACE/NAME, or None for an application."""
-    return next((role for role in _ROLES if re.fullmatch(role.names, workload.rpartition("/")[2])), None)
+    space, __, name = workload.rpartition("/")
+    if space and name in _ALSO_OF_TEAMS and not _OF_THE_CLUSTER.fullmatch(space):
+        return None
+    return next((role for role in _ROLES if re.fullmatch(role.names, name)), None)
 
 
 def workload_of(pod: WaitingPod) -> str:

@@ -195,5 +195,5 @@ def essential_errors(node: Node, cluster: Cluster) -> tuple[str, ...]:
 
 def _effect(pod: WaitingPod) -> str:
     """Return what the node loses without this pod, or "" if the pod is not essential."""
-    role = role_of(pod.owner) if pod.owner.startswith("DaemonSet/") else None
+    role = role_of(workload_of(pod)) if pod.owner.startswith("DaemonSet/") else None
     return f"its {role.effect}" if role and role in (DNS, PROXY, NETWORK) else ""

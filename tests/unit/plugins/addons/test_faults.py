@@ -295,10 +295,17 @@ def test_a_rollout_that_is_only_slow_is_not_blamed():
 
 
 @pytest.mark.parametrize(("dns", "severity"), [("answered", "warning"), ("timeout", "critical")])
-def test_an_application_with_the_name_of_an_add_on_is_no_outage(dns, severity):
-    world = World(UPSTREAM, space="shop").crashes(UNKNOWN)
+def test_dns_in_a_namespace_of_its_own_is_only_an_outage_if_names_fail(dns, severity):
+    world = World(UPSTREAM, space="coredns").crashes(UNKNOWN)
     world.dns = dns
     assert world.judged().severity == severity
+
+
+@pytest.mark.parametrize("name", ["coredns", "kube-proxy", "canal", "speaker"])
+def test_an_application_with_the_name_of_an_add_on_is_no_add_on(name):
+    world = World(UPSTREAM, name=name, space="shop").crashes(UNKNOWN)
+    assert world.judged() is None
+    assert not [each for each in world.findings if (each.host, each.severity) == ("w1", "critical")]
 
 
 def test_an_unknown_flag_is_removed_with_its_value():
