@@ -4,7 +4,7 @@
 # Safe to run again.
 set -eu
 
-packages="podman runc containernetworking-plugins mmdebstrap xfsprogs e2fsprogs haproxy iproute2 iptables
+packages="podman runc containernetworking-plugins mmdebstrap xfsprogs e2fsprogs haproxy iproute2 iptables ipset
     openssh-client util-linux kmod gcc libc6-dev conntrack keepalived nftables openssl curl python3-venv"
 for option; do
     case $option in

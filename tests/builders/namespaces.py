@@ -4,6 +4,7 @@ from __future__ import annotations
 
 import ctypes
 import errno
+import os
 import select
 import socket
 import subprocess
@@ -68,11 +69,11 @@ COMMIT
 COMMIT' | iptables-restore
 """
 _PROBE = """
-KR_EDGE=edge KR_PICK=
-kr_pick() { :; }
+KR_EDGE=edge KUBELET_TEXT= PATH=/run/bin:$PATH
+kr_pick() { KR_PICK=${3:+/run$3}; }
 kr_boot_lines() { :; }
 kr_limit() { shift; "$@"; }
-kr_have() { [ "$1" != gzip ] && command -v "$1" >/dev/null; }
+kr_have() { [ "$1" != gzip ] && [ ! -e "/run/without/$1" ] && command -v "$1" >/dev/null; }
 kr_session() { echo 192.0.2.9 50000 10.0.0.$N 22; }
 echo @kuberevive 2 edge; echo edge section packets; kr_section_packets; echo edge done
 """
@@ -119,13 +120,21 @@ class Network:
         assert done.returncode == 0, done.stderr
         return done.stdout
 
+    def run_as(self, host: str, name: str, *wrapper: str) -> None:
+        """Keep a process with this name on a node, as a pod in the node's network does."""
+        self.sh(host, f"cp /bin/cat /run/{name}")
+        command = ["nsenter", "-t", str(self._pids[host]), "-n", "-m", *wrapper, f"/run/{name}"]
+        agent = self._stack.enter_context(subprocess.Popen(command, stdin=subprocess.PIPE, stdout=subprocess.PIPE))
+        os.write(agent.stdin.fileno(), b"\n")
+        assert agent.stdout.readline()
+
     def change(self, host: str, make: str = "", take_back: str = "") -> str:
         """Run the repair's script, and return what it did."""
         return self.sh(host, _STEP + sh_text("packet_path.sh"), make, take_back)
 
     def world(self) -> World:
-        """Dump both nodes."""
-        script = sh_text("probe_lib.sh") + sh_text("packets.sh").replace("/etc/cni", "/run/etc/cni") + _PROBE
+        """Dump both nodes. A node has the programs in its /run/bin, and lacks those in its /run/without."""
+        script = "".join(map(sh_text, ("probe_lib.sh", "settings.sh", "packets.sh"))) + _PROBE
         kernels = {host: read_kernel(parse(read_probe(self.sh(host, script)).sections["packets"])) for host in "ab"}
         pods = {each.source: each.host for each in CONNECTIONS if each.source}
         nodes = {"10.0.0.1": "a", "10.0.0.2": "b"}

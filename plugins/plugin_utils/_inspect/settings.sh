@@ -27,6 +27,18 @@ kr_setting() {
   KR_PICK=${KR_PICK:-${3:-}}
 }
 
+# kr_cni_configs [COMMAND]: set KR_CNI_DIR, and KR_CNI_FILE to the first CNI file there, which is the only one that the
+# runtime uses. Run the command for each CNI file, in the runtime's order.
+kr_cni_configs() {
+  kr_pick "$KUBELET_TEXT" cni-conf-dir /etc/cni/net.d
+  KR_CNI_DIR=$KR_PICK KR_CNI_FILE=''
+  for kr_f in "$KR_CNI_DIR"/*; do
+    case $kr_f in *.conf | *.conflist | *.json) [ -f "$kr_f" ] || continue ;; *) continue ;; esac
+    KR_CNI_FILE=${KR_CNI_FILE:-$kr_f}
+    "${1:-:}" "$kr_f"
+  done
+}
+
 # kr_switched KEY FLAG: set KR_PICK to the effective value of a boolean setting.
 kr_switched() {
   kr_switch "$KUBELET_TEXT" "$2"

@@ -6,7 +6,18 @@ import re
 from collections.abc import Iterator, Sequence
 from typing import NamedTuple
 
-__all__ = ["Flaw", "block_end", "interceptor", "probe_flaw", "replaced", "unserved", "usual", "words_of"]
+__all__ = [
+    "Flaw",
+    "Forward",
+    "block_end",
+    "forwarding",
+    "interceptor",
+    "probe_flaw",
+    "replaced",
+    "unserved",
+    "usual",
+    "words_of",
+]
 
 
 class Flaw(NamedTuple):
@@ -17,6 +28,17 @@ class Flaw(NamedTuple):
     what: str
     # The whole corrected text, or "" if a correction would lose what the site has configured.
     corrected: str
+
+
+class Forward(NamedTuple):
+    """How a cache passes on the questions about Services."""
+
+    # The line of the plugin forward, from 1.
+    number: int
+    targets: tuple[str, ...]
+    protocol: str
+    # The addresses on which the cache listens.
+    binds: tuple[str, ...]
 
 
 class _Server(NamedTuple):
@@ -77,6 +99,17 @@ def _serving(text: str, domain: str, ports: Sequence[int]) -> _Server | None:
     """Return the server block that gets the questions about Services."""
     able = (each for each in _servers(text) if each.port in ports and _covers(each.zone, f"svc.{domain}"))
     return max(able, key=lambda each: len(each.zone), default=None)
+
+
+def forwarding(text: str, domain: str) -> Forward | None:
+    """Return where the domain's questions are sent, or None if the Corefile does not pass them on."""
+    server, words = _serving(text, domain, [53]), words_of(text)
+    plugins = {words[at][0]: at for at in reversed(server.lines[1:])} if server else {}
+    if "forward" not in plugins or "kubernetes" in plugins:
+        return None
+    at, binds = plugins["forward"], words[plugins["bind"]][1:] if "bind" in plugins else []
+    targets = tuple(word for word in words[at][2:] if word != "{")
+    return Forward(at + 1, targets, "tcp" if "force_tcp" in plugins else "udp", tuple(binds))
 
 
 def unserved(text: str, domain: str, ports: Sequence[int]) -> Flaw | None:

@@ -3,15 +3,17 @@
 from __future__ import annotations
 
 import re
-from collections.abc import Iterator
+from collections.abc import Iterable, Iterator
 
 from ..._inspect.addons.addon_facts import AddonFacts, ApiObject, dig
+from ..._inspect.packets.ip_text import is_within
 from ...model import Cluster
 from ..edits.recent import DAY
 from ..functions.answers import failed_questions
 from ..object_edits import Field, ObjectEdit
 from . import corefile
 from .elsewhere import has_proven_map
+from .node_cache import NodeCache, node_cache
 from .roles import DNS
 from .workloads import KUBEADM, Addon, Cause, applied, changed_at, edited, listing
 
@@ -54,23 +56,57 @@ def in_service(addon: Addon, cluster: Cluster) -> Iterator[Cause]:
     path = listing(addon.space, "services")
     if path not in addon.facts.objects:
         return
-    services, asked = addon.facts.objects[path], _name_servers(cluster) if addon.role is DNS else set()
+    cache = _asked_cache(addon.facts, cluster) if addon.role is DNS else None
+    services, asked = addon.facts.objects[path], _name_servers(cluster, cache) if addon.role is DNS else set()
     names = {addon.whole["metadata"]["name"], *(("kube-dns",) if addon.role is DNS else ())}
     own = [each for each in services if each["metadata"]["name"] in names]
     if not own and len(asked) == 1 and not any(each["spec"].get("clusterIP") in asked for each in services):
         edit = ObjectEdit(f"{path}/kube-dns", creates=_dns_service(addon, min(asked)))
         yield Cause(f"Service {addon.space}/kube-dns does not exist", edit)
+    if cache and cache.service and all(each["metadata"]["name"] != cache.service for each in services):
+        text = f"Service {addon.space}/{cache.service}, which {cache.addon.title} asks, does not exist"
+        yield Cause(text, ObjectEdit(f"{path}/{cache.service}"))
+    if cache and own:
+        yield from _misdirected(cache, own[0], services, cluster)
     for service in own:
         name = service["metadata"]["name"]
-        if flaws := dict(_flaws(addon, service)):
+        if flaws := dict(_flaws(addon, service, cache.forward.protocol if cache else "udp")):
             text = f"Service {addon.space}/{name} {' and '.join(flaws)}"
             yield edited(text, f"{path}/{name}", service, *flaws.values())
 
 
-def _name_servers(cluster: Cluster) -> set[str]:
-    """Return the addresses at which pods have asked in vain, except that of a cache on the node."""
-    asked = (each.destination for each in failed_questions(cluster) if each.function == "dns")
-    return {each for each in asked if not each.startswith("169.254.")}
+def _asked_in_vain(cluster: Cluster) -> set[str]:
+    return {each.destination for each in failed_questions(cluster) if each.function == "dns"}
+
+
+def _asked_cache(facts: AddonFacts, cluster: Cluster) -> NodeCache | None:
+    """Return the cache on the nodes, if pods have asked that cache in vain."""
+    cache = node_cache(facts, domain_of(facts))
+    return cache if cache and _asked_in_vain(cluster) & set(cache.forward.binds) else None
+
+
+def _name_servers(cluster: Cluster, cache: NodeCache | None) -> set[str]:
+    """Return the addresses at which pods, or the cache on their node, have asked the cluster's DNS in vain."""
+    asked = {each for each in _asked_in_vain(cluster) if not each.startswith("169.254.")}
+    return asked - set(cache.forward.binds) | set(cache.upstreams) if cache else asked
+
+
+def _misdirected(cache: NodeCache, own: ApiObject, services: Iterable[ApiObject], cluster: Cluster) -> Iterator[Cause]:
+    """Yield the line of the cache's Corefile that has the address of no Service, as after that of DNS was made anew."""
+    networks = [str(net) for node in cluster.masters if node.apiserver for net in node.apiserver.service_networks]
+    taken = {
+        address for each in services for address in each["spec"].get("clusterIPs") or [each["spec"].get("clusterIP")]
+    }
+    right = own["spec"].get("clusterIP", "")
+    if (
+        cache.upstreams
+        and taken.isdisjoint(cache.upstreams)
+        and all(is_within(it, *networks) for it in (*cache.upstreams, right))
+    ):
+        wrong = cache.upstreams[0]
+        what = f"sends the cluster's names to {wrong}, but the Service {own['metadata']['name']} has {right}"
+        new = re.sub(rf"(?m)^(\s*forward\s.*\s){re.escape(wrong)}(?![\w.])", rf"\g<1>{right}", cache.file.text)
+        yield cache.file.cause(cache.addon, cache.forward.number, what, new)
 
 
 def _dns_service(addon: Addon, address: str) -> ApiObject:
@@ -87,8 +123,8 @@ def _dns_port(addon: Addon) -> int:
     return int(next((each["containerPort"] for each in _ports(addon, "UDP")), 53))
 
 
-def _flaws(addon: Addon, service: ApiObject) -> Iterator[tuple[str, Field]]:
-    """Yield what is wrong with the Service, each with the correction."""
+def _flaws(addon: Addon, service: ApiObject, protocol: str) -> Iterator[tuple[str, Field]]:
+    """Yield what is wrong with the Service, each with the correction. DNS is asked over that protocol."""
     spec, selector = service["spec"], service["spec"].get("selector") or {}
     others = addon.facts.objects.get(listing(addon.space, "deployments"), ())
     labels = [dig(each, "spec", "template", "metadata", "labels") or {} for each in others]
@@ -97,7 +133,7 @@ def _flaws(addon: Addon, service: ApiObject) -> Iterator[tuple[str, Field]]:
         text = f"has a selector ({wanted}) that matches no pod of {addon.title}"
         yield text, Field("/spec/selector", spec.get("selector"), addon.selector)
     ports = spec.get("ports") or []
-    right = _dns_ports(addon, ports) if addon.role is DNS else _other_ports(addon, service)
+    right = _dns_ports(addon, ports, protocol) if addon.role is DNS else _other_ports(addon, service)
     if right != ports:
         shown = ", ".join(f"{each['port']}/{each['protocol']} to {each['targetPort']}" for each in ports)
         yield f"has ports ({shown}) that do not lead to its pods", Field("/spec/ports", spec.get("ports"), right)
@@ -112,14 +148,14 @@ def _leads_to_pod(addon: Addon, port: ApiObject) -> bool:
     return not declared or any(port["targetPort"] in (each["containerPort"], each.get("name")) for each in declared)
 
 
-def _dns_ports(addon: Addon, ports: list[ApiObject]) -> list[ApiObject]:
+def _dns_ports(addon: Addon, ports: list[ApiObject], protocol: str) -> list[ApiObject]:
     """Return the ports with port 53 leading to the pods."""
     right = list(ports)
     for usual in _dns_service(addon, "")["spec"]["ports"]:
         same = [each for each in right if (each["port"], each["protocol"]) == (53, usual["protocol"])]
         port = next(iter(same), None) or next((each for each in right if each.get("name") == usual["name"]), None)
         if port is None:
-            right += [usual] if usual["protocol"] == "UDP" else []
+            right += [usual] if usual["protocol"] in ("UDP", protocol.upper()) else []
         elif not same or not _leads_to_pod(addon, port):
             right[right.index(port)] = {**port, **{key: value for key, value in usual.items() if key != "name"}}
     return right

@@ -65,6 +65,11 @@ class Passage:
         if name in ("input", "postrouting"):
             self._confirm()
 
+    def filters(self, name: str) -> None:
+        """Run only the filters of a hook. IPVS takes a packet after those of input, and sends it through output."""
+        self._hook = name
+        self._filter(sorted((it for it in self._chains.values() if it.hook == name), key=lambda it: it.priority))
+
     def require_backend(self) -> None:
         """Raise Lost or Unknown if the packet still has the address of a Service."""
         host, address, world = self._host, self._packet.daddr, self._world

@@ -10,6 +10,9 @@ from ..._inspect.network.traces import Connection
 from ..._inspect.packets.ip_text import is_within
 from ..._inspect.packets.packets import read_kernel
 from ...model import Cluster, once
+from ..addons.node_cache import node_cache
+from ..addons.serving import domain_of
+from ..addons.suspects import reader
 from ..network.connections import blocked, kubelets_tried
 from ..network.failed import failed_connections, working_peer
 from ..network.hops import Hop
@@ -54,13 +57,34 @@ def kernel_hops(cluster: Cluster, connection: Connection) -> tuple[Hop, ...]:
     if traces is not None and (why := traces.unread.get("packets")):
         return (Hop("network", connection.host, "unread", f"routes and rules were not read: {why}"),)
     outcome = walk(world_of(cluster), connection)
-    return (*outcome.hops, _failing(cluster, connection, outcome.lost)) if outcome.lost else outcome.hops
+    if outcome.lost:
+        return (*outcome.hops, _failing(cluster, connection, outcome.lost))
+    second = _of_cache(cluster, connection)
+    if second is None:
+        return outcome.hops
+    asks = f"the cache on {second.host} asks the cluster's DNS at {second.at} over {second.protocol.upper()}"
+    return (*outcome.hops, Hop("cache", second.host, "passes", asks), *kernel_hops(cluster, second))
+
+
+def _of_cache(cluster: Cluster, connection: Connection) -> Connection | None:
+    """Return the connection that NodeLocal DNS makes for a pod's question, or None if the pod asks no such cache."""
+    master = reader(cluster) if (connection.client, connection.server) == ("pod", "dns") else None
+    cache = node_cache(master.addons, domain_of(master.addons)) if master and master.addons else None
+    kernel = world_of(cluster).kernels.get(connection.host)
+    if not (cache and cache.upstreams and kernel and connection.address in cache.forward.binds):
+        return None
+    second = Connection(connection.host, "cache", "dns", cache.upstreams[0], 53, cache.forward.protocol)
+    return second if kernel.own.holder(connection.address) else None
 
 
 def _failing(cluster: Cluster, connection: Connection, lost: Lost) -> Hop:
     kernels, facts = world_of(cluster).kernels, cluster.node(lost.host).host
     if lost.code == "host.bridge_unfiltered" and not (facts and facts.unfiltered_bridge):
         lost = replace(lost, code=LOST)
+    for host, failures in blocked(cluster).items():  # as by a security group, which no dump shows
+        if any(each.to.port == lost.learns_on and lost.host in (host, each.by) for each in failures):
+            says = f"{lost.says}, and port {lost.learns_on} of {host} is closed"
+            return Hop(lost.kind, host, "fails", says, "network.blocked")
     if lost.kind == "filter" and connection.client == "pod":  # one firewall is one finding
         if lost.host in blocked(cluster):
             lost = replace(lost, code="network.blocked")

@@ -7,6 +7,7 @@ from dataclasses import replace
 from ..._inspect.packets.ip_text import Route, RouteRule, Space, is_within, network_of, version_of, word_after
 from ..._inspect.packets.packets import Kernel
 from . import changes
+from .calico import lacks_bgp_route
 from .matching import every, fits
 from .owners import PLUGIN, restart
 from .trip import Fork, Lost, Packet, Trip, Unknown, World
@@ -98,6 +99,8 @@ def route_of(trip: Trip, host: str, packet: Packet, device: str = "") -> Route:
     rule, route = look_up(trip, host, packet)
     if route and ("nexthop" in route.text or " encap " in route.text or route.via == "inet6"):
         raise Unknown(host, "route", f"a route on {host} cannot be followed: {route.text}")
+    if lacks_bgp_route(world, host, address, route):
+        trip.unlearnt = trip.unlearnt or (host, world.home(address))
     if route and _leads_there(world, host, route, address, device):
         return route
     main = best_route(world.kernels[host].own, address)

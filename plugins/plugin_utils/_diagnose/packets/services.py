@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 from collections.abc import Iterator
+from dataclasses import replace
 from typing import NamedTuple
 
 from ..._inspect.packets.netfilter import Match
@@ -10,7 +11,7 @@ from ..._inspect.packets.packets import Kernel
 from .owners import PROXY, restart
 from .trip import NO_RULES, Lost, Packet, Unknown, World
 
-__all__ = ["Entry", "entries", "untranslated"]
+__all__ = ["Entry", "entries", "no_endpoint", "no_rules", "untranslated"]
 
 _TABLE = "kube-proxy"
 _CHAINS = ("services", "service-endpoints-check")
@@ -49,16 +50,21 @@ def untranslated(world: World, host: str, packet: Packet) -> Lost | Unknown:
     kernel, address, port = world.kernels[host], packet.daddr, str(packet.dport)
     own = entries(kernel, address)
     if any(not each.has_endpoints for each in own):
-        return Lost(host, "Service", f"kube-proxy on {host} knows no endpoint of the Service {address}", code="")
+        return no_endpoint(host, address)
     is_served = any(each.port == port for other in world.kernels.values() for each in entries(other, address))
-    has_proxy = kernel.runs_proxy or any(each.name == "KUBE-FORWARD" or each.table == _TABLE for each in kernel.chains)
+    has_proxy = PROXY in kernel.agents or any(it.name == "KUBE-FORWARD" or it.table == _TABLE for it in kernel.chains)
     if kernel.gaps or not (is_served or (has_proxy and not own and address in world.services)):
         says = "; ".join((f"no rule that was read on {host} translates {packet}", *kernel.gaps))
         return Unknown(host, "Service", says)
-    return Lost(
-        *(host, "Service", f"the NAT rules of kube-proxy for the Service {address} are missing on {host}"),
-        elsewhere=lambda other: "".join(each.text for each in entries(other, address)[:1]),
-        owner=PROXY,
-        command=restart(PROXY),
-        code=NO_RULES,
-    )
+    lost = no_rules(host, f"the NAT rules of kube-proxy for the Service {address} are missing on {host}")
+    return replace(lost, elsewhere=lambda other: "".join(each.text for each in entries(other, address)[:1]))
+
+
+def no_endpoint(host: str, address: str) -> Lost:
+    """Return the loss at a Service without a ready pod. That is no finding about the node."""
+    return Lost(host, "Service", f"kube-proxy on {host} knows no endpoint of the Service {address}", code="")
+
+
+def no_rules(host: str, says: str) -> Lost:
+    """Return the loss that a new pod of kube-proxy repairs."""
+    return Lost(host, "Service", says, owner=PROXY, command=restart(PROXY), code=NO_RULES)

@@ -196,6 +196,10 @@ class Trip:
     crossings: int = 0
     # What would lose large packets only.
     narrow: Lost | None = None
+    # A node that has no route by BGP to the pods of another, and that other node.
+    unlearnt: tuple[str, str] | None = None
+    # IPVS has chosen the backend.
+    is_balanced: bool = False
     # The address and the port that kube-proxy has to translate, if the connection goes to a NodePort.
     node_port: tuple[str, int] | None = None
 

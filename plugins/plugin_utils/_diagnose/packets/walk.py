@@ -9,11 +9,14 @@ from dataclasses import dataclass, replace
 
 from ..._inspect.network.traces import Connection
 from ..._inspect.packets.ip_text import Link, Route, is_within, version_of, word_after
+from ..._inspect.packets.ipvs_text import Backend
 from ..._inspect.packets.packets import Kernel
 from ..network.hops import Hop
 from . import changes
+from .calico import Session, session_behind
 from .filtering import Passage
 from .interfaces import attachment, check_forwarding, check_link, check_neighbour, check_source, wrong_sysctl
+from .ipvs import DEVICES, backend_of
 from .node_ports import for_all_clients
 from .owners import PLUGIN, restart
 from .routing import TUNNELS, best_route, is_local, route_of, source_for
@@ -36,6 +39,8 @@ class Outcome:
 
     hops: tuple[Hop, ...]
     lost: Lost | None = None
+    # See Trip.
+    unlearnt: tuple[str, str] | None = None
 
     @property
     def is_open(self) -> bool:
@@ -51,9 +56,21 @@ def walk(world: World, connection: Connection) -> Outcome:
     outcome = _explore(_converse, world, connection, {}, iter(range(_WALKS, 0, -1)))
     if outcome.lost and connection.server == "node_port":
         return replace(outcome, lost=for_all_clients(world, outcome.lost, connection.port))
-    if outcome.lost or outcome.is_open or connection.server != "pod":
-        return outcome
-    return replace(outcome, lost=_explore(_try_overlays, world, connection, {}, iter(range(_WALKS, 0, -1))).lost)
+    if not outcome.lost and not outcome.is_open and connection.server == "pod":
+        outcome = replace(outcome, lost=_explore(_try_overlays, world, connection, {}, iter(range(_WALKS, 0, -1))).lost)
+    session = session_behind(world, outcome.lost, outcome.unlearnt)
+    return _without(session, world, outcome) if session else outcome
+
+
+def _without(session: Session, world: World, outcome: Outcome) -> Outcome:
+    """Blame what loses the session's connections, if all are lost. Otherwise tell the operator about the session."""
+    losses = [walk(world, each).lost for each in session.connections]
+    if losses and all(losses) and (first := losses[0]):
+        return replace(outcome, lost=replace(first, says=f"{first.says}, so {session.effect}"))
+    if outcome.lost:
+        return replace(outcome, lost=replace(outcome.lost, command=session.command, learns_on=session.port))
+    doubt = Hop("BGP", session.host, "unread", f"{session.effect}; {session.command}")
+    return replace(outcome, hops=(*outcome.hops, doubt))
 
 
 def overlays(kernel: Kernel) -> dict[str, int]:
@@ -79,7 +96,8 @@ def _explore(
             raise Unknown(connection.host, "filter", "the packets can take too many ways to try all")
         send(trip, connection)
     except Lost as lost:
-        return Outcome(tuple(hop for key, hop in trip.hops.items() if key != (lost.host, lost.kind)), lost)
+        passed = tuple(hop for key, hop in trip.hops.items() if key != (lost.host, lost.kind))
+        return Outcome(passed, lost, trip.unlearnt)
     except Unknown as unknown:
         trip.note(unknown.host, unknown.kind, unknown.says, "unread")
     except Fork as fork:
@@ -89,11 +107,11 @@ def _explore(
         if len({each.lost and (each.lost.host, each.lost.culprit or each.lost.says) for each in ways}) == 1:
             return min(reversed(ways), key=lambda each: each.is_open)
         if farther := _lost_farther(ways, fork.doubt.place):
-            return Outcome(
-                (*farther.hops, Hop(fork.doubt.kind, fork.doubt.host, "unread", fork.doubt.says)), farther.lost
+            return replace(
+                farther, hops=(*farther.hops, Hop(fork.doubt.kind, fork.doubt.host, "unread", fork.doubt.says))
             )
         trip.note(fork.doubt.host, fork.doubt.kind, fork.doubt.says, "unread")
-    return Outcome(tuple(trip.hops.values()))
+    return Outcome(tuple(trip.hops.values()), None, trip.unlearnt)
 
 
 def _lost_farther(ways: list[Outcome], doubt: Place | None) -> Outcome | None:
@@ -136,7 +154,7 @@ def _converse(trip: Trip, connection: Connection) -> None:
             raise Unknown(host, "NAT", f"the reply comes from {reply.saddr} instead of {first.daddr}")
         effect = "the reply of a pod on the same bridge does not get the address of its Service back"
         raise wrong_sysctl(trip, host, path, "1", effect, "host.bridge_unfiltered")
-    if first.protocol == "tcp":
+    if first.protocol == "tcp" and not trip.is_balanced:
         _send(trip, host, replace(first, turn=2))
     if trip.narrow and re.search("TLS|SSL|handshake", connection.error):  # the small packets have passed
         raise trip.narrow
@@ -201,7 +219,23 @@ def _send(trip: Trip, host: str, packet: Packet) -> _Arrival:
     packet.oif = "lo" if is_local(kernel, packet.daddr) else _route(trip, host, packet).device
     passage.hook("output")
     passage.require_backend()
-    if is_local(kernel, packet.daddr):
+    if backend := backend_of(trip, host, packet):
+        return _balance(trip, host, packet, passage, backend)
+    return _emit(trip, host, packet, passage)
+
+
+def _balance(trip: Trip, host: str, packet: Packet, passage: Passage, backend: Backend) -> _Arrival:
+    """Send a packet to the backend that IPVS has chosen. IPVS does not forward: it sends as a process does."""
+    trip.note(host, "NAT", f"IPVS translates {packet.daddr} to port {backend.port} of {backend.address}")
+    trip.is_balanced, packet.daddr, packet.dport, packet.iif = True, backend.address, backend.port, ""
+    packet.oif = "lo" if is_local(trip.world.kernels[host], packet.daddr) else _route(trip, host, packet).device
+    passage.filters("output")
+    return _emit(trip, host, packet, passage)
+
+
+def _emit(trip: Trip, host: str, packet: Packet, passage: Passage) -> _Arrival:
+    """Route a packet that has passed the hook output."""
+    if is_local(trip.world.kernels[host], packet.daddr):
         packet.oif = check_link(trip, host, "lo").name
         passage.hook("postrouting")
         packet.iif, packet.oif = "lo", ""
@@ -260,8 +294,11 @@ def _deliver(trip: Trip, host: str, packet: Packet, passage: Passage) -> _Arriva
     if own and world.is_pod(packet.daddr) and home in world.kernels and world.pod(home, packet.daddr):
         says = f"the interface {own.device} of {host} has the address {packet.daddr} of a pod on {home}"
         raise Lost(host, "address", says, (changes.delete_address(own),), words=("addr", own.text))
+    if not trip.is_balanced and (backend := backend_of(trip, host, packet)):
+        passage.filters("input")
+        return _balance(trip, host, packet, passage, backend)
     passage.hook("input")
-    if own and own.device in ("kube-ipvs0", "kube-dummy-if"):
+    if own and own.device in DEVICES and not trip.is_balanced:
         raise Unknown(host, "Service", f"IPVS on {host} chooses the backend of {packet.daddr}, and is not evaluated")
     return host, packet
 

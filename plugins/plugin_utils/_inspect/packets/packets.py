@@ -8,13 +8,14 @@ from dataclasses import dataclass, field
 from ..records import Section
 from .ip_text import Space, network_of, read_space
 from .iptables_text import read_iptables
+from .ipvs_text import VirtualServers, read_ipvs
 from .netfilter import Chain
 from .nft_json import read_nftables
 from .old_iptables import completed
 
 __all__ = ["Dumps", "Kernel", "parse", "read_kernel"]
 
-_WITHOUT_STATUS = ("sysctls", "cni", "pods", "boot", "proxy")
+_WITHOUT_STATUS = ("sysctls", "cni", "pods", "boot", "agents")
 
 
 @dataclass(frozen=True)
@@ -51,8 +52,10 @@ class Kernel:
     # Clauses that say which rules are unknown.
     gaps: tuple[str, ...]
     login: str
-    # kube-proxy runs, so its rules should be there.
-    runs_proxy: bool = False
+    # Which of kube-proxy and calico-typha run.
+    agents: frozenset[str] = frozenset()
+    # None if the table of IPVS is unread.
+    virtual_servers: VirtualServers | None = None
 
 
 def parse(section: Section) -> Dumps:
@@ -97,7 +100,8 @@ def read_kernel(dumps: Dumps) -> Kernel:
         boot=tuple(text("boot").splitlines()),
         gaps=tuple(gaps),
         login=dumps.login,
-        runs_proxy=bool(text("proxy").strip()),
+        agents=frozenset(re.findall(r"/comm:(\S+)", text("agents"))),
+        virtual_servers=read_ipvs(text("ipvs")) if "ipvs" in dumps.texts else None,
     )
 
 
@@ -120,7 +124,7 @@ def _read_rules(dumps: Dumps) -> tuple[list[Chain], list[str]]:
     gaps += [f"the rules of {tool} could not be listed" for tool in tools]
     if not any(name.startswith(("nft", "legacy")) for name in texts):
         gaps.append("neither iptables nor nft has listed any rules")
-    elif texts.get("proxy", "").strip() and "nft_json" not in (*texts, *dumps.failed):
+    elif "kube-proxy" in texts.get("agents", "") and "nft_json" not in (*texts, *dumps.failed):
         is_seen = any(each.name in ("KUBE-SERVICES", "KUBE-FORWARD") for each in chains)
         gaps += ["kube-proxy may use nftables, and the program nft is missing"] * (not is_seen)
     return chains, gaps

@@ -18,12 +18,12 @@ kr_pod_spaces() {
   done
 }
 
-# kr_agents NAMES: print /proc/PID for each process with such a name in the node's own network and user namespaces.
+# kr_agents NAMES: print /proc/PID/comm:NAME for each such process in the node's own network and user namespaces.
 kr_agents() {
-  grep -lxE "$1" /proc/[0-9]*/comm 2>/dev/null | while read -r kr_f; do
-    kr_f=${kr_f%/comm}
+  grep -HxE "$1" /proc/[0-9]*/comm 2>/dev/null | while read -r kr_w; do
+    kr_f=${kr_w%/comm:*}
     # shellcheck disable=SC3013 # every shell of a node has -ef
-    if [ "$kr_f/ns/net" -ef /proc/self/ns/net ] && [ "$kr_f/ns/user" -ef /proc/self/ns/user ]; then echo "$kr_f"; fi
+    if [ "$kr_f/ns/net" -ef /proc/self/ns/net ] && [ "$kr_f/ns/user" -ef /proc/self/ns/user ]; then echo "$kr_w"; fi
   done
 }
 
@@ -34,6 +34,7 @@ kr_lender() {
   kr_lent=
   ! kr_have "$1" || return 0
   for kr_agent in $(kr_agents 'kube-proxy|calico-node'); do
+    kr_agent=${kr_agent%/comm:*}
     kr_may=$(sed -n 's/^CapEff:.*\(......\)$/\1/p' "$kr_agent/status" 2>/dev/null)
     [ $((0x${kr_may:-0} & 0x210000)) = $((0x210000)) ] || continue
     kr_lent="nsenter --mount=$kr_agent/ns/mnt"
@@ -55,7 +56,7 @@ kr_rule_sets() {
     kr_val legacy "$kr_old"
     kr_dump "legacy.$kr_old" "$kr_old-save"
   done
-  kr_out proxy kr_agents kube-proxy
+  kr_out agents kr_agents 'kube-proxy|calico-typha'
   kr_lender nft
   kr_dump nft_json $kr_lent nft -j list ruleset
   kr_dump nft_text $kr_lent nft -a -s list ruleset
@@ -92,8 +93,10 @@ kr_section_packets() {
     /proc/sys/net/ipv4/conf/*/rp_filter /proc/sys/net/ipv4/conf/*/arp_ignore /proc/sys/net/ipv6/conf/all/forwarding \
     /proc/sys/net/bridge/bridge-nf-call-ip*tables \
     /proc/sys/net/netfilter/nf_conntrack_count /proc/sys/net/netfilter/nf_conntrack_max
-  kr_out cni grep -shoE '"(subnet|bridge)" *: *"[^"]+"|^FLANNEL_(IPV6_)?SUBNET=.*' /etc/cni/net.d/*.conf \
-    /etc/cni/net.d/*.conflist /run/flannel/subnet.env
+  [ ! -e /proc/net/ip_vs ] || kr_dump ipvs cat /proc/net/ip_vs
+  kr_cni_configs
+  kr_out cni grep -shoE '"(subnet|bridge)" *: *"[^"]+"|^FLANNEL_(IPV6_)?SUBNET=.*' "$KR_CNI_FILE" \
+    /run/flannel/subnet.env
   kr_pod_spaces | kr_blob pods
   kr_pick "$KCM_TEXT" cluster-cidr
   kr_val pod_networks "$KR_PICK"

@@ -46,14 +46,9 @@ kr_network_lost() {
 
 # kr_needs_network: report the first CNI configuration, which the runtime uses, and the installed CNI programs.
 kr_needs_network() {
-  kr_pick "$KUBELET_TEXT" cni-conf-dir /etc/cni/net.d
-  kr_cni=
-  for kr_f in "$KR_PICK"/*; do
-    case $kr_f in
-      *.conf | *.conflist | *.json) if [ -f "$kr_f" ]; then kr_cni=$kr_f; break; fi ;;
-    esac
-  done
-  [ -n "$kr_cni" ] || { kr_val network_state missing; kr_network_lost "$KR_PICK"; return 0; }
+  kr_cni_configs
+  kr_cni=$KR_CNI_FILE
+  [ -n "$kr_cni" ] || { kr_val network_state missing; kr_network_lost "$KR_CNI_DIR"; return 0; }
   kr_val network_config "$kr_cni"
   kr_guarded "$kr_cni" foreign
   kr_w=
