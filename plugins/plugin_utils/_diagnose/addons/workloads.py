@@ -184,7 +184,7 @@ def addons_in(facts: AddonFacts) -> list[Addon]:
         for path, listed in facts.objects.items()
         if path.startswith("/apis/apps/") and path.endswith(("/deployments", "/daemonsets"))
         for each in listed
-        if (role := role_of(each["metadata"]["name"]))
+        if (role := role_of("{namespace}/{name}".format(**each["metadata"])))
     ]
 
 

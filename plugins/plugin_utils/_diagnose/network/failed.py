@@ -20,6 +20,9 @@ from ..complaints.complaints import API, Complaint, logged
 from ..complaints.errors import Unreachable, read_error
 from ..controllers.leases import heartbeats
 from ..functions.answers import failed_questions
+from ..functions.large_packets import LARGE, losses
+from ..functions.node_ports import NODE_PORT, closed_ports
+from ..functions.policies.matching import CLOSED
 from .client_side import address_in, is_loopback
 from .connections import blocked, kubelets_tried
 
@@ -46,7 +49,7 @@ def failed_connections(cluster: Cluster) -> tuple[Connection, ...]:
     """Return the connections that are worth following."""
     nodes = (node for node in cluster.nodes if node.reachable)
     own = (each for node in nodes for source in (_of_kubelet, _of_logs) for each in source(cluster, node))
-    return tuple(dict.fromkeys((*own, *_between_nodes(cluster), *_of_pods(cluster))))
+    return tuple(dict.fromkeys((*own, *_between_nodes(cluster), *_of_pods(cluster), *_further(cluster))))
 
 
 @once
@@ -121,7 +124,7 @@ def to_ask(cluster: Cluster) -> dict[str, tuple[Connection, ...]]:
 
 def _backends(cluster: Cluster, connection: Connection) -> list[str]:
     """Return nodes that a Service may lead to. A control plane node comes first: it knows the network of the pods."""
-    count = {"pod": 1, "service": 3, "dns": 6, "webhook": 6}.get(connection.server, 0)
+    count = {"pod": 1, "service": 3, "dns": 6, "webhook": 6, "node_port": 6}.get(connection.server, 0)
     return [n.name for n in sorted(cluster.nodes, key=lambda n: (not n.reachable, not n.is_master))[:count]]
 
 
@@ -273,6 +276,23 @@ def left_behind(cluster: Cluster) -> list[Question]:
         old = (q for q in asked.questions if new and q.resolver == "own" and q.destination not in new)
         found += (q for q in old if q.has_failed and not q.policy and q not in failed_questions(cluster))
     return found
+
+
+def _further(cluster: Cluster) -> Iterator[Connection]:
+    """Yield the connections that lose large packets, and those to closed NodePorts."""
+    for each in losses(cluster):
+        yield Connection(
+            *(each.host, "pod", "pod", each.destination, CLOSED, "udp"),
+            to_host=each.destination_host,
+            pid=each.pid,
+            source=each.source,
+            function=LARGE,
+            error=f"packets above {each.passes:,} bytes get no answer",
+            size=each.passes + 1,
+        )
+    for trial in closed_ports(cluster):
+        ends = (trial.host, "node", NODE_PORT, trial.address, trial.to.port)
+        yield Connection(*ends, to_host=trial.to_host, function=NODE_PORT, error=trial.outcome)
 
 
 def _of_pods(cluster: Cluster) -> Iterator[Connection]:

@@ -33,6 +33,8 @@ _SYMPTOMS = {
         *("apiserver.admission_failing", "apiserver.webhook_unavailable", "apiserver.canary_failed"),
     ),
 }
+# A function -> the finding of its failure, which is on the node that the packets do not reach.
+_OF_RECEIVERS = {"large_packets": "node.large_packets_lost", "node_port": "node.node_port_closed"}
 # The findings on the server's node.
 _AT_THE_SERVER = {
     "apiserver": ("network.blocked",),
@@ -55,6 +57,8 @@ def broken_at(cluster: Cluster, host: str, code: str) -> list[tuple[Path, Hop]]:
 
 def symptoms_of(connection: Connection) -> list[str]:
     """Return the ids that the findings have which only say that this connection fails."""
+    if connection.function in _OF_RECEIVERS:
+        return [f"{_OF_RECEIVERS[connection.function]}@{connection.to_host}"]
     ends = connection.client, connection.server
     own = ("node.pod_network_broken",) if connection.client == "pod" else _SYMPTOMS.get(ends, ())
     far = (f"{code}@{connection.to_host}" for code in _AT_THE_SERVER.get(connection.server, ()))
@@ -85,6 +89,9 @@ def _followed(cluster: Cluster, connection: Connection) -> tuple[Hop, ...]:
 
 def _hops(cluster: Cluster, connection: Connection) -> Iterator[Hop]:
     """Yield the hops in the order in which the client meets them."""
+    if connection.function in _OF_RECEIVERS:  # small packets pass, or the client is no component
+        yield from kernel_hops(cluster, connection)
+        return
     facts, traces = facts_on(cluster, connection.host), cluster.node(connection.host).traces
     if facts is None:
         why = traces.unread.get("clients", "it was not asked") if traces is not None else ""

@@ -68,6 +68,8 @@ class Place:
     canary: RunningPod | None = None
     # spec.podCIDRs
     ranges: tuple[str, ...] = ()
+    # Its first InternalIP; empty if it has none.
+    address: str = ""
 
     @property
     def all_pods(self) -> tuple[RunningPod, ...]:
@@ -204,6 +206,7 @@ def _place(node: dict[str, Any], rows: list[dict[str, Any]], canary: str) -> Pla
         pods=tuple(pod for pod in pods if not pod.name.startswith(CANARY)),
         canary=next((pod for pod in pods if pod.name == f"kube-system/{canary}" and pod.address), None),
         ranges=tuple(node.get("podCIDRs", ())),
+        address=next((each for each in node["cells"][5:6] if _ADDRESS.fullmatch(each)), ""),
     )
 
 

@@ -2,9 +2,11 @@
 
 from __future__ import annotations
 
-from dataclasses import dataclass
+from dataclasses import dataclass, field
 from datetime import datetime
 from typing import Literal
+
+from .further import Further
 
 __all__ = ["CANARY", "Asked", "Question", "Reply", "Services"]
 
@@ -69,6 +71,7 @@ class Asked:
     stray: tuple[str, ...] = ()
     # The policy of iptables' FORWARD chain; only read after a failure.
     forward_policy: str = ""
+    further: Further = field(default_factory=Further)
 
 
 @dataclass(frozen=True)

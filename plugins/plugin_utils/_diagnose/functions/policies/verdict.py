@@ -6,6 +6,7 @@ import math
 from collections.abc import Iterable, Iterator, Sequence
 from itertools import groupby
 
+from ...._inspect.functions.further import NodePort
 from ...._inspect.functions.listing import Listing, RunningPod
 from ...._inspect.functions.questions import Question
 from .calico import of_calico
@@ -65,6 +66,19 @@ class Policies:
             if title := self._denying(leaving, flow) or self._denying(arriving, flow):
                 return title
         return ""
+
+    def forbidding_nodes(self, port: NodePort, pods: Iterable[RunningPod]) -> str:
+        """Return a policy that may keep a node's connection from one of these pods of a Service, or "".
+
+        Neither the source address nor the pod's port is known. Without pods, the Service's selector stands for them.
+        """
+        namespace = port.service.partition("/")[0]
+        assumed = End("pod", "", namespace, Labels(dict(port.selector), ("",)), self._space(namespace))
+        ends = [(pod.name, self._end(pod)) for pod in pods] or [(f"Service {port.service}", assumed)]
+        titles = (
+            self._denying(self._of(name, end, "ingress"), Flow(End("other"), end, "tcp", 0)) for name, end in ends
+        )
+        return next(filter(None, titles), "")
 
     def _translated(self, policy: Json, namespace: str, way: Way) -> list[Policy]:
         title = f"{policy['kind']} {'/'.join(filter(None, (namespace, policy['metadata']['name'])))}"
