@@ -10,7 +10,8 @@ short_description: Pass the traffic of a bridge between pods to iptables
 version_added: 1.0.0
 description:
   - Loads the kernel module C(br_netfilter) and sets C(net.bridge.bridge-nf-call-iptables) to 1, now and after a reboot
-    (C(/etc/modules-load.d/kuberevive.conf), C(/etc/sysctl.d/zz-kuberevive.conf)).
+    (C(/etc/modules-load.d/kuberevive.conf), C(/etc/sysctl.d/zz-kuberevive.conf)). Refused if C(modprobe.d) forbids the
+    module.
   - C(rollback.yml) undoes this repair only if C(kuberevive_undo) names it, because pods of this node could not connect
     to anything.
 options:

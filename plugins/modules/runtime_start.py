@@ -10,6 +10,7 @@ short_description: Start the container runtime
 version_added: 0.1.0
 description:
   - Starts containerd, Docker or CRI-O and waits until it answers on its socket.
+  - Restarts a containerd that runs without its CRI plugin, once the kernel has the limit or the module that it lacked.
   - Starts cri-dockerd if the kubelet uses Docker through it.
   - A running Docker is not restarted if that would stop all containers (without C(live-restore)).
   - A stale pid file of Docker is moved away first.

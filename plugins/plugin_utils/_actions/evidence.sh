@@ -13,8 +13,8 @@ kr_evidence_piece() {
 }
 
 kr_have gzip || kr_refuse no_gzip "there is no gzip on this node to pack the logs with: install it"
-kr_evidence_piece system sh -c 'date; uptime; uname -a; tr = " " </etc/os-release; free -m; df -h; df -i
-  cat /proc/mounts; ps -eo pid,ppid,stat,lstart,comm'
+kr_evidence_piece system sh -c 'date; uptime; uname -a; tr = " " </etc/os-release; free -m
+  cat /proc/mounts; ps -eo pid,ppid,stat,lstart,comm; df -h; df -i' # df comes last, because a mount may hang
 if kr_have systemctl; then kr_evidence_piece units systemctl list-units --failed --no-pager --plain; fi
 if kr_have journalctl; then
   kr_evidence_piece kernel journalctl -k -b --no-pager -o short-iso -n 5000

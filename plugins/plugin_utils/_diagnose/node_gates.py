@@ -120,6 +120,8 @@ def exclusion(node: Node, *, holds: bool = False) -> str:
     if node.host is None:
         why = node.sections.get("host", "")
         return f"its disks, mounts and clock could not be inspected ({why})" if why else ""
+    if node.host.cut_off:
+        return f"{node.host.cut_off[0]} is on a mount that does not answer"
     if not node.host.disks:
         return "its disks could not be inspected (df did not answer)"
     for disk in node.host.disks:

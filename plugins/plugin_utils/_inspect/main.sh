@@ -93,7 +93,9 @@ kr_main() {
     [ -z "$kr_found" ] && [ "$KR_TICK" -ge "$KR_DISCOVERY" ] || continue
     # shellcheck disable=SC2046 # a list of pids
     kill -9 $(kr_descend "$kr_top" "") 2>/dev/null
-    printf '\n%s stuck %s\n' "$KR_EDGE" "$KR_DISCOVERY"
+    kr_mounts_silent "$(awk "$KR_REMOTE" /proc/mounts)"
+    kr_hanging=$(printf '%s\n' "$KR_SILENT_MOUNTS" | awk 'NF == 3 && ++n <= 3 { printf " %s", $1 }')
+    printf '\n%s stuck %s%s\n' "$KR_EDGE" "$KR_DISCOVERY" "$kr_hanging"
     break
   done
   echo "$KR_EDGE end"

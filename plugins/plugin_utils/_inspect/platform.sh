@@ -112,6 +112,7 @@ kr_systemd() {
   # shellcheck disable=SC2086 # lists of units
   KR_SYSTEMD=$(kr_limit 5 systemctl show --no-pager -p Id -p LoadState -p ActiveState -p SubState -p UnitFileState \
     -p Result -p NRestarts -p Restart -p DropInPaths -p ActiveEnterTimestampMonotonic -p WantedBy -p UpheldBy \
+    -p MemoryMax -p MemoryHigh -p MemoryLimit -p TasksMax -p TasksCurrent -p LimitNOFILE \
     $KR_PLANE_UNITS kubelet.service ${KR_RUNTIME_UNIT:+"$KR_RUNTIME_UNIT.service"} $kr_units 2>&1 </dev/null)
   KR_SYSTEMD_RC=$?
 }

@@ -15,7 +15,7 @@ _FIRST = (
     "base",
     *("probe_lib", "redact", "process", "kubeconfig", "unit_log", "api", "reclaimable", "list", "rows", "encryption"),
     *("own_api", "configs", "connections", "units", "discover", "settings", "platform", "secrets", "pods", "pod_needs"),
-    *("ending", "container_starts"),
+    *("ending", "container_starts", "mounts"),
 )
 
 # Seconds that a section may take before all of it is "could not tell". `host` scans every file of a full disk.
@@ -42,7 +42,12 @@ SECOND: dict[str, int] = {
 DISCOVERY = 15
 
 # The extra sh files of sections that span several files.
-_MORE = {"clients": ("changes", "balancers"), "pki": ("identity",), "etcd": ("etcd_files", "etcd_content")}
+_MORE = {
+    "host": ("kernel",),
+    "clients": ("changes", "balancers"),
+    "pki": ("identity",),
+    "etcd": ("etcd_files", "etcd_content"),
+}
 
 
 def assemble(

@@ -135,10 +135,10 @@ def _not_usable(probe: ProbeAnswer) -> str:
     if probe.uid not in ("", "0"):
         return f"the login is user id {probe.uid}, not root: log in as root or set ansible_become: true for this host"
     if probe.stuck:
-        return (
-            f"finding the files of this node took more than {probe.stuck} s: a file system does not answer "
-            "(a hanging disk or mount), or there is a named pipe instead of a file"
-        )
+        seconds, *mounts = probe.stuck.split()
+        guess = "a file system does not answer (a hanging disk or mount), or there is a named pipe instead of a file"
+        why = f"the mount {' and '.join(mounts)} hangs" if mounts else guess
+        return f"finding the files of this node took more than {seconds} s: {why}"
     if not probe.kubelet and not probe.distribution and "etcd" not in probe.runs:
         return _BARE
     return ""

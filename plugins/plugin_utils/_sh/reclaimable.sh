@@ -158,8 +158,11 @@ KR_LOGGERS="$KR_LOGGERS|fluent-bit|fluentd|td-agent|filebeat|promtail|alloy|vect
 # KR_LOGGERS, else "other" and its name. Print "late" after a timeout. Removing an open file frees nothing, and another
 # program's file is not ours to empty.
 kr_open_files() {
+  # A file may be open on a server that is gone. Since coreutils 8.32, stat can be kept from asking it.
+  kr_cached=--cached=always
+  stat "$kr_cached" / >/dev/null 2>&1 || kr_cached=-L
   { grep -H . /proc/[0-9]*/comm 2>/dev/null
-    kr_limit "$1" find /proc/[0-9]*/fd -type l -exec stat -L -c '%d:%i %F /%n' {} + 2>/dev/null
+    kr_limit "$1" find /proc/[0-9]*/fd -type l -exec stat "$kr_cached" -L -c '%d:%i %F /%n' {} + 2>/dev/null
     [ $? -lt 124 ] || echo late; } | awk -v loggers="^($KR_LOGGERS)\$" '
     /^late$/ { print "late" }
     /^\/proc\// { split($0, p, "/"); name = $0; sub(/^[^:]*:/, "", name); comm[p[3]] = name }

@@ -160,6 +160,33 @@
   sample: >-
     {"level":"fatal","msg":"invalid downgrade; server version is lower than determined cluster
     version","current-server-version":"3.5.24","determined-cluster-version":"3.6"}
+- name: kernel_value_rejected
+  pattern: 'invalid kernel flag: (?P<what>[\w/]+), expected value: (?P<wanted>\d+)'
+  check: nothing
+  cause: "with protectKernelDefaults it demands the value {wanted} for {what}"
+  advice: set the values that the message names with sysctl, and in /etc/sysctl.d
+  sample: >-
+    "Failed to start ContainerManager" err="[invalid kernel flag: vm/overcommit_memory, expected value: 1, actual value: 0]"
+- name: watches_exhausted # the kernel has the same error for a full disk
+  pattern: '(?:inotify_add_watch|failed to (?:create fsnotify )?watch|error adding watch)[^"]*: no space left on device'
+  check: nothing
+  cause: "it cannot watch more files: {message}"
+  advice: raise fs.inotify.max_user_watches, and restart it
+  sample: "failed to create cni conf monitor for default: failed to watch cni conf dir /etc/cni/net.d: no space left on device"
+- name: keys_exhausted
+  pattern: '(?:session key|keyring)[^"]*: disk quota exceeded'
+  check: nothing
+  cause: "the kernel has no room for its keyring: {message}"
+  advice: raise kernel.keys.root_maxkeys and kernel.keys.root_maxbytes
+  sample: "unable to join session keyring: unable to create session key: disk quota exceeded"
+- name: threads_exhausted
+  pattern:
+    - '(?:pthread_create failed|fork/exec \S+|[Ff]ailed to (?:fork|spawn)[^:]*|fork: retry): [Rr]esource temporarily unavailable'
+    - 'failed to create new OS thread|fatal error: newosproc'
+  check: nothing
+  cause: "it cannot start a thread or a process: {message}"
+  advice: raise TasksMax of its unit, or kernel.pid_max and kernel.threads-max
+  sample: "runtime/cgo: pthread_create failed: Resource temporarily unavailable"
 - name: disk_unusable
   pattern: 'no space left on device|disk quota exceeded|read-only file system|input/output error|structure needs cleaning|bad message'
   check: nothing
@@ -426,6 +453,7 @@
     - '^(?:F\d{4} |Error: |panic: |fatal error: |containerd: |failed to start daemon|unable to configure )'
     - '"command failed"|failed to run Kubelet|"level":"(?:fatal|panic)"|level=fatal| C \| '
     - 'Failed at step |Refusing\.$|Failed to load environment files'
+    - '^runtime/cgo: |"Failed to start (?:ContainerManager|cAdvisor)"'
   sample: "Error: unknown flag: --port"
 - name: routine
   pattern: '^I\d{4} |"level":"info"|level=info'
@@ -439,6 +467,74 @@
 - name: program_damaged # in the kubelet's log, the program is runc or a plugin
   pattern: 'exec format error'
   sample: "exec /usr/local/bin/kube-apiserver: exec format error"
+
+# What a program says if the kernel refuses it something. host/witness.py confirms each with the state of the kernel.
+- name: instances_exhausted
+  pattern: '(?:inotify_init1?|watcher|failed complete|"command failed" err=")[^:"]*(?:: )?too many open files(?! in system)'
+  sample: '"Failed to start cAdvisor" err="inotify_init: too many open files"'
+- name: node_files_exhausted
+  pattern: '(?i)too many open files in system'
+  sample: "open /etc/coredns/Corefile: too many open files in system"
+- name: not_permitted
+  pattern: '(?i)permission denied|operation not permitted'
+  sample: "unable to start container process: error mounting proc to rootfs: permission denied"
+- name: runc_fails # it often dies without saying what was refused
+  pattern: 'OCI runtime|runc \w+ failed|unable to start container process|container create failed'
+  sample: "runc create failed: unable to start container process: can't get final child's PID from pipe: EOF"
+- name: lacks_overlay
+  pattern: 'snapshotter \W*overlay|overlay.*(?:no such device|not supported)|graphdriver: driver not supported'
+  sample: 'failed to mount /tmp/containerd-mount: mount source: "overlay", fstype: overlay: no such device'
+- name: lacks_br_netfilter
+  pattern: 'br_netfilter|bridge-nf-call'
+  sample: "Failed to check br_netfilter: stat /proc/sys/net/bridge/bridge-nf-call-iptables: no such file or directory"
+- name: lacks_conntrack
+  pattern: 'nf_conntrack\S*: no such file|load match \Wconntrack|[Ee]xtension conntrack'
+  sample: "open /proc/sys/net/netfilter/nf_conntrack_max: no such file or directory"
+- name: lacks_tables
+  pattern: 'do you need to insmod|missing kernel module|iptables is not (?:available|supported)|nft.*Protocol not supported'
+  sample: "can't initialize iptables table `nat': Table does not exist (do you need to insmod?)"
+- name: lacks_ipvs
+  pattern: "(?i)can't use the IPVS proxier|ipvs (?:is )?not supported|ipset.*kernel error"
+  sample: "can't use the IPVS proxier: Ipvs not supported"
+- name: lacks_link
+  pattern: '(?i)(?:bridge|veth|vxlan|tunl0|ipip|flannel\.1|register network).*(?:operation not supported|unknown device type)'
+  sample: 'failed to create bridge "cni0": could not add "cni0": operation not supported'
+
+# The kernel's own log. _inspect/host/kernel.sh decides which lines leave the node.
+- name: kernel_killed # "limited" is the cgroup whose limit was reached; none if the node is out of memory
+  pattern: >-
+    oom-kill:.*?(?:oom_memcg=(?P<limited>[^,]*)|global_oom),task_memcg=(?P<home>[^,]*),task=(?P<task>[^,]*)(?:.*,limit=(?P<kib>\d+)kB)?
+  sample: "oom-kill:constraint=CONSTRAINT_NONE,global_oom,task_memcg=/system.slice/kubelet.service,task=kubelet,pid=329,uid=0"
+- name: kernel_fork_rejected
+  pattern: 'fork rejected by pids controller in '
+  sample: "cgroup: fork rejected by pids controller in /system.slice/kubelet.service"
+- name: kernel_files_full
+  pattern: 'file-max limit \d+ reached'
+  sample: "VFS: file-max limit 2048 reached"
+- name: kernel_conntrack_full
+  pattern: 'nf_conntrack: table full'
+  sample: "nf_conntrack: nf_conntrack: table full, dropping packet"
+- name: kernel_ipv4_neighbours_full
+  pattern: 'arp_cache: neighbou?r table overflow'
+  sample: "neighbour: arp_cache: neighbor table overflow!"
+- name: kernel_ipv6_neighbours_full
+  pattern: 'ndisc_cache: neighbou?r table overflow'
+  sample: "neighbour: ndisc_cache: neighbor table overflow!"
+- name: kernel_denied
+  pattern: 'apparmor="DENIED"|avc: +denied'
+  sample: 'audit: type=1400 audit(1799090500.1:9): apparmor="DENIED" operation="capable" profile="runc" comm="runc"'
+- name: kernel_task_blocked
+  pattern: 'task (?P<task>.+):\d+ blocked for more than'
+  sample: "INFO: task jbd2/vda-8:151 blocked for more than 120 seconds."
+- name: kernel_server_silent
+  pattern: 'nfs: server \S+ not responding'
+  sample: "nfs: server 10.0.0.9 not responding, still trying"
+- name: kernel_io_error # not a request that the device merely does not support
+  pattern: '(?:I/O|critical medium|critical target|timeout|transport) error(?!.*(?:DISCARD|WRITE_ZEROES))|BTRFS error.* errs: '
+  sample: "I/O error, dev sda, sector 2048 op 0x1:(WRITE) flags 0x800 phys_seg 1 prio class 2"
+- name: kernel_file_system_error
+  pattern: 'EXT4-fs error|Remounting filesystem|Aborting journal|XFS .*(?:[Cc]orrupt|[Ss]hut)|BTRFS.*(?:error|forced readonly)'
+  sample: "EXT4-fs (vda): Remounting filesystem read-only"
 
 # etcd:
 - name: etcd_removed

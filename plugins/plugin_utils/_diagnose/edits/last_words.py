@@ -4,7 +4,7 @@ from __future__ import annotations
 
 import re
 from collections.abc import Sequence
-from dataclasses import dataclass
+from dataclasses import dataclass, replace
 
 from ..._inspect.edits.ending import Run
 from ..._inspect.edits.history import ConfigFile
@@ -13,11 +13,12 @@ from .components import FailedComponent
 from .config_lines import places_in
 from .failure_rules import match, search
 
-__all__ = ["LastWords", "last_words"]
+__all__ = ["STATIC_POD", "LastWords", "last_words"]
 
 # exit codes: the process obeyed SIGTERM, was killed after ignoring it, or had no handler
 _AFTER_A_REQUEST = (0, 137, 143)
 _STARTING = 60  # seconds in which a process exits if it cannot start
+STATIC_POD = re.compile(r"pod[0-9a-f]{32}\b")  # in a cgroup; the UID of any other pod has dashes or underscores
 _OF_A_REBOOT = "Unknown"  # containerd's reason for a container that it no longer finds
 
 
@@ -58,8 +59,16 @@ def last_words(node: Node, component: str, seen: FailedComponent, files: Sequenc
     is_refused = bool(line) and not seen.is_pod and (run.code is None or bool(run.reason))
     is_refused = is_refused or run.reason in ("control", "exec-condition")
     verb = "is not started" if is_refused else "exits" if line else "ends"
-    ended, rule = _end_of(run, seen)
+    ended, rule = _end_of(replace(run, reason="OOMKilled") if _was_killed(node, component, seen, run) else run, seen)
     return LastWords(line, ended, verb, run, is_current=is_current and run.reason != "stopped", end_rule=rule)
+
+
+def _was_killed(node: Node, component: str, seen: FailedComponent, run: Run) -> bool:
+    """Tell whether the kernel has ended this run at the memory limit of its static pod. The runtime may miss that."""
+    log = node.host.kernel.log if node.host is not None and seen.is_pod and run.code == 137 else ()
+    then = (line for line in log if abs(seen.ending.now - run.ended - line.age) < _STARTING)
+    kills = filter(None, (search(line.text, "kernel_killed") for line in then))
+    return any(kill["task"] == component[:15] and STATIC_POD.search(kill["limited"] or "") for kill in kills)
 
 
 def _last_run(seen: FailedComponent) -> Run | None:

@@ -2,11 +2,14 @@
 
 from __future__ import annotations
 
+import re
+
 from ..._inspect.host.host import Disk
+from ..._inspect.host.kernel import KernelFacts
 from ...model import Node
 from ..edits.failure_rules import matching
 
-__all__ = ["FSCK", "disk_with", "stopped_by_corruption"]
+__all__ = ["FSCK", "disk_lines", "disk_with", "stopped_by_corruption"]
 
 FSCK = "unmount it and run fsck (xfs_repair for XFS); for the root file system, reboot with fsck.mode=force"
 
@@ -17,6 +20,12 @@ def disk_with(node: Node, path: str) -> Disk | None:
     return max(
         (d for d in disks if f"{path}/".startswith(f"{d.mount.rstrip('/')}/")), key=lambda d: len(d.mount), default=None
     )
+
+
+def disk_lines(kernel: KernelFacts, disk: Disk, *rows: str, within: float = float("inf")) -> list[str]:
+    """Return the kernel's lines that have one of these rows of the table, and name a device of the disk."""
+    lines = matching((line.text for line in kernel.log if line.age <= within), *rows)
+    return [line for line in lines if any(re.search(rf"\b{re.escape(name)}\b", line) for name in disk.devices)]
 
 
 def stopped_by_corruption(node: Node) -> dict[str, str]:

@@ -17,7 +17,7 @@ from ..engine import CouldNotTell, Found, NotApplicable, Ok, Verdict, check
 from ..node_gates import _vital, clock_problem, is_critical, is_low, lacks_inodes, usual_skew
 from ..scheduling.pressure import pressing_logs
 from ..sizes import human
-from .file_systems import FSCK, stopped_by_corruption
+from .file_systems import FSCK, disk_lines, stopped_by_corruption
 from .units import TIME_UNITS, unit_problems
 
 __all__: list[str] = []
@@ -298,8 +298,7 @@ def _read_only_disks(host: HostFacts) -> Iterator[Verdict]:
     for disk in host.disks:
         if not disk.read_only or disk.mount in host.fstab_read_only:
             continue
-        device = disk.device.rsplit("/", 1)[-1]
-        errors = tuple(line for line in host.kernel_errors if device in line)[-5:]
+        errors = disk_lines(host.kernel, disk, "kernel_io_error", "kernel_file_system_error")[-5:]
         yield Found(
             "critical",
             f"{disk.mount} is mounted read-only, so this node cannot be repaired: check the disk, run fsck and reboot",

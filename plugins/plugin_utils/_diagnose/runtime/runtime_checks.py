@@ -225,7 +225,7 @@ def _interface(node: Node, cluster: Cluster) -> Verdict:
     """containerd is running without its interface for the kubelet (CRI), and not because of its configuration: for
     example, there are too few inotify instances, or the kernel lacks the file system of its snapshotter.
 
-    Repair: reported only, with the reason that containerd gives.
+    Repair: `runtime_start`, once the kernel has what containerd lacked; otherwise reported with containerd's reason.
     """
     facts = facts_of(node, RuntimeFacts)
     if not facts.cri_error or search(facts.cri_error, "runtime_database_damaged"):

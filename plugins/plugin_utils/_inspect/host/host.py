@@ -3,9 +3,11 @@
 from __future__ import annotations
 
 import re
-from dataclasses import dataclass, replace
+from dataclasses import dataclass, field, replace
 
 from ..records import Output, Section, to_int
+from . import kernel
+from .kernel import KernelFacts, SilentMount
 from .reclaimable import Candidate, candidates
 from .run_lock import Holder, holder_of
 from .units import Unit, properties, read_units
@@ -52,6 +54,8 @@ class Disk:
     errors: int = 0
     # epoch seconds
     last_error: int = 0
+    # the kernel's names of its device, and of all devices below that one
+    devices: tuple[str, ...] = ()
 
 
 @dataclass(frozen=True)
@@ -146,8 +150,10 @@ class HostFacts:
     swap_units: tuple[str, ...] = ()
     # kubelet, container runtime, time service
     units: tuple[Unit, ...] = ()
-    # I/O and file system errors of this boot
-    kernel_errors: tuple[str, ...] = ()
+    kernel: KernelFacts = field(default_factory=KernelFacts)
+    silent_mounts: tuple[SilentMount, ...] = ()
+    # the paths of interest that are on one of those mounts
+    cut_off: tuple[str, ...] = ()
     # the container runtime's systemd unit, without .service
     runtime_unit: str = ""
     # kubelet's failSwapOn
@@ -197,8 +203,9 @@ def parse(section: Section) -> HostFacts:
     """Parse section host."""
     swaps = tuple(_swap(line) for line in section.all("swap"))
     units = read_units(section.outputs.get("units"))
+    node_time = _seconds(section.value("node_time"))
     return HostFacts(
-        node_time=_seconds(section.value("node_time")),
+        node_time=node_time,
         hostname=section.value("hostname"),
         machine=machine if len((machine := section.value("machine")).split()) == 3 else "",
         hardware=section.value("hardware").lower(),
@@ -208,7 +215,9 @@ def parse(section: Section) -> HostFacts:
         fstab_swaps=_fstab_swaps(section),
         swap_units=_swap_units(section),
         units=units,
-        kernel_errors=section.lines("kernel"),
+        kernel=kernel.parse(section, node_time),
+        silent_mounts=kernel.silent_mounts(section),
+        cut_off=tuple(path for path in section.all("cut_off") if path not in TEMPORARY),
         runtime_unit=section.value("runtime").replace("none", ""),
         fail_swap_on=section.value("fail_swap_on") != "false",
         active_swaps=swaps,
@@ -256,9 +265,14 @@ def _disks(section: Section) -> tuple[Disk, ...]:
 
 
 def _with_errors(disk: Disk, section: Section) -> Disk:
-    """Add the file system's error count and the time of its last error to the disk."""
+    """Add the file system's error count, the time of its last error, and its devices to the disk.
+
+    Some kernels before 6.15 refuse all writes to ext4 after an error, and only say so in their log.
+    """
+    devices = kernel.devices_of(section, disk.holds[0], disk.device)
+    disk = replace(disk, devices=devices, read_only=disk.read_only or devices[0] in section.all("stopped"))
     for name, *numbers in (line.split(" ") for line in section.all("disk_errors")):
-        if name == disk.device.rpartition("/")[2] and len(numbers) == 2 and all(each.isdecimal() for each in numbers):
+        if name in (disk.device.rpartition("/")[2], devices[0]) and len(numbers) == 2 and "".join(numbers).isdecimal():
             return replace(disk, errors=int(numbers[0]), last_error=int(numbers[1]))
     return disk
 

@@ -16,7 +16,8 @@ kr_host_paths() {
   KR_PATHS=
   for kr_p in / /etc/kubernetes /var /var/log /var/log/pods /var/lib /var/tmp /tmp "$KUBELET_ROOT" \
     "$KR_PICK" "${kr_docker_root:-/var/lib/docker}" "${kr_containerd_root:-/var/lib/containerd}" /var/lib/containers; do
-    [ ! -d "$kr_p" ] || KR_PATHS="$KR_PATHS $kr_p"
+    if kr_mounts_hide "$kr_p"; then kr_val cut_off "$kr_p"
+    elif [ -d "$kr_p" ]; then KR_PATHS="$KR_PATHS $kr_p"; fi
   done
 }
 
@@ -41,7 +42,7 @@ kr_host_elsewhere() {
 
 # Report swap, mounts and fstab. Options in fstab may hold passwords: only device, mount point and type leave the node.
 # shellcheck disable=SC2016 # fields of awk
-KR_MOUNTS=$KR_FSTAB'
+KR_MOUNTS=$KR_FSTAB$KR_REMOTE'
   FILENAME == "/proc/swaps" { if (FNR > 1) printf "val\tswap\t%s %s %s %s\n", $1, $2, $3, $4; next }
   FILENAME == "/proc/mounts" {
     there[$2] = 1
@@ -69,6 +70,8 @@ kr_host_mounts() {
   set -- /proc/mounts
   for kr_f in /etc/fstab /proc/swaps; do [ ! -r "$kr_f" ] || set -- "$@" "$kr_f"; done
   KR_MOUNTED=$(awk "$KR_MOUNTS" "$@" 2>/dev/null)
+  kr_mounts_silent "$KR_MOUNTED"
+  kr_mounts_report
   case $KR_MOUNTED in
     *"${TAB}swap$TAB"* | *fstab_missing*) printf '%s\n' "$KR_MOUNTED" | kr_host_own ;;
     *) printf '%s\n' "$KR_MOUNTED" ;;
@@ -189,7 +192,7 @@ kr_host_full() {
   printf '%s\n' "$kr_rows" | awk -F '\t' -v mount="$1" '
     NF { count[$1]++; sum[$1] += $2 }
     END { for (rung in count) printf "val\tfreeable\t%s %d %.0f %s\n", rung, count[rung], sum[rung], mount }'
-  kr_limit 2 find "$1" -xdev -type f -size +40960 -exec stat -c '%b %n' {} + 2>/dev/null | sort -rn | head -n 12 |
+  kr_mounts_find 2 "$1" -type f -size +40960 -exec stat -c '%b %n' {} + 2>/dev/null | sort -rn | head -n 12 |
     awk '{ size = $1 * 512; sub(/^[0-9]+ /, ""); gsub(/\t/, " "); printf "val\teater\t%.0f %s\n", size, $0 }'
 }
 
@@ -197,7 +200,7 @@ kr_host_full() {
 kr_host_inodes() {
   kr_ladder_mail "$1" 2 | awk -F '\t' -v mount="$1" '{ printf "val\tfreeable\t%s %d 0 %s\n", $1, $2, mount }'
   # awk counts, because sort would want a temporary file for so many lines.
-  kr_limit 3 find "$1" -xdev -type f 2>/dev/null | awk '{ sub(/\/[^\/]*$/, ""); count[$0]++ }
+  kr_mounts_find 3 "$1" -type f -print 2>/dev/null | awk '{ sub(/\/[^\/]*$/, ""); count[$0]++ }
     END {
       for (place in count) if (count[place] > 1000) { name = place; gsub(/\t/, " ", name); print count[place], name }
     }' |
@@ -216,8 +219,6 @@ kr_host_low() {
     printf '%s\n' "$kr_m"
   done
 }
-KR_DISK_ERRORS='EXT4-fs error|Remounting filesystem|XFS .*([Cc]orrupt|[Ss]hut)'
-KR_DISK_ERRORS="$KR_DISK_ERRORS|I/O error|Medium Error|Aborting journal"
 
 # kr_host_errors: report the errors that ext4 has recorded since its last fsck: device, count, time of the last error.
 kr_host_errors() {
@@ -278,10 +279,7 @@ kr_section_host() {
   kr_host_disks
   kr_host_errors
   kr_host_units
-  case $KR_MOUNTED$NL in
-    *" ext"[234]" ro$NL"* | *" xfs ro$NL"* | *" btrfs ro$NL"*)
-      kr_out kernel kr_limit 3 sh -c "dmesg 2>/dev/null | grep -E '$KR_DISK_ERRORS' | tail -n 20" ;;
-  esac
+  kr_kernel
   kr_host_audit
   kr_host_low "$KR_DF" | while read -r kr_m; do kr_host_full "$kr_m"; done
   kr_host_low "$KR_DF_INODES" | while read -r kr_m; do

@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 import re
-from dataclasses import dataclass
+from dataclasses import dataclass, field
 
 from ..records import Output, Section
 
@@ -11,6 +11,8 @@ __all__ = ["HOLD", "Unit", "enablement", "held_by", "properties", "read_units", 
 
 HOLD = "90-kuberevive-hold.conf"  # the drop-in by which a step keeps a unit from being started
 _BOOT = "multi-user.target"
+_AMOUNTS = ("MemoryMax", "MemoryHigh", "MemoryLimit", "TasksMax", "TasksCurrent", "LimitNOFILE")
+_UNLIMITED = 2**63  # older versions of systemd print a huge number instead of "infinity"
 
 
 @dataclass(frozen=True)
@@ -31,6 +33,8 @@ class Unit:
     restart: str = ""
     # paths
     drop_ins: tuple[str, ...] = ()
+    # Those of _AMOUNTS that are numbers; a limit that is not set is left out.
+    amounts: dict[str, int] = field(default_factory=dict, hash=False)
 
     @property
     def status(self) -> str:
@@ -82,6 +86,7 @@ def read_units(output: Output | None) -> tuple[Unit, ...]:
             restarts=int(restarts) if (restarts := values.get("NRestarts", "")).isdigit() else 0,
             restart=values.get("Restart", ""),
             drop_ins=tuple(values.get("DropInPaths", "").split()),
+            amounts={key: int(n) for key in _AMOUNTS if (n := values.get(key, "")).isdigit() and int(n) < _UNLIMITED},
         )
         for values in properties(output)
     )

@@ -7,6 +7,7 @@ from typing import NotRequired
 
 from ..._diagnose.etcd import etcd_membership
 from ..._diagnose.host.units import failed_time_units, plane_units, startable
+from ..._diagnose.host.witness import module_obstacle
 from ..._diagnose.network.connections import stopped_balancers
 from ..._diagnose.pods.pod_needs import RESOLVER_UNIT, resolver_stopped
 from ..._diagnose.runtime.runtime import is_masked, is_off, is_restorable
@@ -61,7 +62,9 @@ Only planned if the kubelet does not start with swap (C(failSwapOn), its default
 
 
 def _plan_forwarding(node: Node, cluster: Cluster, findings: tuple[Finding, ...]) -> Planned:
-    return Planned("turn on IPv4 forwarding, also after a reboot", {"key": "net.ipv4.ip_forward", "module": ""})
+    return Planned(
+        "turn on IPv4 forwarding, also after a reboot", {"settings": ["net.ipv4.ip_forward 1"], "module": ""}
+    )
 
 
 StepKind(
@@ -83,7 +86,10 @@ there. Files that set it to 0 are listed and not changed.
 
 
 def _plan_bridge(node: Node, cluster: Cluster, findings: tuple[Finding, ...]) -> Planned:
-    args = {"key": "net.bridge.bridge-nf-call-iptables", "module": "br_netfilter"}
+    why, advice = module_obstacle(facts_of(node, HostFacts).kernel, "br_netfilter")
+    if why:
+        raise Refuse(f"the kernel module br_netfilter is not loaded, and {why}: {advice}")
+    args = {"settings": ["net.bridge.bridge-nf-call-iptables 1"], "module": "br_netfilter"}
     return Planned("pass the traffic between pods to iptables, also after a reboot", args)
 
 
@@ -100,7 +106,8 @@ StepKind(
     doc="""Pass the traffic of a bridge between pods to iptables.
 
 Loads the kernel module C(br_netfilter) and sets C(net.bridge.bridge-nf-call-iptables) to 1, now and after a reboot
-(C(/etc/modules-load.d/kuberevive.conf), C(/etc/sysctl.d/zz-kuberevive.conf)).
+(C(/etc/modules-load.d/kuberevive.conf), C(/etc/sysctl.d/zz-kuberevive.conf)). Refused if C(modprobe.d) forbids the
+module.
 """,
 ).register()
 

@@ -6,8 +6,11 @@ import re
 from dataclasses import replace
 from typing import NotRequired, TypedDict
 
+from ..._diagnose.edits.components import RUNTIME
+from ..._diagnose.edits.failure_rules import search
 from ..._diagnose.edits.named import values_of
 from ..._diagnose.host.file_systems import FSCK, stopped_by_corruption
+from ..._diagnose.host.witness import testimonies
 from ..._diagnose.node_gates import briefly
 from ..._diagnose.pods.pod_needs import image_donors
 from ..._diagnose.runtime.runtime import config_donors, is_masked, is_restorable
@@ -25,6 +28,7 @@ from ..registry import Case, Conditions, Planned, Refuse, Restarts, StepKind, Un
 __all__ = ["ConfigArgs", "DatabaseArgs", "ImageArgs", "NeededArgs", "plan_database"]
 
 _DATABASE = "runtime.database_corrupted"  # a consent
+_NO_CRI = "runtime.cri_not_loaded"
 _RUNTIMES = "default_runtime_name default_runtime default-runtime BinaryName"
 # Where the images and containers are, and the addresses of Docker.
 _PLACES = ("root", "snapshotter", "data-root", "graph", "storage-driver", "bip")
@@ -301,6 +305,7 @@ def _plan_start(node: Node, cluster: Cluster, findings: tuple[Finding, ...]) -> 
         "socket": "" if facts.shim else facts.socket,
         "keeps": facts.keeps_containers,
         "shim_socket": facts.socket,
+        "lacks_cri": any(each.code == _NO_CRI for each in findings),
     }
     return Planned(" and ".join(says), args, sh=sh)
 
@@ -309,7 +314,17 @@ def _effect_start(node: Node, args: _ShimArgs) -> Node:
     facts = facts_of(node, RuntimeFacts)
     shim = replace(facts.shim_unit, active="active", result="success") if facts.shim_unit else None
     runs = facts.shim_runs or bool(args.get("shim"))
-    return with_running_runtime(replace(node, runtime=replace(facts, shim_unit=shim, shim_runs=runs)))
+    return with_running_runtime(replace(node, runtime=replace(facts, shim_unit=shim, shim_runs=runs, cri_error="")))
+
+
+def _kernel_is_mended(finding: Finding, node: Node, cluster: Cluster) -> bool:
+    """Return whether containerd lacked something of the kernel at its start that the kernel no longer lacks."""
+    lacked = search(facts_of(node, RuntimeFacts).cri_error, "instances_exhausted", "watches_exhausted", "lacks_overlay")
+    return (
+        bool(lacked)
+        and node.host is not None
+        and not any(RUNTIME in each.victims for each in testimonies(cluster, node.name))
+    )
 
 
 def _by_a_start(finding: Finding, node: Node, cluster: Cluster) -> bool:
@@ -336,7 +351,7 @@ StepKind[_ShimArgs](
     20,
     _plan_start,
     _effect_start,
-    answers=(Case("runtime.down", when=_by_a_start),),
+    answers=(Case("runtime.down", when=_by_a_start), Case(_NO_CRI, when=_kernel_is_mended)),
     scripts="runtime_lib.sh runtime_start.sh",
     starts="runtime",
     restarts=Restarts("runtime", when=lambda args: not args["shim"]),
@@ -344,6 +359,8 @@ StepKind[_ShimArgs](
     doc="""Start the container runtime.
 
 Starts containerd, Docker or CRI-O and waits until it answers on its socket.
+
+Restarts a containerd that runs without its CRI plugin, once the kernel has the limit or the module that it lacked.
 
 Starts cri-dockerd if the kubelet uses Docker through it.
 

@@ -1,8 +1,10 @@
 # shellcheck shell=sh
 # Start the container runtime, and cri-dockerd (KR_ARG_SHIM) if the kubelet talks to Docker through it. Restart a
-# runtime only if it runs, has not answered for half a minute, and its containers outlive that (KR_ARG_KEEPS).
+# runtime only if it runs, has not answered for half a minute or lacks its CRI plugin, and its containers outlive that
+# (KR_ARG_KEEPS).
 # Writes only: the runtime's own pid file.
 # Requires: keeps shim shim_socket unit
+# Optional: lacks_cri
 
 # kr_stale_pid: move away a pid file that a dead Docker left. Docker 20.10 and older refuse to start with one.
 kr_stale_pid() {
@@ -15,7 +17,8 @@ kr_stale_pid() {
 
 kr_runtime_start() {
   if kr_runtime_active; then
-    kr_wait 30 "$KR_ARG_UNIT to answer without a restart" kr_runtime_answers && return 0
+    [ -z "${KR_ARG_LACKS_CRI:-}" ] && kr_wait 30 "$KR_ARG_UNIT to answer without a restart" kr_runtime_answers &&
+      return 0
     if [ -z "$KR_ARG_KEEPS" ]; then
       kr_ends="a restart would stop all containers of this node, because live-restore is off"
       kr_refuse ends_containers \

@@ -167,8 +167,8 @@ kr_undo() {
   [ -z "$KR_ARG_SETTINGS" ] || printf '%s\n' "$KR_ARG_SETTINGS" | while read -r kr_key kr_to; do
     kr_at=/proc/sys/$(printf %s "$kr_key" | tr . /)
     [ -e "$kr_at" ] || [ "$kr_to" != 0 ] || continue # it has gone with its module
-    echo "$kr_to" >"$kr_at" || kr_fail "$kr_key could not be set"
-    kr_journal "$kr_key $kr_to"
+    kr_was=$(cat "$kr_at") && echo "$kr_to" >"$kr_at" || kr_fail "$kr_key could not be set"
+    kr_journal "$kr_key $kr_to, was $kr_was"
     kr_did "set $kr_key to $kr_to"
   done || exit $?
   if [ -n "$KR_ARG_HOST_NAME" ]; then

@@ -29,6 +29,8 @@ __all__ = [
 
 _NO_CHANGE = re.compile(r"((refused|failed|nothing left):|backup|created|snapshot|left) ")
 _STARTED = re.compile(r"start(?:ed)? (\S+?)(?:\.service)?")
+# A line without the earlier value is of a switch.
+_SETTING = re.compile(r"([a-z0-9_-]+\.[a-z0-9_.-]+) ([01]|-?\d+(?=, was ))(?:, was (-?\d+))?")
 _OPPOSITE = {
     **{"enable": "disable", "disable": "enable", "mask": "unmask", "unmask": "mask"},
     **{"modprobe": "rmmod", "rmmod": "modprobe", "swapoff": "swapon", "try-restart": "try-restart"},
@@ -207,9 +209,7 @@ def undo_of(
         away=tuple(path for path in others if files[path].before == "missing"),
         switches=tuple(dict.fromkeys(words for text in reversed(texts) if (words := _opposite(text)))),
         settings=tuple(
-            f"{m[1]} {1 - int(m[2])}"
-            for text in texts
-            if (m := re.fullmatch(r"([a-z0-9_-]+\.[a-z0-9_.-]+) ([01])", text))
+            f"{m[1]} {m[3] or 1 - int(m[2])}" for text in reversed(texts) if (m := _SETTING.fullmatch(text))
         ),
         certificates=bool(differing.get(CERTIFICATES)),
         host_name=next((m[1] for text in texts if (m := re.fullmatch(r"host name \S+, was (\S+)", text))), ""),

@@ -23,6 +23,7 @@ from ansible_collections.kuberevive.cluster.plugins.plugin_utils._inspect.host.h
     MissingMount,
     Unit,
 )
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._inspect.host.kernel import KernelFacts, KernelLine
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._inspect.host.units import HOLD
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._inspect.kubelet.kubelet import KubeletFacts
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._repair import registry
@@ -377,7 +378,8 @@ def test_errors_that_ext4_has_recorded_are_a_warning_for_its_own_disks() -> None
 
 
 def test_read_only_and_missing_mounts_exclude_the_node() -> None:
-    ro = replace(disk(read_only=True), kernel_errors=("EXT4-fs error (device vda1): bad", "other (device sdb)"))
+    log = (KernelLine(9000, "EXT4-fs error (device vda1): bad"), KernelLine(9, "EXT4-fs error (device vda11): other"))
+    ro = replace(disk(read_only=True, devices=("vda1",)), kernel=KernelFacts(log=log))
     got = found(node(ro))
     assert [f.code for f in got] == ["host.readonly_root"]
     assert got[0].evidence[1:] == ("EXT4-fs error (device vda1): bad",)
