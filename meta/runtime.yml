@@ -34,6 +34,7 @@ plugin_routing:
     directory_restore: {redirect: kuberevive.cluster.step}
     disk_space: {redirect: kuberevive.cluster.step}
     encryption_config_sync: {redirect: kuberevive.cluster.step}
+    encryption_flag: {redirect: kuberevive.cluster.step}
     encryption_rewrite: {redirect: kuberevive.cluster.step}
     etcd_alarm_disarm: {redirect: kuberevive.cluster.step}
     etcd_data_owner: {redirect: kuberevive.cluster.step}

@@ -12,11 +12,12 @@ from ansible.errors import AnsibleError
 
 from ..plugin_utils._actions.look import look
 from ..plugin_utils._actions.step_base import StepBase
-from ..plugin_utils._diagnose.encryption.encryption import encryption_of, ranges
+from ..plugin_utils._diagnose.encryption.encryption import encryption_of, prefix_of, ranges
 from ..plugin_utils._diagnose.encryption.encryption_records import RecordCount
+from ..plugin_utils._diagnose.encryption.undecrypted import undecrypted, with_undecrypted
 from ..plugin_utils._diagnose.etcd import etcd_membership
 from ..plugin_utils._inspect.backup import BACKUP
-from ..plugin_utils._inspect.encryption.encryption import Candidate, EncryptionFacts, EncryptionProof
+from ..plugin_utils._inspect.encryption.encryption import Candidate, EncryptionProof
 from ..plugin_utils._inspect.excerpt import excerpt
 from ..plugin_utils._repair.encryption.encryption_client import EncryptionClient, NotRead
 from ..plugin_utils._repair.etcd.etcd_args import peer_args
@@ -54,7 +55,7 @@ class ActionModule(StepBase):
         cluster = Cluster(tuple(hosts), datetime.now(timezone.utc))
         masters = cluster.masters
         encrypted = [facts for n in masters if n.reachable and (facts := encryption_of(n)) is not None]
-        if not encrypted:
+        if not encrypted and not any(undecrypted(node, cluster) for node in masters):
             return _unchanged("no API server has an encryption configuration")
         if self._fresh(self.store.encryption()):
             return _unchanged("the result of this run is still current")
@@ -64,14 +65,14 @@ class ActionModule(StepBase):
                 look(self, [n.name for n in hosts], variables)
                 cluster = replace(cluster, nodes=tuple(self.store.node(n.name) or n for n in hosts))
             for node in masters:
-                self._keys(client, node)
+                self._keys(client, node, cluster)
             try:
                 client.fetch(BACKUP, "")
             except KeyringError as error:
                 client.keyring.unread[BACKUP] = str(error)
             message = ""
             for node in (n for n in cluster.etcd_hosts if n.reachable):
-                proof = _records(client, node, encrypted, cluster)
+                proof = _records(client, node, cluster)
                 self.store.put_encryption(proof)
                 message = (
                     proof.why
@@ -112,28 +113,33 @@ class ActionModule(StepBase):
 
         return bool(asked) and not wait(_START, silent)
 
-    def _keys(self, client: EncryptionClient, node: Node) -> None:
-        """Fetch the node's encryption keys into the keyring, or note why they could not be read."""
+    def _keys(self, client: EncryptionClient, node: Node, cluster: Cluster) -> None:
+        """Fetch the node's encryption keys into the keyring, or note why they could not be read.
+
+        More files are searched if the node's API server has no configuration, or one that fails to decrypt a record.
+        """
         facts = encryption_of(node)
+        paths = (each.file.path for n in (node, *cluster.masters) if (each := encryption_of(n)) and each.file)
+        is_lost = facts is None and node.apiserver is not None and node.apiserver.present
+        search = node.layout.conf_dir if is_lost or undecrypted(node, cluster) else ""
         if not node.reachable:
             client.keyring.unread[node.name] = "the node is unreachable"
-        elif facts is not None and facts.file is not None:
+        elif search or (facts is not None and facts.file is not None):
             try:
-                client.fetch(node.name, facts.file.path)
+                client.fetch(node.name, next(paths, ""), search, is_read=facts is not None and facts.file is not None)
             except (AnsibleError, KeyringError) as error:
                 client.keyring.unread[node.name] = excerpt(" ".join(str(error).split()), 300)
 
 
-def _records(
-    client: EncryptionClient, node: Node, encrypted: list[EncryptionFacts], cluster: Cluster
-) -> EncryptionProof:
+def _records(client: EncryptionClient, node: Node, cluster: Cluster) -> EncryptionProof:
     """Read the encrypted resources from the node's etcd, and return the proof of which keys decrypt them."""
     now = datetime.now(timezone.utc)
     unread = tuple(f"{host}: {why}" for host, why in client.keyring.unread.items())
     candidates: tuple[Candidate, ...] = ()
     try:
         candidates = client.keyring.candidates()
-        places = ranges([rule for c in candidates for rule in c.rules], encrypted[0].prefix)
+        prefix = prefix_of(cluster)
+        places = with_undecrypted(ranges([rule for c in candidates for rule in c.rules], prefix), cluster, prefix)
         count = RecordCount(client.keyring.keys())
         if not places:
             reasons = f" ({'; '.join(unread)})" if unread else ""

@@ -39,6 +39,10 @@ CONSENTS: dict[str, str] = {
         "restart an API server although its encryption configuration, which was modified after it started, is proven "
         "to be right and may be the same as before"
     ),
+    "apiserver.encryption_flag": (
+        "restart an API server with the encryption configuration that decrypts the records in etcd. It then encrypts "
+        "new records again, although somebody may have begun to turn that off"
+    ),
     "apiserver.encryption_keys_lost": (
         "restart an API server whose encryption configuration was replaced under it, although its process may have the "
         "only copy of a key: what that key decrypts is lost"

@@ -11,7 +11,7 @@ from .errors import Forbidden, Refused, Undecryptable, Unreachable
 
 __all__ = ["advice_on", "with_error_causes", "with_headlines"]
 
-_OF_KEYS = ("key_differs", "config_not_loaded", "mixed_keys", "records_unreadable", "config_missing", "config_invalid")
+_OF_KEYS = ("key_differs", "config_not_loaded", "mixed_keys", "records_unreadable")
 _OF_PATH = ("network.address_taken", "network.packets_lost", "network.service_rules_missing")
 _CLOCKS = ("host.clock_wrong", "host.clock_wrong@master")
 _OF_REFUSAL = {
@@ -48,7 +48,7 @@ def with_error_causes(finding: Finding, cluster: Cluster, causes: tuple[str, ...
         return (f"{code}@any", *causes)
     if isinstance(error, Undecryptable) and not error.is_of_plugin:
         own = [f"apiserver.encryption_{each}" for each in _OF_KEYS]
-        return (*own, *causes, *(f"{each}@master" for each in own))
+        return (*own, *(f"{each}@master" for each in own), *causes)
     if isinstance(error, Refused) and not error.is_relayed:
         return (*causes, *_OF_REFUSAL[error.why])
     if isinstance(error, Unreachable) and complaint is not None and complaint.pod:

@@ -7,6 +7,7 @@ from dataclasses import dataclass
 
 from ..._inspect.backup import BACKUP
 from ..._inspect.encryption.encryption import Candidate, EncryptionFacts, EncryptionProof, KeyRecords, Provider, Rule
+from ..._inspect.text.flags import flag_value
 from ...model import Cluster, Node
 
 __all__ = [
@@ -17,7 +18,9 @@ __all__ = [
     "encryption_of",
     "holders",
     "meaning",
+    "prefix_of",
     "proven_config",
+    "proven_for",
     "ranges",
     "rules_at",
     "unfinished",
@@ -96,6 +99,13 @@ def _includes(name: str, resource: str) -> bool:
     return name in (resource, "*.*", f"*.{group}")
 
 
+def prefix_of(cluster: Cluster) -> str:
+    """Return the prefix of the API servers' keys in etcd."""
+    known = (facts.prefix for master in cluster.masters if (facts := encryption_of(master)) is not None)
+    flags = (flag_value(master.apiserver.flags, "etcd-prefix") for master in cluster.masters if master.apiserver)
+    return next(filter(None, (*known, *flags)), "/registry")
+
+
 def ranges(rules: Iterable[Rule], prefix: str) -> dict[str, tuple[str, ...]]:
     """Map each resource in the rules to the prefixes of its keys in etcd. prefix is the value of --etcd-prefix."""
     root = f"/{prefix.strip('/')}/"
@@ -122,7 +132,15 @@ def unfinished(proof: EncryptionProof | None) -> bool:
     return proof is not None and any(c.union and c.current for c in proof.candidates)
 
 
-def proven_config(cluster: Cluster) -> Truth:
+def proven_for(node: Node, cluster: Cluster) -> Truth:
+    """Return the configuration that is proven for this master's API server.
+
+    One without a configuration can lose no key, so a single record is proof enough.
+    """
+    return proven_config(cluster, NEEDED if encryption_of(node) is not None else 1)
+
+
+def proven_config(cluster: Cluster, needed: int = NEEDED) -> Truth:
     """Return the configuration that the records in etcd prove right, or why none is proven."""
     proof = cluster.encryption
     if proof is None:
@@ -132,9 +150,9 @@ def proven_config(cluster: Cluster) -> Truth:
     if unfinished(proof):
         return Truth(why="an earlier run has not finished rewriting the records in etcd with a single key", mixed=True)
     opened = sum(each.count for each in proof.opened)
-    if opened < NEEDED:
+    if opened < needed and not (needed < NEEDED and proof.kms):
         return Truth(
-            why=f"known keys decrypt {opened} records in etcd, and {NEEDED} are needed to prove a configuration"
+            why=f"known keys decrypt {opened} records in etcd, and {needed} are needed to prove a configuration"
         )
     unread = unknown(proof)
     if unread and proof.closed_count:

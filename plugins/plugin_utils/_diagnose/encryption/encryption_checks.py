@@ -7,7 +7,18 @@ from ...model import Cluster, Node
 from ..engine import CouldNotTell, Found, NotApplicable, Ok, Verdict, check
 from ..file_problems import FILE_PROBLEMS
 from ..sizes import grouped
-from .encryption import JITTER, encryption_of, holders, meaning, proven_config, rules_at, unfinished, unknown
+from .encryption import (
+    JITTER,
+    encryption_of,
+    holders,
+    meaning,
+    proven_config,
+    proven_for,
+    rules_at,
+    unfinished,
+    unknown,
+)
+from .undecrypted import undecrypted
 
 __all__: list[str] = []
 
@@ -118,11 +129,15 @@ def exposed(node: Node, cluster: Cluster) -> Verdict:
 @check("apiserver.encryption_key_differs", on="masters", needs=("apiserver",))
 def differs(node: Node, cluster: Cluster) -> Verdict:
     """The encryption configuration of a control plane node is not the one that decrypts the records in etcd. Every
-    known key is tried on them. Configurations are compared by content, keys by fingerprint.
+    known key is tried on them. Configurations are compared by content, keys by fingerprint. Also if its API server has
+    lost the flag `--encryption-provider-config`.
 
-    Repair: `encryption_config_sync`; refused unless at least three records prove a single configuration.
+    Repair: `encryption_config_sync`; refused unless at least three records prove a single configuration. For a lost
+    flag `encryption_flag`, with consent.
     """
     configured = {m.name: encryption_of(m) for m in cluster.masters if m.apiserver is not None and m.apiserver.present}
+    if node.name in configured and (lost := _lost_flag(node, cluster)):
+        return lost
     if all(f is None for f in configured.values()):
         return NotApplicable("no API server encrypts data")
     if unfinished(cluster.encryption):
@@ -139,13 +154,25 @@ def differs(node: Node, cluster: Cluster) -> Verdict:
         where = f"{found.candidate.path} of {found.candidate.host}"
         summary = f"the encryption configuration of {node.name} does not decrypt the records in etcd; {where} does"
         return Found("critical", summary, (*evidence, *_counted(cluster.encryption)))
-    most = max(groups, key=lambda g: len(groups[g]))
+    failing = {name for name in readable if undecrypted(cluster.node(name), cluster)}
+    most = max(groups, key=lambda g: (failing.isdisjoint(groups[g]), len(groups[g])))
     if own == most:
         return Ok() if cluster.encryption is not None and not cluster.encryption.why else CouldNotTell(found.why)
     summary = f"the encryption configuration of {node.name} differs from that of {', '.join(groups[most])}"
     if found.mixed:
         return Found("critical", summary, evidence)
     return Found("critical", f"{summary}; {found.why}", evidence)
+
+
+def _lost_flag(node: Node, cluster: Cluster) -> Found | None:
+    """Report an API server without an encryption configuration, although known keys decrypt records in etcd."""
+    proof = cluster.encryption
+    if encryption_of(node) is not None or proof is None or not (proof.opened or proof.kms) or unfinished(proof):
+        return None
+    found = proven_for(node, cluster)
+    source = f"{found.candidate.path} of {found.candidate.host} decrypts them" if found.candidate else found.why
+    summary = f"records in etcd are encrypted, but kube-apiserver on {node.name} has no --encryption-provider-config"
+    return Found("critical", f"{summary}; {source}", _counted(proof))
 
 
 @check(
@@ -231,7 +258,7 @@ def unreadable(node: Node, cluster: Cluster) -> Verdict:
     more = (f"and {bad - len(named)} more",) if bad > len(named) else ()
     summary = (
         f"{bad} records in etcd cannot be decrypted with any key on any control plane node; if a backup contains an "
-        "older encryption configuration, copy it next to the current one and run the diagnosis again"
+        "older encryption configuration, copy it next to the current one, or into /etc/kubernetes, and run again"
     )
     return Found("critical", summary, (*named, *more))
 

@@ -7,12 +7,13 @@ from collections.abc import Iterator, Mapping, Sequence
 
 from ..._diagnose.encryption.encryption_records import Record, read
 from ..._inspect.backup import BACKUP
+from ..._inspect.encryption.encryption import Candidate
 from ..._inspect.etcd.etcd_gateway import coded
 from ..etcd.etcd_args import PeerArgs
 from ..etcd.etcd_client import connection
 from ..step_report import Part
 from ..transfer.archived import archived
-from ..transfer.keyring import Keyring, KeyringError
+from ..transfer.keyring import Keyring, KeyringError, NoFile
 from ..work import StepRefused, Work
 from .encryption_plan import PutArgs
 
@@ -33,16 +34,40 @@ class EncryptionClient:
         self.work = work
         self.keyring = Keyring()
 
-    def fetch(self, host: str, path: str) -> None:
-        """Add all configurations of that master to the keyring. Raises KeyringError."""
+    def fetch(self, host: str, path: str, search: str = "", *, is_read: bool = True) -> None:
+        """Add the configurations of that master to the keyring: the file, and its copies. Raises KeyringError.
+
+        search: the directory of kubeadm, if its files and those that earlier manifests name are wanted, too.
+        is_read: False if the master's API server reads no configuration, so that the file need not exist.
+        """
         if host == BACKUP:
             self._fetch_saved()
             return
-        answer = self.keyring.fetch(
-            host, lambda cert: self.work.pipe("seal.sh encryption_keys.sh", {"file": path, "cert": cert}, at=host), path
-        )
+        args = {"file": path, "search": search}
+        try:
+            answer = self.keyring.fetch(
+                host,
+                lambda cert: self.work.pipe("seal.sh encryption_keys.sh", {**args, "cert": cert}, at=host),
+                path if is_read else "",
+            )
+        except NoFile:
+            if is_read:
+                raise
+            return
         if "cut" in answer.values:
             self.keyring.unread[host] = f"only 40 of its {answer.values['cut']} configurations were read"
+
+    def content_of(self, proven: Candidate) -> bytes:
+        """Fetch the proven configuration, and return its content. Refuse if it has changed since it was verified."""
+        try:
+            self.fetch(proven.host, proven.path)
+            now = next((c for c in self.keyring.candidates() if (c.host, c.path) == (proven.host, proven.path)), None)
+            if now is None or now.rules != proven.rules:
+                raise StepRefused("changed", f"{proven.path} on {proven.host} changed after it was verified: run again")
+            return self.keyring.content(proven.host, proven.path)
+        except KeyringError as error:
+            why = f"the encryption configuration of {proven.host} could not be copied: {error}"
+            raise StepRefused("not_fetched", why) from None
 
     def _fetch_saved(self) -> None:
         """Add the first configuration in the backup to the keyring: its trial showed that each has all keys."""
@@ -53,16 +78,17 @@ class EncryptionClient:
             except StepRefused as error:
                 raise KeyringError(str(error)) from None
 
-    def put(self, args: PutArgs, what: str, content: bytes, title: str) -> Part:
-        """Write the configuration on a master and restart its kube-apiserver.
-
-        what: its description for the operator; title: of the step.
-        """
+    def write(self, args: PutArgs, what: str, content: bytes, title: str) -> Part:
+        """Write the configuration on a master. what: its description for the operator; title: of the step."""
         at, sent = str(args.get("host") or ""), {**args, "what": what, "content": coded(content)}
-        written = self.work.outcome(self.work.pipe("api.sh encryption_config.sh", sent, at=at), title)
+        return self.work.outcome(self.work.pipe("api.sh encryption_config.sh", sent, at=at), title)
+
+    def put(self, args: PutArgs, what: str, content: bytes, title: str) -> Part:
+        """Write the configuration on a master and restart its kube-apiserver."""
+        written = self.write(args, what, content, title)
         if written.failed:
             return written
-        answer = self.work.pipe("api.sh component_restart.sh", args, _RESTART, at)
+        answer = self.work.pipe("api.sh component_restart.sh", args, _RESTART, str(args.get("host") or ""))
         return written.then(self.work.outcome(answer, title))
 
     def records(self, peer: PeerArgs, places: Mapping[str, Sequence[str]]) -> Iterator[tuple[str, list[Record], str]]:

@@ -6,7 +6,15 @@ from collections.abc import Mapping, Sequence
 from dataclasses import replace
 from typing import Any, NotRequired, TypedDict
 
-from ..._diagnose.encryption.encryption import encryption_of, meaning, proven_config, ranges, rules_at, unknown
+from ..._diagnose.encryption.encryption import (
+    encryption_of,
+    meaning,
+    prefix_of,
+    proven_config,
+    ranges,
+    rules_at,
+    unknown,
+)
 from ..._diagnose.etcd import etcd_membership
 from ..._diagnose.etcd.etcd_access import no_reference
 from ..._inspect.encryption.encryption import Candidate, EncryptionFacts, EncryptionProof
@@ -41,9 +49,7 @@ class RewriteArgs(PeerArgs):
 def _plan_sync(node: Node, cluster: Cluster, findings: tuple[Finding, ...]) -> Planned[SyncArgs]:
     facts = encryption_of(node)
     if facts is None or facts.file is None:
-        raise Refuse(
-            "kube-apiserver on this node has no --encryption-provider-config: add this flag to its manifest first"
-        )
+        raise Refuse("no hostPath in the manifest of kube-apiserver contains its encryption configuration: add one")
     found = proven_config(cluster)
     if found.candidate is None:
         raise Refuse(f"the right encryption configuration could not be determined: {found.why}")
@@ -130,7 +136,7 @@ def _plan_rewrite(node: Node, cluster: Cluster, findings: tuple[Finding, ...]) -
             masters.append(_master_args(each, proof, cluster))
         except Refuse as no:
             raise Refuse(no.reason, later=no.later).after(each.name) from None
-    args: RewriteArgs = {**peer_args(peer), "masters": masters, "places": ranges(rules, _prefix(cluster))}
+    args: RewriteArgs = {**peer_args(peer), "masters": masters, "places": ranges(rules, prefix_of(cluster))}
     return Planned("re-encrypt all records in etcd with one key, and configure it on all control plane nodes", args)
 
 
@@ -153,6 +159,8 @@ def _not_merged(proof: EncryptionProof) -> str:
             f"etcd contains no records of {', '.join(unseen)}; they may be stored under another prefix, "
             "and their key would be lost"
         )
+    if uncovered := sorted({o.resource for o in proof.opened} - {name for rule in rules for name in rule.resources}):
+        return f"records of {', '.join(uncovered)} are encrypted, but no API server's configuration names that resource"
     plain = any(o.provider == "identity" for o in proof.others)
     if plain and not all(any(p.kind == "identity" for p in rule.providers) for rule in rules):
         return "some records are not encrypted, and not all configurations can read them (provider identity)"
@@ -177,11 +185,6 @@ def _master_args(node: Node, proof: EncryptionProof, cluster: Cluster) -> PutArg
     source = next((c for c in proof.candidates if c.current and c.rules), None)
     args: PutArgs = {**_put_args(node, facts, facts.file.path, source, cluster), "host": node.name}
     return with_sh(args, {"confs": node.layout.admin_confs})
-
-
-def _prefix(cluster: Cluster) -> str:
-    """Return the prefix of the API server's keys in etcd."""
-    return next((f.prefix for n in cluster.masters if (f := encryption_of(n)) is not None), "/registry")
 
 
 StepKind[RewriteArgs](

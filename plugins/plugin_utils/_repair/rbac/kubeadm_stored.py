@@ -6,11 +6,36 @@ import base64
 import json
 from collections.abc import Callable, Mapping
 
+from ..kubelet.manifests.manifest_edit import ManifestError, edit_cluster_configuration
 from ..step_report import Part
 from ..transfer.keyring import KeyringError, unsealed
 from ..work import StepRefused, Work
 
-__all__ = ["edit_stored"]
+__all__ = ["edit_stored", "keep_apiserver_flags"]
+
+
+def keep_apiserver_flags(
+    work: Work,
+    args: Mapping[str, object],
+    title: str,
+    remove: tuple[str, ...],
+    add: dict[str, str],
+    volume: tuple[str, str],
+) -> Part:
+    """Change the flags of kube-apiserver in kubeadm-config as in its manifest, so that an upgrade keeps the change.
+
+    `volume` is the name and the path of a file to mount; no file if the path is empty.
+    """
+
+    def edit(old: str) -> str:
+        new = edit_cluster_configuration(old, remove, add, mount=volume[1], volume=volume[0])
+        return "" if new == edit_cluster_configuration(old) else new
+
+    why = " in the same way, so that the next kubeadm upgrade keeps it"
+    try:
+        return edit_stored(work, {**args, "why": why}, title, "ClusterConfiguration", edit)
+    except ManifestError as error:
+        return Part(lines=(f"the ClusterConfiguration in kubeadm-config was not changed: {error}",))
 
 
 def edit_stored(

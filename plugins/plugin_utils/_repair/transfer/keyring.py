@@ -27,11 +27,15 @@ with suppress(ImportError):  # ansible-core depends on it; only ansible-test imp
     from cryptography.hazmat.primitives import hashes, serialization
     from cryptography.hazmat.primitives.asymmetric import rsa
 
-__all__ = ["Keyring", "KeyringError", "fingerprinted_rules", "unsealed"]
+__all__ = ["Keyring", "KeyringError", "NoFile", "fingerprinted_rules", "unsealed"]
 
 
 class KeyringError(Exception):
     """The answer cannot be decrypted or is incomplete; the message says why."""
+
+
+class NoFile(KeyringError):
+    """The answer is complete, and has no file."""
 
 
 @dataclass
@@ -95,7 +99,7 @@ class Keyring:
             elif path:
                 coded.setdefault(path, []).append(line)
         if not coded:
-            raise KeyringError(f"the answer contains neither {current} nor another file of its kind")
+            raise NoFile(f"the answer contains neither {current} nor another file of its kind")
         for name, lines in coded.items():
             self._files[host, name] = base64.b64decode("".join(lines))
 

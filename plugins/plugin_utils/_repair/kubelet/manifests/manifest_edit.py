@@ -178,9 +178,13 @@ def allow_health(configuration: str) -> str:
 
 
 def edit_cluster_configuration(
-    text: str, remove: tuple[str, ...] = (), add: dict[str, str] | None = None, mount: str = ""
+    text: str,
+    remove: tuple[str, ...] = (),
+    add: dict[str, str] | None = None,
+    mount: str = "",
+    volume: str = "authentication-config",
 ) -> str:
-    """Return kubeadm's ClusterConfiguration with kube-apiserver flags removed and added, and a file mounted.
+    """Return kubeadm's ClusterConfiguration with kube-apiserver flags removed and added, and a file as a volume.
 
     extraArgs is a mapping up to v1beta3 and a list of name and value since v1beta4.
     """
@@ -205,8 +209,7 @@ def edit_cluster_configuration(
         server.pop("extraArgs", None)
     volumes = server.get("extraVolumes") or []
     if mount and not any(v.get("mountPath") == mount for v in volumes):
-        name = "authentication-config"
-        volumes.append({"name": name, "hostPath": mount, "mountPath": mount, "readOnly": True, "pathType": "File"})
+        volumes.append({"name": volume, "hostPath": mount, "mountPath": mount, "readOnly": True, "pathType": "File"})
         server["extraVolumes"] = volumes
     return _dump(document)
 
