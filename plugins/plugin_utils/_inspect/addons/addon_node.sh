@@ -21,18 +21,14 @@ kr_addon_logs() {
 
 kr_addon_words() { kr_limit 3 tail -n 2000 "$1" | tr -d '\000' | kr_last_words; }
 
+kr_cni_file() { kr_val cni_file "$1"; kr_guarded "$1" json; }
+
 # kr_cni_files: report the CNI files in the runtime's order, the addresses of bridges, the units of network plugins, and
 # the configuration with which the last pod before the first file's change got its network. libcni keeps that one,
 # and the names of the pods that came later.
 kr_cni_files() {
-  kr_pick "$KUBELET_TEXT" cni-conf-dir /etc/cni/net.d
-  kr_first=
-  for kr_f in "$KR_PICK"/*; do
-    case $kr_f in *.conf | *.conflist | *.json) [ -f "$kr_f" ] || continue ;; *) continue ;; esac
-    kr_first=${kr_first:-$kr_f}
-    kr_val cni_file "$kr_f"
-    kr_guarded "$kr_f" json
-  done
+  kr_cni_configs kr_cni_file
+  kr_first=$KR_CNI_FILE
   kr_out bridges kr_limit 2 ip -o -4 addr show type bridge
   for kr_d in $KR_UNIT_DIRS; do
     for kr_f in "$kr_d"/flannel*.service "$kr_d"/calico*.service "$kr_d"/cilium*.service "$kr_d"/weave*.service; do
