@@ -190,6 +190,7 @@ def test_tables_that_are_flushed_everywhere_are_only_missed_where_kube_proxy_run
     assert "no rule that was read" in doubts(prepared(network, "nft flush ruleset"), TO_API)
     network.run_as("b", "kube-proxy")
     assert lost_by(network, prepared(network), TO_API).code == NO_RULES
+    assert "no rule that was read" in doubts(prepared(network, "iptables -t mangle -N KUBE-PROXY-CANARY"), TO_API)
 
 
 def test_tables_that_were_not_read_are_not_missing(network):

@@ -771,7 +771,7 @@
 
 # The last words of add-ons. The rows addon_* come before the rules; `about` selects a line of a mounted ConfigMap.
 - name: routine_of_addon
-  pattern: '\[(INFO|WARNING)\]|\[ERROR\] plugin/errors: |^W\d{4} |^maxprocs: |^CoreDNS-|^linux/|^\S*\.:\d+|^\s'
+  pattern: '\[(INFO|WARNING)\]|\[ERROR\] plugin/errors: |^W\d{4} |^maxprocs: |^CoreDNS-|^linux/|^\S*\.:\d+|^\s|^bird6?: (?!.*(?:rror|Cannot))'
   sample: "[INFO] SIGTERM: Shutting down servers then terminating"
 - name: farewell_of_addon # Calico logs why it ends as a warning, and then always these words
   pattern: '(?:^|: )Terminating$|^Calico node failed to start$'

@@ -50,11 +50,12 @@ def _packets_lost(node: Node, cluster: Cluster) -> Verdict:
         "node.essential_pod_down",
         # A new pod of kube-proxy could not read the Services either.
         "pki.tokens_rejected@any",
+        "rbac.kubeadm_object_missing@any",
     ),
 )
 def _service_rules_missing(node: Node, cluster: Cluster) -> Verdict:
     """Pods of this node do not reach a Service, because kube-proxy's NAT rules for that Service are missing, as after
-    `iptables -t nat -F`.
+    `iptables -t nat -F` or `nft flush ruleset`.
 
     Repair: `packet_path`, with consent: replaces the pod of kube-proxy on this node.
     """

@@ -52,7 +52,9 @@ def untranslated(world: World, host: str, packet: Packet) -> Lost | Unknown:
     if any(not each.has_endpoints for each in own):
         return no_endpoint(host, address)
     is_served = any(each.port == port for other in world.kernels.values() for each in entries(other, address))
-    has_proxy = PROXY in kernel.agents or any(it.name == "KUBE-FORWARD" or it.table == _TABLE for it in kernel.chains)
+    names = {each.table if each.table == _TABLE else each.name for each in kernel.chains}
+    # In iptables mode, a kube-proxy that has only written its canary has not read the Services yet.
+    has_proxy = names & {"KUBE-FORWARD", _TABLE} or (PROXY in kernel.agents and "KUBE-PROXY-CANARY" not in names)
     if kernel.gaps or not (is_served or (has_proxy and not own and address in world.services)):
         says = "; ".join((f"no rule that was read on {host} translates {packet}", *kernel.gaps))
         return Unknown(host, "Service", says)

@@ -125,6 +125,6 @@ def _read_rules(dumps: Dumps) -> tuple[list[Chain], list[str]]:
     if not any(name.startswith(("nft", "legacy")) for name in texts):
         gaps.append("neither iptables nor nft has listed any rules")
     elif "kube-proxy" in texts.get("agents", "") and "nft_json" not in (*texts, *dumps.failed):
-        is_seen = any(each.name in ("KUBE-SERVICES", "KUBE-FORWARD") for each in chains)
+        is_seen = any(each.name in ("KUBE-SERVICES", "KUBE-FORWARD", "KUBE-PROXY-CANARY") for each in chains)
         gaps += ["kube-proxy may use nftables, and the program nft is missing"] * (not is_seen)
     return chains, gaps

@@ -64,7 +64,9 @@ def kubespray(*edits, question=TO_CACHE, services=None, corefile=COREFILE):
         f"{listing('kube-system', 'configmaps')}/cache": (config,),
     }
     facts = AddonFacts(objects=objects)
-    return replace(cluster, nodes=tuple(replace(each, addons=facts) if each.is_master else each for each in cluster.nodes))
+    return replace(
+        cluster, nodes=tuple(replace(each, addons=facts) if each.is_master else each for each in cluster.nodes)
+    )
 
 
 def hops(cluster):
