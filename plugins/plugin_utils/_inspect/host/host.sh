@@ -102,14 +102,10 @@ kr_host_bridge() {
   done
   # After a boot, there is no bridge until a pod starts. Without br_netfilter, Flannel exits before it creates its own.
   [ ! -d /proc/sys/net/bridge ] && [ ! -d /sys/class/net/cni0 ] || return 0
-  for kr_f in /etc/cni/net.d/*; do
-    case $kr_f in *.conf | *.conflist | *.json) ;; *) continue ;; esac
-    [ -f "$kr_f" ] || continue
-    while read -r kr_w || [ -n "$kr_w" ]; do
-      case $kr_w in *'"flannel"'* | *'"bridge"'*'"cni0"'*) kr_val bridge "cni0 missing"; return ;; esac
-    done <"$kr_f"
-    return
-  done
+  kr_cni_configs
+  [ -z "$KR_CNI_FILE" ] || while read -r kr_w || [ -n "$kr_w" ]; do
+    case $kr_w in *'"flannel"'* | *'"bridge"'*'"cni0"'*) kr_val bridge "cni0 missing"; return ;; esac
+  done <"$KR_CNI_FILE"
 }
 
 kr_host_units() {

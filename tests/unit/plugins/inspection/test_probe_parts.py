@@ -339,7 +339,8 @@ def test_br_netfilter_is_missed_before_the_bridge_is_made(
 ) -> None:
     (tmp_path / "10-own.conflist").write_text(config, encoding="utf-8")
     (tmp_path / "87-podman.conflist").write_text('{"type": "flannel"}', encoding="utf-8")  # not the first
-    text = sh_file("host.sh").read_text(encoding="utf-8").replace("/etc/cni/net.d", str(tmp_path))
+    text = "".join(sh_file(name).read_text(encoding="utf-8") for name in ("discover.sh", "settings.sh", "host.sh"))
+    text = "KUBELET_TEXT=\n" + text.replace("/etc/cni/net.d", str(tmp_path))
     text = text.replace("/sys/class/net", f"{tmp_path}/none").replace("/proc/sys/net/bridge", f"{tmp_path}/none")
     script = f'{text}\nkr_val() {{ echo "$*"; }}\nkr_host_bridge'
     done = subprocess.run([*shell, "-c", script], capture_output=True, text=True, check=False)
