@@ -17,5 +17,6 @@ evidence:
   network.service_rules_missing: in the nftables table kube-proxy
 steps:
   packet_path: [m1, w1]
+undo: false # no undo brings back the replaced pod of kube-proxy; packets-lost undoes the change of a rule
 prove:
   - {at: w1, sh: '! command -v nft && nsenter -t "$(pgrep -x kube-proxy)" -m nft list map ip kube-proxy service-ips | grep -q 10.96.0.10'}
