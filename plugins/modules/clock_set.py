@@ -9,8 +9,9 @@ module: clock_set
 short_description: Set the clock of a node, and its hardware clock, to the time of the controller
 version_added: 1.3.0
 description:
-  - Needs the consent C(host.clock_set); the question shows both times. Refused unless the clock of another node agrees
-    with the controller's, and in a container, whose clock belongs to its host.
+  - "Needs the consent C(host.clock_set); the question shows both times. Refused in a container, whose clock belongs to
+    its host, and unless a witness confirms the controller's clock: another node, the controller's own time service
+    (Linux), or a time server that chrony, ntpd or systemd-timesyncd of a node is configured to use."
   - With a dead battery, the clock is wrong again after the next power cut, unless a time server answers.
   - "C(rollback.yml) never undoes this repair: the clock would be wrong again."
 options:

@@ -169,6 +169,8 @@ class Cluster:
     services: Services = field(default_factory=Services)
     # The consents that only cover what a question has shown (_repair/binding.py). Only the planner reads them.
     bound: dict[str, frozenset[str]] = field(default_factory=dict)
+    # A time service keeps the controller's clock right.
+    is_clock_synchronized: bool = False
 
     def node(self, name: str) -> Node:
         """Return the node with this inventory name, or raise KeyError."""

@@ -22,6 +22,7 @@ from .edits.failure import RUNTIME, Failure, failure_of
 from .etcd.etcd_membership import places
 from .etcd.etcd_volume import unmounted
 from .functions.functions import with_breakers
+from .host.clock_effects import wrong_clock_behind
 from .node_gates import is_critical, lacks_inodes
 from .rbac.rbac import forbids_probes
 
@@ -154,11 +155,17 @@ def link(
 
     def cause_of(f: Finding) -> str:
         causes = with_error_causes(f, cluster, with_breakers(f, explained_by.get(f.code, ())))
-        return f.cause or _cause(f, first, cluster, causes) or _failing_disk(f, cluster)
+        return f.cause or _cause(f, first, cluster, causes) or _failing_disk(f, cluster) or _wrong_clock(f, cluster)
 
     linked = tuple(replace(f, cause="" if f.cause == f.id else cause_of(f)) for f in findings)
     worst = _worst(linked)
     return tuple(sorted(_with_failure_lines(linked, cluster), key=lambda f: _order(f, worst.get(f.id, f.severity))))
+
+
+def _wrong_clock(finding: Finding, cluster: Cluster) -> str:
+    """Return the id of the finding about a clock that explains this finding, or ""."""
+    cause = wrong_clock_behind(finding, cluster)
+    return "" if cause and _own_failures(finding.code, finding.host, cluster) else cause
 
 
 def _failing_disk(finding: Finding, cluster: Cluster) -> str:

@@ -21,6 +21,7 @@ from .._repair.predict import predict, would_be_repaired
 from ..codec import to_plain
 from ..model import LAYERS, Cluster, Finding, Judgement, Node, Outcome, Step
 from .groups import hosts_of, roles_of
+from .own_clock import is_synchronized
 from .run_lock import locked_by
 from .store import RunStore
 from .variables import setting
@@ -107,6 +108,7 @@ def cluster_of(
         etcd_only=tuple(node for node in seen.values() if node.is_etcd_only),
         unseen=tuple(Node(n, roles_of(n, groups)) for n in names if n not in seen),
         now=datetime.now(timezone.utc),
+        is_clock_synchronized=is_synchronized(),
         settings=settings,
         canaries=store.proofs(),
         canary_messages=store.proof_messages(),

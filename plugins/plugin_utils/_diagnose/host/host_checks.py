@@ -132,7 +132,7 @@ def _clock(node: Node, cluster: Cluster) -> Verdict:
     """The clock of the node differs from that of the Ansible controller. Until it is right, no certificate is signed
     on this node or for it; on a running cluster, a wrong clock on a control plane node stops the renewal on all.
 
-    Repair: `clock_set`, with consent, if another node confirms the controller's clock; otherwise reported.
+    Repair: `clock_set`, with consent, if another node or a time server confirms the controller's clock.
     """
     if node.clock_skew is None:
         return CouldNotTell("the probe returned no time")

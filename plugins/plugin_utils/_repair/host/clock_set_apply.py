@@ -14,5 +14,10 @@ __all__ = ["apply"]
 
 
 def apply(work: Work, step: Step[ClockArgs]) -> Iterator[Part]:
-    """Run the script with the controller's time, which is taken as late as possible."""
+    """Ask the witness if one is needed, and then set the controller's time, which is taken as late as possible."""
+    if step.args["skew"]:
+        part = work.outcome(work.pipe("clock_witness.sh", step.args, at=step.args["asked"]), step.title)
+        yield part
+        if part.failed:
+            return
     yield work.outcome(work.pipe("clock_set.sh", {**step.args, "now": round(time.time())}), step.title)

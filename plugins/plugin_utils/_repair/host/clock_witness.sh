@@ -1,0 +1,56 @@
+# shellcheck shell=sh
+# Refuse unless a time server of this node's configuration confirms the controller's clock. Only reads.
+# KR_ARG_SKEW: the seconds by which this node's clock is ahead of the controller's; empty if no witness is needed.
+# Requires: tolerance
+# Optional: skew
+
+# kr_time_servers: print HOST PORT of the first servers that chrony, ntpd or systemd-timesyncd is configured to use.
+kr_time_servers() {
+  cat /etc/chrony.conf /etc/chrony/chrony.conf /etc/chrony/conf.d/*.conf /etc/chrony/sources.d/*.sources \
+    /etc/chrony.d/*.conf /run/chrony-dhcp/*.sources /etc/ntp.conf /etc/ntpsec/ntp.conf /etc/systemd/timesyncd.conf \
+    /etc/systemd/timesyncd.conf.d/*.conf /run/systemd/netif/state 2>/dev/null | awk '
+    function server(host, port) {
+      if (host ~ /^[A-Za-z0-9:][A-Za-z0-9.:-]*$/ && host !~ /^127\.127\./ && port ~ /^[0-9]+$/ && !seen[host, port]++)
+        print host, port
+    }
+    $1 == "server" || $1 == "pool" {
+      port = 123
+      for (i = 3; i < NF; i++) if ($i == "port") port = $(i + 1)
+      server($2, port)
+    }
+    sub(/^(Fallback)?NTP=/, "") { for (i = 1; i <= NF; i++) server($i, 123) }' | head -n 4
+}
+
+# kr_server_time HOST PORT: print the epoch second of a server that calls itself synchronized (SNTP, RFC 4330).
+# Of the programs that nearly every node has, only bash sends a datagram. dd makes one datagram of the request.
+kr_server_time() {
+  # shellcheck disable=SC2016,SC2046 # expanded by bash; the bytes of the answer
+  set -- $(kr_limit 3 bash -c 'exec 3<>"/dev/udp/$1/$2" && printf "\043%47s" "" | tr " " "\000" |
+    dd obs=48 >&3 && exec dd bs=48 count=1 <&3' bash "$1" "$2" 2>/dev/null </dev/null | od -An -v -tu1)
+  [ $# -eq 48 ] && [ $(($1 % 8)) -eq 4 ] && [ $(($1 / 64)) -ne 3 ] && [ "$2" -gt 0 ] && [ "$2" -lt 16 ] || return 1
+  shift 40
+  # The seconds count from 1900, and start anew in 2036.
+  echo $((($1 * 16777216 + $2 * 65536 + $3 * 256 + $4 + 2085978496) % 4294967296))
+}
+
+kr_clock_witness() {
+  kr_have bash || kr_refuse no_witness "$KR_NO_WITNESS, and a time server cannot be asked without bash"
+  kr_said="no time server that this node is configured to use answers"
+  # shellcheck disable=SC2046 # names and numbers
+  set -- $(kr_time_servers)
+  while [ $# -gt 1 ]; do
+    if kr_time=$(kr_server_time "$1" "$2"); then
+      kr_off=$((kr_time - $(date +%s) + KR_ARG_SKEW))
+      if [ "${kr_off#-}" -le "$KR_ARG_TOLERANCE" ]; then
+        kr_note "the time server $1 confirms the controller's clock"
+        return
+      fi
+      kr_said="the time server $1 differs from it by ${kr_off#-} s"
+    fi
+    shift 2
+  done
+  kr_refuse no_witness "$KR_NO_WITNESS, and $kr_said: set the clock that is wrong manually"
+}
+
+KR_NO_WITNESS="no other node confirms the controller's clock"
+[ -z "${KR_ARG_SKEW:-}" ] || kr_clock_witness
