@@ -6,13 +6,18 @@ from __future__ import annotations
 
 DOCUMENTATION = r"""
 module: runtime_cgroup
-short_description: Let containerd use the kubelet's cgroup driver, systemd
+short_description: Give containerd and the kubelet the same cgroup driver
 version_added: 1.3.0
 description:
-  - Sets C(SystemdCgroup = true), and restarts containerd. Then ends the sandbox of each pod that has the other driver,
-    so that the kubelet stops the pod's containers gracefully and starts them again. The pods keep their volumes.
-  - Needs the consent C(runtime.cgroup_driver). Workers are repaired one at a time. A control plane node is refused.
-  - "C(rollback.yml) never undoes this repair: the pods of the node would be killed again and again."
+  - That is the driver of the other nodes with the same version of cgroups; without such nodes, systemd on cgroup v2.
+    Sets C(SystemdCgroup), also in imported files, or C(cgroupDriver) and C(--cgroup-driver). Then ends the sandbox of
+    each pod that has the other driver, so that the kubelet stops the pod's containers gracefully and starts them again.
+    The pods keep their volumes.
+  - Needs the consent C(runtime.cgroup_driver). Nodes are repaired one at a time. A member of etcd is only stopped if
+    the others have a quorum without it, which linearizable reads confirm immediately before. With one or two members,
+    the API is down meanwhile.
+  - "C(rollback.yml) never undoes this repair: the pods of the node would be killed again and again, or would not
+    start."
 options:
   allow:
     description:
@@ -24,7 +29,7 @@ extends_documentation_fragment:
 """
 
 EXAMPLES = r"""
-- name: Let containerd use the kubelet's cgroup driver, systemd
+- name: Give containerd and the kubelet the same cgroup driver
   kuberevive.cluster.runtime_cgroup:
   register: repair
 

@@ -46,6 +46,7 @@ _MORE = {
     "host": ("kernel",),
     "clients": ("changes", "balancers"),
     "pki": ("identity",),
+    "kubelet": ("churn",),
     "etcd": ("etcd_files", "etcd_content"),
 }
 

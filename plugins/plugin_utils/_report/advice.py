@@ -103,6 +103,7 @@ _ADVICE = {
     "node.role_lost": Advice("give it the label and the taint of its role", "kubeadm init phase mark-control-plane"),
     "node.missing": Advice("start that machine, or delete its Node object if it is gone", "kubectl get nodes -o wide"),
     "node.pod": Advice("remove the cause of the warnings about its pods", _EVENTS),
+    "node.pods_killed": Advice("find what kills its containers, and stop that", "journalctl --since -10min --no-pager"),
     "node.pod_network_broken": Advice("check kube-proxy, DNS and the network plugin", _PODS),
     "node.logs_unavailable": Advice("let the API server reach this kubelet and log in to it", "ss -ltnp sport 10250"),
     "node.canary_failed": Advice("remove the cause of the warnings about its pods", _EVENTS),

@@ -8,13 +8,12 @@ from __future__ import annotations
 
 from ..._inspect.excerpt import excerpt
 from ..._inspect.kubelet.kubelet import KubeletFacts
-from ..._inspect.runtime.runtime import RuntimeFacts
 from ...model import Cluster, Node, facts_of
-from ..edits.failure_rules import matching
 from ..engine import Found, NotApplicable, Ok, Verdict, check
 from ..kubelet.kubelet_exit import rejected_driver
 from ..kubelet.kubelet_flags_file import has_damaged_flags
 from ..sizes import counted
+from .cgroup_drivers import CGROUPFS, SYSTEMD, no_slice_errors, right_driver
 from .runtime import runc_table
 
 __all__: list[str] = []
@@ -27,8 +26,8 @@ def _kubelet(node: Node, cluster: Cluster) -> Verdict:
     """The kubelet's cgroup driver differs from the container runtime's: with Docker, it exits immediately; otherwise,
     it is healthy, but no container starts.
 
-    Repair: `kubelet_cgroup`: lets a kubelet that exits use the driver of Docker. A healthy one is reported only, with
-    the setting, because it would start all pods of the node again.
+    Repair: `kubelet_cgroup`: lets a kubelet that exits use the driver of Docker. With containerd,
+    `runtime_cgroup`, with consent; otherwise reported with the setting.
     """
     kubelet = facts_of(node, KubeletFacts)
     own, other = rejected_driver(kubelet)
@@ -37,20 +36,29 @@ def _kubelet(node: Node, cluster: Cluster) -> Verdict:
     if own:
         summary = f"the kubelet exits immediately, because its cgroup driver is {own}, and that of Docker {other}"
         return Found("critical", summary, (kubelet.log_tail[-1],))
-    said = matching((*kubelet.needs.errors, *kubelet.needs.stuck), "cgroup_is_no_slice")
+    said = no_slice_errors(kubelet)
     if not said:
         return Ok()
-    path = kubelet.config.path if kubelet.config is not None else "its configuration"
     return Found(
         "critical",
         f"no container starts on {node.name}: the container runtime uses the cgroup driver systemd, "
         "and the kubelet cgroupfs",
-        (
-            excerpt(said[-1]),
-            f"set cgroupDriver: systemd in {path} (and no --cgroup-driver), and restart the kubelet",
-            "this starts all pods of the node again: one node at a time",
-        ),
+        (excerpt(said[-1]), *_remedy(node, cluster, of_kubelet=CGROUPFS)),
     )
+
+
+def _remedy(node: Node, cluster: Cluster, of_kubelet: str) -> tuple[str, str]:
+    """Say which side has the wrong driver, and how to correct it by hand."""
+    right, runtime = right_driver(node, cluster), node.runtime
+    by_hand = "by hand: drain the node, change the file, and reboot the node; one node at a time"
+    if right != of_kubelet or runtime is None or runtime.kind != "containerd":
+        config = facts_of(node, KubeletFacts).config
+        path = config.path if config is not None else "its configuration"
+        other = CGROUPFS if of_kubelet == SYSTEMD else SYSTEMD
+        return f"the kubelet needs cgroupDriver: {other} in {path} (and no --cgroup-driver)", by_hand
+    path, text = (runtime.config.path, runtime.config.content) if runtime.config else ("its configuration", "")
+    setting = f"SystemdCgroup = {str(right == SYSTEMD).lower()}"
+    return f"containerd needs {setting} below [{runc_table(text)}.options] in {path}", by_hand
 
 
 @check("runtime.cgroup_driver", needs=("kubelet", "runtime"), breaks=_OF_ITS_PODS)
@@ -58,19 +66,17 @@ def _runtime(node: Node, cluster: Cluster) -> Verdict:
     """containerd uses the cgroup driver cgroupfs, and the kubelet systemd, on a machine with cgroup v2: pods have no
     limits of their own, and are killed and recreated repeatedly.
 
-    Repair: `runtime_cgroup`, with consent; on a control plane node it is reported only.
+    Repair: `runtime_cgroup`, with consent, one node at a time.
     """
-    stray, config = facts_of(node, KubeletFacts).stray_pods, facts_of(node, RuntimeFacts).config
+    stray = facts_of(node, KubeletFacts).stray_pods
     if not stray:
         return Ok()
-    path, text = (config.path, config.content) if config is not None else ("/etc/containerd/config.toml", "")
     return Found(
         "critical",
         f"pods on {node.name} may be killed at any time: the kubelet uses the cgroup driver systemd, "
         "and containerd cgroupfs",
         (
             f"the containers of {counted(stray, 'pod')} run outside of their pod's cgroup, such as {excerpt(stray[0])}",
-            f"containerd needs SystemdCgroup = true below [{runc_table(text)}.options] in {path}",
-            "by hand: drain the node, change the file, and reboot the node; one node at a time",
+            *_remedy(node, cluster, of_kubelet=SYSTEMD),
         ),
     )

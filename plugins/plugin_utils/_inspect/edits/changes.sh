@@ -146,13 +146,19 @@ kr_config_of_kubelet() {
   kr_config_flags "$KUBELET_TEXT"
 }
 
-# kr_config_of_daemon UNIT FLAG FORM USUAL-FILE: report a runtime's unit, its configuration file and the drop-ins.
+# kr_config_of_daemon UNIT FLAG FORM USUAL-FILE: report a runtime's unit, its configuration file, drop-ins and imports.
 kr_config_of_daemon() {
   kr_config_unit "$1"
   kr_pick "$(kr_unit "$1")" "$2" "$4"
   set -- "$3" "$KR_PICK"
   kr_config "$1" "$2"
   for kr_part in "${2%/*}"/conf.d/*.toml "$2".d/*; do [ ! -f "$kr_part" ] || kr_config "$1" "$kr_part"; done
+  [ "$1" = toml ] && [ -f "$2" ] || return 0
+  # shellcheck disable=SC2013 # patterns, which the shell is to expand
+  for kr_part in $(awk -F "[\"']" -v dir="${2%/*}/" '/^[ \t]*imports[ \t]*=/, /\]/ {
+    for (i = 2; i < NF; i += 2) print ($i ~ /^\// ? "" : dir) $i }' "$2"); do
+    [ ! -f "$kr_part" ] || kr_config toml "$kr_part"
+  done
 }
 
 kr_config_of_runtime() {

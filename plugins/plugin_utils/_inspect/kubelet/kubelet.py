@@ -26,6 +26,7 @@ from ..pki.certificates import (
 from ..pods.pod_needs import PodNeeds
 from ..pods.pod_needs import parse as parse_needs
 from ..records import FileFact, Section
+from ..runtime.churn import Churn, parse_churn
 from ..text.kubeconfig import Kubeconfig, User, read_kubeconfig
 from ..text.logs import lines
 from ..text.yaml_text import first_yaml
@@ -160,6 +161,11 @@ class KubeletFacts:
     cloud_provider: str = ""
     # The slices of the pods whose containers run outside of them, because containerd has another cgroup driver.
     stray_pods: tuple[str, ...] = ()
+    has_cgroup_v2: bool = False
+    # The cgroup drivers with which a kubelet has run since the boot.
+    cgroup_drivers: tuple[str, ...] = ()
+    # None unless several pods were started again lately.
+    churn: Churn | None = None
     needs: PodNeeds = field(default_factory=PodNeeds)
     ending: Ending = field(default_factory=Ending)
 
@@ -256,6 +262,9 @@ def _running(section: Section) -> KubeletFacts:
         unreached=unreached(section),
         cloud_provider=section.value("cloud_provider"),
         stray_pods=_stray_pods(section),
+        has_cgroup_v2=bool(section.value("cgroup_v2")),
+        cgroup_drivers=section.all("cgroup_driver"),
+        churn=parse_churn(section),
         needs=needs,
         ending=ending_of(section, "journal", is_unit=True),
     )

@@ -250,6 +250,15 @@ kr_kubelet_version() {
   fi
 }
 
+# kr_kubelet_cgroups DIR: report the version of cgroups, the drivers that a kubelet has had since the boot, and the
+# containers that run outside of their pod's cgroup.
+kr_kubelet_cgroups() {
+  [ ! -e "$1/cgroup.controllers" ] || kr_val cgroup_v2 yes
+  if [ -d "$1/kubepods.slice" ] || [ -d "$1/memory/kubepods.slice" ]; then kr_val cgroup_driver systemd; fi
+  if [ -d "$1/kubepods" ] || [ -d "$1/memory/kubepods" ]; then kr_val cgroup_driver cgroupfs; fi
+  kr_out stray_cgroups kr_stray_cgroups "$1"
+}
+
 kr_section_kubelet() {
   read -r kr_w </proc/sys/kernel/hostname
   kr_val hostname "$kr_w"
@@ -265,7 +274,7 @@ kr_section_kubelet() {
   [ -z "$KUBELET_TEXT" ] || [ -n "$KR_PICK" ] || kr_val config_named no
   kr_val kubeconfig_path "$KUBELET_KUBECONFIG"
   kr_kubelet_state
-  kr_out stray_cgroups kr_stray_cgroups /sys/fs/cgroup
+  kr_kubelet_cgroups /sys/fs/cgroup
   kr_guarded "$KUBELET_CONFIG" config
   KR_KUBELET_UNITS=$(kr_unit_files kubelet)
   kr_env=$(kr_kubelet_env)
@@ -285,5 +294,6 @@ kr_section_kubelet() {
   [ ! -e "$KUBELET_ROOT/dra_manager_state" ] || kr_kubelet_plugins
   kr_kubelet_pods /var/log/pods
   kr_pod_needs
+  kr_churn
   kr_kubelet_version
 }

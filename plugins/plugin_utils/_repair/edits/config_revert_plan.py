@@ -30,7 +30,7 @@ from .line_changes import Hunk, hunks, shown
 __all__ = ["ComponentRevert", "OnNode", "RevertArgs", "RevertWay", "check_start", "on_node", "units_to_revert"]
 
 _API = "kube-apiserver"
-_GENERATED = "kubelet.manifest_generated"  # a consent
+_GENERATED, _CGROUP = "kubelet.manifest_generated", "runtime.cgroup_driver"  # consents
 _CONTROLLERS = ("kube-controller-manager", "kube-scheduler")
 _PHASES = {RUNTIME: "runtime", "kubelet": "kubelet", "etcd": "etcd", _API: "apiserver"}
 _NODE = (RUNTIME, "kubelet")
@@ -194,7 +194,9 @@ def _is_named(cluster: Cluster, finding: Finding, component: str) -> bool:
 
 
 def _by_an_edit(finding: Finding, node: Node, cluster: Cluster) -> bool:
-    """Return whether an edit explains the finding, unless the operator only allowed generating the manifest anew."""
+    """Return whether an edit explains the finding, unless a repair that is made for the finding goes first."""
+    if finding.code == "kubelet.cgroup_driver" and node.runtime is not None and node.runtime.kind == "containerd":
+        return cluster.allow & {CONSENT, _CGROUP} == {CONSENT} and bool(_components(finding, cluster))
     if finding.code.endswith(".manifest_broken") and cluster.allow & {CONSENT, _GENERATED} == {_GENERATED}:
         return False
     return bool(_components(finding, cluster))

@@ -9,8 +9,8 @@ from ..._diagnose.network.paths import broken_at
 from ..._diagnose.network.proxies import PROXY
 from ..._inspect.network.traces import Connection
 from ...model import Cluster, Finding, Node
-from ..edits.config_revert_plan import ComponentRevert, OnNode, RevertWay, check_start, on_node
-from ..edits.line_changes import hunks, shown
+from ..edits.config_revert_plan import ComponentRevert, OnNode, check_start, on_node
+from ..edits.single_change import single_change
 from ..pods.pod_network_plan import NetworkPodArgs, able_to_replace
 from ..rbac.rbac_plan import admin_args
 from ..registry import Case, Conditions, Planned, Refuse, Restarts, StepKind, Undoing, Visits, with_sh
@@ -58,7 +58,7 @@ def _plan_setting(node: Node, cluster: Cluster, findings: tuple[Finding, ...]) -
 
 
 def _change(node: Node, cluster: Cluster, edit: Edit, connection: Connection) -> SettingChange:
-    path, reader, lines = edit.file.path, edit.reader, hunks(edit.file.text, edit.text)
+    reader = edit.reader
     if isinstance(reader, str):
         there = on_node(node, cluster, reader)
         port = node.apiserver.port if reader == "kube-apiserver" and node.apiserver is not None else 0
@@ -67,23 +67,8 @@ def _change(node: Node, cluster: Cluster, edit: Edit, connection: Connection) ->
             OnNode(component=_BALANCER), {"program": reader.program, "unit": reader.unit, "pod": reader.pod}
         )
         port = connection.port
-    way: RevertWay = {
-        "title": edit.title,
-        "hunks": {path: [list(each) for each in lines]},
-        "removes": [],
-        "port": str(port or ""),
-        "diff": shown(path, lines),
-    }
-    return {
-        "sums": {path: edit.file.sha256},
-        "ways": [way],
-        "suspected": {},
-        "etcd_manifest": "",
-        "etcd_wal": "",
-        "node": there,
-        "proof": [connection.host, connection.client, connection.server],
-        "note": edit.note,
-    }
+    change = single_change(edit.title, {edit.file: edit.text}, there, port)
+    return {**change, "proof": [connection.host, connection.client, connection.server], "note": edit.note}
 
 
 def _restarted(args: SettingArgs) -> list[str]:

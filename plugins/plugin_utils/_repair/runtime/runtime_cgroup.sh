@@ -1,22 +1,46 @@
 # shellcheck shell=sh
-# End the sandboxes that containerd has made with the cgroup driver cgroupfs. A container gets the driver of its
-# sandbox, and the kubelet makes a new sandbox, after it has stopped the pod's containers gracefully.
-# KR_ARG_RESTART: containerd may not have read its configuration yet.
-# Optional: restart
+# End the sandboxes that have another cgroup driver than KR_ARG_DRIVER. A container gets the driver of its sandbox, and
+# the kubelet makes a new sandbox, after it has stopped the pod's containers gracefully.
+# KR_ARG_RESTARTED: those of "runtime" and "kubelet" that have just read their files.
+# KR_ARG_PATH, KR_ARG_CONTENT: containerd's configuration, if it has none yet.
+# Writes only: the runtime's own configuration.
+# Requires: driver
+# Optional: content healthz path restarted
 
-kr_end_sandbox() {
-  while read -r kr_pid; do
-    if [ "$(cat "/proc/$kr_pid/comm" 2>/dev/null)" = pause ]; then kill -TERM "$kr_pid" 2>/dev/null; fi
-  done <"$1/cgroup.procs"
+# kr_misplaced: print /proc/PID for each process of a pod that has the other driver. A pod may run a cluster of its
+# own, so only the top of a cgroup's path counts.
+kr_misplaced() {
+  kr_other='/kubepods\.slice/'
+  [ "$KR_ARG_DRIVER" != systemd ] || kr_other=/kubepods/
+  grep -lsE "^[0-9]+:[^:]*:($kr_other|(/[^/]*\.slice(/containerd\.service)?)?/kubepods[^/]*:cri-)" /proc/[0-9]*/cgroup |
+    sed 's|/cgroup$||'
 }
 
-kr_no_strays() { [ -z "$(kr_stray_cgroups /sys/fs/cgroup)" ]; }
+kr_none_misplaced() { [ -z "$(kr_misplaced)" ]; }
 
-[ -z "$KR_ARG_RESTART" ] || kr_no_strays || kr_runtime_up restart
-if ! kr_no_strays; then
-  kr_stray_cgroups /sys/fs/cgroup | while read -r kr_cgroup; do kr_end_sandbox "$kr_cgroup"; done
-  kr_journal "ended the sandboxes with the cgroup driver cgroupfs"
-  kr_did "ended the sandboxes that had the cgroup driver cgroupfs"
-  kr_wait 300 "the kubelet to stop their containers" kr_no_strays ||
-    kr_fail "containers still run with the cgroup driver cgroupfs: look for SystemdCgroup in 'containerd config dump'"
-fi
+kr_end_sandboxes() {
+  for kr_process in $(kr_misplaced); do
+    [ "$(cat "$kr_process/comm" 2>/dev/null)" != pause ] || kill -TERM "${kr_process##*/}" 2>/dev/null
+  done
+  kr_journal "ended the sandboxes with the other cgroup driver"
+  kr_did "ended the sandboxes that had the other cgroup driver"
+  kr_wait 300 "the kubelet to stop their containers" kr_none_misplaced ||
+    kr_fail "containers still run with the other cgroup driver: look for SystemdCgroup in 'containerd config dump'"
+}
+
+kr_runtime_cgroup() {
+  if [ -n "$KR_ARG_PATH" ]; then
+    [ ! -e "$KR_ARG_PATH" ] || kr_refuse changed "$KR_ARG_PATH was written after the inspection: run again"
+    kr_backup "$KR_ARG_PATH"
+    mkdir -p "${KR_ARG_PATH%/*}"
+    printf '%s\n' "$KR_ARG_CONTENT" | kr_put "$KR_ARG_PATH" 644 root:root || exit $?
+    kr_did "wrote $KR_ARG_PATH"
+  fi
+  # A file may be right already, and not have been read yet.
+  case $KR_ARG_RESTARTED in *runtime*) ;; *) kr_runtime_up restart ;; esac
+  # A new kubelet asks containerd 2 for its driver, and starts at once what was in its back-off.
+  kr_new_kubelet ", so that it starts the pods with that driver" "$KR_ARG_HEALTHZ"
+  kr_none_misplaced || kr_end_sandboxes
+  kr_journal "the pods have the cgroup driver $KR_ARG_DRIVER"
+}
+kr_runtime_cgroup </dev/null

@@ -1,25 +1,54 @@
-"""Give containerd the cgroup driver systemd, and have the pods started again."""
+"""Give containerd and the kubelet the same cgroup driver, and have the pods started again."""
 
 from __future__ import annotations
 
 from collections.abc import Iterator
 
+from ..._transport.waiting import wait
 from ...model import Step
 from ..edits.config_revert_apply import change_files
+from ..pki.trust.etcd_restart_apply import await_member, keeps_quorum
+from ..pki.trust.keys_reload_plan import Quorum
 from ..step_report import Part
 from ..trial_criteria import findings_gone
-from ..work import Work
+from ..work import StepRefused, Work
 from .runtime_cgroup_plan import CgroupArgs
 
 __all__ = ["apply"]
 
+_OTHERS = 90  # seconds for which other members, whose nodes may have the same fault, get to come back
+
 
 def apply(work: Work, step: Step[CgroupArgs]) -> Iterator[Part]:
-    """Change the file, which only has to let containerd start: the finding stays until the pods have started again."""
-    if "edit" in step.args:
-        part = change_files(work, step, step.args["edit"], findings_gone(work, {}))
+    """Change the files, which only have to let their programs start: the finding stays until the pods are new."""
+    quorum = step.args.get("quorum")
+    had_quorum = quorum is not None and _is_spared(work, quorum)
+    for edit in step.args["edits"]:
+        part = change_files(work, step, edit, findings_gone(work, {}))
         yield part
         if part.failed:
             return
-    args = {**step.args, "edit": "", "restart": "edit" not in step.args}
-    yield work.outcome(work.pipe("runtime_lib.sh runtime_cgroup.sh", args), step.title)
+    restarted = [edit["node"]["component"] for edit in step.args["edits"]]
+    args = {**step.args, "edits": "", "quorum": "", "restarted": " ".join(restarted)}
+    part = work.outcome(work.pipe("kubelet_lib.sh runtime_lib.sh runtime_cgroup.sh", args), step.title)
+    yield part
+    if part.failed:
+        return
+    if quorum is not None and had_quorum:
+        await_member(work, quorum)
+    if "kube-apiserver" in step.args["plane"] and (had_quorum or step.args["awaits_api"]):
+        yield work.outcome(work.pipe("api.sh runtime_cgroup_api.sh", args), step.title)
+
+
+def _is_spared(work: Work, quorum: Quorum) -> bool:
+    """Wait until etcd can spare the node's member, or refuse. Return whether etcd has a quorum."""
+    answers: list[bool] = []
+
+    def obstacle() -> str:
+        try:
+            answers.append(keeps_quorum(work, quorum))
+        except StepRefused:
+            return "the other members of etcd have no quorum"
+        return ""
+
+    return keeps_quorum(work, quorum) if wait(_OTHERS, obstacle) else answers[-1]

@@ -2,75 +2,120 @@
 
 from __future__ import annotations
 
-import re
 from typing import NotRequired
 
 from ..._diagnose.edits.changes import files_of
 from ..._diagnose.edits.failure import RUNTIME
-from ..._diagnose.runtime.runtime import runc_table
+from ..._diagnose.etcd import etcd_membership
+from ..._diagnose.runtime.cgroup_drivers import SYSTEMD, right_driver
+from ..._inspect.edits.history import ConfigFile
 from ..._inspect.kubelet.kubelet import KubeletFacts
 from ..._inspect.runtime.runtime import RuntimeFacts
+from ..._inspect.text.manifests import CONTROL_PLANE
 from ...model import Cluster, Finding, Node, facts_of
-from ..edits.config_revert_plan import ComponentRevert, RevertWay, check_start, on_node
+from ..apiserver.apiserver_plan import asking_args, refuse_if_last_keys
+from ..edits.config_revert_plan import ComponentRevert, check_start, on_node
 from ..edits.line_changes import hunks, shown
+from ..edits.single_change import single_change
+from ..pki.trust.keys_reload_plan import Quorum, quorum_args
 from ..pod_counts import restarting
-from ..registry import Case, Conditions, Planned, Refuse, Restarts, StepKind, Undoing
+from ..registry import Case, Conditions, Planned, Refuse, Restarts, StepKind, Undoing, Visits
+from .runtime_cgroup_settings import containerd_texts, kubelet_texts
 
 __all__ = ["CgroupArgs"]
 
-_CODE = "runtime.cgroup_driver"  # the finding, and its consent
-_SETTING = re.compile(r"^([ \t]*SystemdCgroup[ \t]*=[ \t]*)(\w+)", re.MULTILINE)
+_CONSENT = "runtime.cgroup_driver"
 
 
 class CgroupArgs(Conditions):
     """The arguments of runtime_cgroup."""
 
-    # Absent if the file is right already.
-    edit: NotRequired[ComponentRevert]
+    # Of containerd first, then of the kubelet; none for files that are right already.
+    edits: list[ComponentRevert]
     pods: int
+    # The components of the control plane that are static pods here.
+    plane: list[str]
+    # Only for a node whose etcd member is a static pod, and has its data.
+    quorum: NotRequired[Quorum]
+    # The API server can be ready afterwards, whatever the state of etcd is now.
+    awaits_api: bool
 
 
-def _with_systemd(text: str) -> str:
-    """Return containerd's configuration with the driver systemd for runc. Refuse if its format has no such setting."""
-    if not re.search(r"^\s*version\s*=\s*[2-9]", text, re.MULTILINE):
-        raise Refuse("containerd's configuration has no `version = 2` or later: set its cgroup driver manually")
-    table = runc_table(text)
-    # The name of the plugin may be in either kind of quotes.
-    header = re.sub("[\"']", "[\"']", re.escape(table))
-    text = _SETTING.sub(r"\1true", text)
-    if options := re.search(rf"^([ \t]*)\[{header}\.options\].*\n?", text, re.MULTILINE):
-        below = re.split(r"^\s*\[", text[options.end() :], maxsplit=1, flags=re.MULTILINE)[0]
-        line = "" if _SETTING.search(below) else f"{options[1]}  SystemdCgroup = true\n"
-        return f"{text[: options.start()]}{options[0].rstrip()}\n{line}{text[options.end() :]}" if line else text
-    # containerd 1 forgets the default type of a runtime whose table is in the file.
-    runtime = "" if re.search(rf"\[{header}\]", text) else f'\n[{table}]\n  runtime_type = "io.containerd.runc.v2"\n'
-    return f"{text.rstrip()}\n{runtime}\n[{table}.options]\n  SystemdCgroup = true\n"
+def _is_of_containerd(finding: Finding, node: Node, cluster: Cluster) -> bool:
+    """Return whether the mismatch is one with containerd. With Docker, the kubelet exits, and has another repair."""
+    return node.runtime is not None and node.runtime.kind == "containerd" and facts_of(node, KubeletFacts).healthy
+
+
+def _own_and_others(node: Node, component: str, path: str) -> tuple[ConfigFile, list[ConfigFile]]:
+    """Return the component's file at this path, and its other files that can be changed."""
+    files = files_of(node, component)
+    own = next((file for file in files if file.path == path and (file.sha256 or file.state != "ok")), None)
+    if own is None:
+        raise Refuse(f"{path or f'the configuration of the {component}'} was not read", later=True)
+    if own.state not in ("ok", "missing"):
+        raise Refuse(f"{path} cannot be changed ({own.state}): set its cgroup driver manually")
+    editable = (file for file in files if file.state == "ok" and file.sha256 and file.form != "kubeconfig")
+    return own, [file for file in editable if file is not own]
+
+
+def _texts(node: Node, driver: str) -> dict[str, dict[ConfigFile, str]]:
+    """Return the new texts of the files, by component."""
+    runtime, kubelet = facts_of(node, RuntimeFacts).config, facts_of(node, KubeletFacts).config
+    return {
+        RUNTIME: containerd_texts(*_own_and_others(node, RUNTIME, runtime.path if runtime else ""), driver),
+        "kubelet": kubelet_texts(*_own_and_others(node, "kubelet", kubelet.path if kubelet else ""), driver),
+    }
+
+
+def _plane(node: Node) -> list[str]:
+    """Return the components of the control plane that the node's kubelet runs."""
+    return [name for name in CONTROL_PLANE if any(file.form == "manifest" for file in files_of(node, name))]
+
+
+def _guard_plane(node: Node, cluster: Cluster, args: CgroupArgs) -> str:
+    """Add what protects the control plane to the arguments, or refuse. Return what the question has to say of it."""
+    if "kube-apiserver" in args["plane"]:
+        refuse_if_last_keys(node, cluster)
+        args["working"] = node.apiserver is not None and node.apiserver.serves
+    count = etcd_membership.quorum(cluster)
+    if "etcd" not in args["plane"]:
+        args["awaits_api"] = bool(args.get("working"))
+    elif etcd_membership.condition(node, cluster).state == "good":
+        args["quorum"] = quorum_args(node, cluster, may_pause=True)["quorum"]
+        args["awaits_api"] = count.voters == 1
+    if "quorum" in args and count.voters < 3:
+        return "; etcd cannot spare a member, so the API is down meanwhile"
+    return "; its control plane is started again, too" if args["plane"] else ""
 
 
 def _plan(node: Node, cluster: Cluster, findings: tuple[Finding, ...]) -> Planned[CgroupArgs]:
-    runtime = facts_of(node, RuntimeFacts)
-    if node.is_master or cluster.is_etcd_host(node):
-        raise Refuse("the control plane of this node would be started again: follow the finding, one node at a time")
-    if runtime.config is None or runtime.config.state != "ok":
-        raise Refuse("containerd has no configuration to change: write one with `containerd config default`")
-    file = next((each for each in files_of(node, RUNTIME) if each.path == runtime.config.path and each.sha256), None)
-    if file is None:
-        raise Refuse(f"{runtime.config.path} was not read", later=True)
-    title = "start the pods again with the cgroup driver systemd"
-    args = CgroupArgs(pods=len(facts_of(node, KubeletFacts).stray_pods), unheld=check_start(node, cluster, RUNTIME))
-    diff: list[str] = []
-    if lines := hunks(file.text, _with_systemd(file.text)):
-        change, diff = f"set SystemdCgroup = true in {file.path}", shown(file.path, lines)
-        title = f"{change}, and {title}"
-        way = RevertWay(title=change, hunks={file.path: list(map(list, lines))}, removes=[], port="", diff=diff)
-        there = on_node(node, cluster, RUNTIME)
-        args["edit"] = ComponentRevert(
-            sums={file.path: file.sha256}, ways=[way], suspected={}, etcd_manifest="", etcd_wal="", node=there
-        )
-    if _CODE not in cluster.allow:
-        raise Refuse(f"this would {title}", _CODE, diff=tuple(diff))
-    sh = {"runtime": runtime.kind, "unit": "containerd", "socket": runtime.socket}
-    return Planned(title, args, _CODE, sh=sh)
+    runtime, kubelet, driver = facts_of(node, RuntimeFacts), facts_of(node, KubeletFacts), right_driver(node, cluster)
+    pods = kubelet.needs.pods
+    args = CgroupArgs(
+        edits=[],
+        pods=len(kubelet.stray_pods) or pods.system + pods.others + len(pods.waiting),
+        plane=_plane(node),
+        awaits_api=False,
+        unheld=" ".join(filter(None, (check_start(node, cluster, name) for name in (RUNTIME, "kubelet")))),
+    )
+    sh = {**asking_args(node), "runtime": runtime.kind, "unit": "containerd", "socket": runtime.socket}
+    sh |= {"driver": driver, "healthz": kubelet.healthz_at, "path": "", "content": ""}
+    settings = {RUNTIME: f"SystemdCgroup = {str(driver == SYSTEMD).lower()}", "kubelet": f"the driver {driver}"}
+    changes, diff = list[str](), list[str]()
+    for component, texts in ((name, own) for name, own in _texts(node, driver).items() if own):
+        changes.append(f"set {settings[component]} in {' and '.join(file.path for file in texts)}")
+        diff += [line for file, text in texts.items() for line in shown(file.path, hunks(file.text, text))]
+        if (first := next(iter(texts))).state == "ok":
+            args["edits"].append(single_change(changes[-1], texts, on_node(node, cluster, component)))
+        elif component == RUNTIME:
+            sh |= {"path": first.path, "content": texts[first]}
+        else:
+            raise Refuse(f"{first.path} is missing", later=True)
+    title = ", and ".join((*changes, f"start the pods again with the cgroup driver {driver}"))
+    outage = _guard_plane(node, cluster, args)
+    if _CONSENT not in cluster.allow:
+        raise Refuse(f"this would {title}{outage}", _CONSENT, diff=tuple(diff))
+    return Planned(title, args, _CONSENT, sh=sh)
 
 
 StepKind[CgroupArgs](
@@ -78,17 +123,22 @@ StepKind[CgroupArgs](
     "runtime",
     40,
     _plan,
-    answers=(Case(_CODE),),
+    answers=(Case("runtime.cgroup_driver"), Case("kubelet.cgroup_driver", when=_is_of_containerd)),
     limit=600,
     alone=True,
-    restarts=Restarts(RUNTIME),
-    counts=lambda cluster, args: [restarting(args["pods"])],
-    undo=Undoing("never", "the pods of the node would be killed again and again"),
-    doc="""Let containerd use the kubelet's cgroup driver, systemd.
+    restarts=Restarts(lambda args: (RUNTIME, "kubelet", *args["plane"])),
+    counts=lambda cluster, args: [restarting(args["pods"])] if args["pods"] else [],
+    visits=Visits(own=("kubelet", "etcd", "apiserver", "controllers")),
+    undo=Undoing("never", "the pods of the node would be killed again and again, or would not start"),
+    doc="""Give containerd and the kubelet the same cgroup driver.
 
-Sets C(SystemdCgroup = true), and restarts containerd. Then ends the sandbox of each pod that has the other driver, so
-that the kubelet stops the pod's containers gracefully and starts them again. The pods keep their volumes.
+That is the driver of the other nodes with the same version of cgroups; without such nodes, systemd on cgroup v2. Sets
+C(SystemdCgroup), also in imported files, or C(cgroupDriver) and C(--cgroup-driver). Then ends the sandbox of each pod
+that has the other driver, so that the kubelet stops the pod's containers gracefully and starts them again. The pods
+keep their volumes.
 
-Needs the consent C(runtime.cgroup_driver). Workers are repaired one at a time. A control plane node is refused.
+Needs the consent C(runtime.cgroup_driver). Nodes are repaired one at a time. A member of etcd is only stopped if the
+others have a quorum without it, which linearizable reads confirm immediately before. With one or two members, the API
+is down meanwhile.
 """,
 ).register()

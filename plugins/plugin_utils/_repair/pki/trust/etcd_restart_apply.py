@@ -13,7 +13,7 @@ from ...step_report import Part
 from ...work import StepRefused, Work
 from .keys_reload_plan import Quorum, QuorumArgs
 
-__all__ = ["apply", "keeps_quorum"]
+__all__ = ["apply", "await_member", "keeps_quorum"]
 
 
 def apply(work: Work, step: Step[QuorumArgs]) -> Iterator[Part]:
@@ -21,8 +21,14 @@ def apply(work: Work, step: Step[QuorumArgs]) -> Iterator[Part]:
     quorum = step.args["quorum"]
     is_awaited = keeps_quorum(work, quorum)
     yield work.outcome(work.pipe("api.sh component_restart.sh", step.args), step.title)
+    if is_awaited:
+        await_member(work, quorum)
+
+
+def await_member(work: Work, quorum: Quorum) -> None:
+    """Wait until the restarted member serves again. Raises PartFailed."""
     progress = EtcdClient(work, quorum["own"]).progress()
-    if is_awaited and wait(120, lambda: "" if _member(work, quorum["own"]) else "no answer", progress):
+    if wait(120, lambda: "" if _member(work, quorum["own"]) else "no answer", progress):
         stalled = f"has made no progress for {scaled(120)} s{progress.restarts}"
         raise PartFailed(f"etcd was restarted, but does not answer a linearizable read, and {stalled}")
 
