@@ -2,9 +2,8 @@
 
 from __future__ import annotations
 
-from collections.abc import Iterator
+from collections.abc import Callable, Iterator
 from dataclasses import dataclass, replace
-from functools import partial
 from typing import Literal
 
 from ..._inspect.edits.history import ConfigFile, History, Peer
@@ -13,6 +12,7 @@ from ..._inspect.text.manifests import CONTROL_PLANE
 from ...model import Cluster, Node, once
 from ..nodes.backups import saved
 from ..nodes.node_values import as_own, is_own_value
+from ..runtime.cgroup_drivers import right_driver_lines
 from .components import failed_component
 from .config_diff import Difference, differences, parsed
 from .mirror_manifest import is_unknown_to_mirror, manifest_of, with_command
@@ -114,7 +114,7 @@ def _changes_of(cluster: Cluster, host: str, component: str) -> Changes:
         *(backup for backup, is_fresh in backups if is_fresh),
         *_of_peer(cluster, node, history.peers.get(component), texts),
         *_of_archive(cluster, node, component, texts),
-        *(_of_configmap(history, texts) if component == "kubelet" else ()),
+        *(_of_configmap(cluster, node, history, texts) if component == "kubelet" else ()),
         *(backup for backup, is_fresh in backups if not is_fresh),
     )
     # The time of a missing file is that of its directory. It only counts if the file is known to belong there.
@@ -208,6 +208,12 @@ def _backups(history: History, file: ConfigFile) -> Iterator[tuple[Reference, bo
             yield Reference("backup", copy.path, (file.path,), changed), is_fresh
 
 
+def _own_lines(cluster: Cluster, node: Node, file: ConfigFile, reference: str) -> Callable[[Line], bool]:
+    """Return a test for the lines in which the node's file is right to differ from a text that others use."""
+    is_of_driver = right_driver_lines(node, cluster, file, reference)
+    return lambda line: is_own_value(file, line) or is_of_driver(line)
+
+
 def _of_peer(cluster: Cluster, node: Node, peer: Peer | None, files: list[ConfigFile]) -> Iterator[Reference]:
     """Yield the peer's files as a reference, with this node's names and addresses filled in."""
     if peer is None:
@@ -221,7 +227,7 @@ def _of_peer(cluster: Cluster, node: Node, peer: Peer | None, files: list[Config
         is_added = other is None and file.state != "missing" and _name(file.path) not in unproven
         if other is not None and other.form == file.form:
             old = as_own(other.text, file, cluster.node(peer.host), node)
-            found += differences(file, old, partial(is_own_value, file))
+            found += differences(file, old, _own_lines(cluster, node, file, old))
             compared.append(file.path)
         elif is_added and (
             file.form in ("unit", "env", "toml", "json") or (file.form == "yaml" and file.path.endswith(".conf"))
@@ -264,7 +270,7 @@ def _of_archive(cluster: Cluster, node: Node, component: str, files: list[Config
         yield Reference("archive", cluster.backup.name, (*known, *added), tuple(found), tuple(added))
 
 
-def _of_configmap(history: History, files: list[ConfigFile]) -> Iterator[Reference]:
+def _of_configmap(cluster: Cluster, node: Node, history: History, files: list[ConfigFile]) -> Iterator[Reference]:
     """Yield the ConfigMap kubelet-config as a reference for the config.yaml that kubeadm writes from it.
 
     Kubespray gives the kubelet another file, with settings that the ConfigMap never had.
@@ -272,9 +278,10 @@ def _of_configmap(history: History, files: list[ConfigFile]) -> Iterator[Referen
     file = next((each for each in files if each.form == "yaml" and _name(each.path) == "config.yaml"), None)
     if file is None or history.stored is None or not history.stored.kubelet_config:
         return
+    is_own = _own_lines(cluster, node, file, history.stored.kubelet_config)
 
     def ignored(line: Line) -> bool:
-        return line.path[0] in _OF_EACH_NODE or is_own_value(file, line)
+        return line.path[0] in _OF_EACH_NODE or is_own(line)
 
     changed = tuple(differences(file, history.stored.kubelet_config, ignored))
     yield Reference("configmap", "kubelet-config", (file.path,), changed)

@@ -2,15 +2,22 @@
 
 from __future__ import annotations
 
+import re
 from collections import Counter
+from collections.abc import Callable
 
+from ..._inspect.edits.history import ConfigFile
 from ..._inspect.kubelet.kubelet import KubeletFacts
 from ...model import Cluster, Node, facts_of, once
 from ..edits.failure_rules import matching
+from ..edits.setting_lines import Line
 
-__all__ = ["CGROUPFS", "SYSTEMD", "no_slice_errors", "right_driver"]
+__all__ = ["CGROUPFS", "SYSTEMD", "no_slice_errors", "right_driver", "right_driver_lines"]
 
 SYSTEMD, CGROUPFS = "systemd", "cgroupfs"
+_IS_SYSTEMD = re.compile(r"^\s*SystemdCgroup\s*=\s*true", re.MULTILINE)
+# The setting, and the lines that its table needs.
+_OF_RUNC = re.compile(r"\.runtimes\.runc(\.options)?\]|^\s*(SystemdCgroup\b|runtime_type\W+io\.containerd\.runc\.v2\b)")
 
 
 def no_slice_errors(kubelet: KubeletFacts) -> list[str]:
@@ -29,6 +36,21 @@ def right_driver(node: Node, cluster: Cluster) -> str:
     if votes[SYSTEMD] != votes[CGROUPFS]:
         return votes.most_common(1)[0][0]
     return SYSTEMD if kubelet.has_cgroup_v2 or SYSTEMD in kubelet.cgroup_drivers else CGROUPFS
+
+
+def right_driver_lines(node: Node, cluster: Cluster, file: ConfigFile, reference: str) -> Callable[[Line], bool]:
+    """Return a test for the lines by which the file has the node's right driver, and the reference may have another.
+
+    To take these back with some other edit would leave the kubelet and containerd with different drivers.
+    """
+    if node.kubelet is None or node.runtime is None or node.runtime.kind != "containerd":
+        return lambda line: False
+    driver = right_driver(node, cluster)
+    if file.form == "toml":
+        is_own = driver == SYSTEMD and bool(_IS_SYSTEMD.search(file.text)) and not _IS_SYSTEMD.search(reference)
+        return lambda line: is_own and bool(_OF_RUNC.search(line.text))
+    is_right = bool(re.search(rf"^cgroupDriver:\W+{driver}\b", file.text, re.MULTILINE))
+    return lambda line: is_right and line.path == ("cgroupDriver",)
 
 
 @once

@@ -12,13 +12,14 @@ from dataclasses import dataclass
 from itertools import pairwise
 from statistics import median
 
-from ..._inspect.runtime.churn import Churn, Kill
+from ..._inspect.runtime.churn import Churn, Kill, OwnStep
 
 __all__ = ["Loss", "Spell", "spell_of"]
 
 _TOGETHER = 45  # seconds within which the losses of several pods are one event
 _TWICE = 900  # seconds within which two losses of a pod are a pattern; otherwise it takes three
 _SLACK = 60  # seconds by which a pod's new sandbox may follow its cause
+_RETURN = 180  # seconds in which pods return, also if they have to wait for the API server
 _PROOF = 90  # seconds without a loss that prove the repair of a known cause
 # The repairs that remove a cause of churn.
 _CURES = ("runtime_cgroup", "kernel_setting", "unit_limit")
@@ -61,9 +62,8 @@ class Spell:
 def spell_of(churn: Churn) -> Spell | None:
     """Return the node's churn, or None if there was none, or it has stayed away for long enough."""
     every = sorted(_losses(churn))
-    losses = [
-        loss for loss in every if not any(s.began - _TOGETHER <= loss.at <= s.ended + _SLACK for s in churn.steps)
-    ]
+    own = {loss for step in churn.steps for loss in _caused_by(step, every)}
+    losses = [loss for loss in every if loss not in own]
     interval = _interval_of_pods(losses) or _interval_of_events(losses)
     if not interval:
         return None
@@ -73,6 +73,14 @@ def spell_of(churn: Churn) -> Spell | None:
     quiet = churn.now - max((every[-1].at, *cures))
     needed = _PROOF if cures else 2 * interval + _SLACK
     return Spell(tuple(losses), interval, max(quiet, 0), needed, bool(later)) if quiet < needed else None
+
+
+def _caused_by(step: OwnStep, losses: list[Loss]) -> Iterator[Loss]:
+    """Yield the losses during the step. One that ends all sandboxes also causes the next loss of each pod."""
+    yield from (loss for loss in losses if step.began - _TOGETHER <= loss.at <= step.ended + _SLACK)
+    if step.kind == "runtime_cgroup":
+        after = (loss for loss in reversed(losses) if step.ended < loss.at <= step.ended + _RETURN)
+        yield from {loss.uid: loss for loss in after}.values()
 
 
 def _losses(churn: Churn) -> Iterator[Loss]:
@@ -85,11 +93,14 @@ def _losses(churn: Churn) -> Iterator[Loss]:
             yield Loss(box.at, box.pod, box.uid, "sandbox")
         seen.add(box.uid)
     for kill in churn.kills:
-        times = _kill_times(churn, kill)
-        if times and not any(abs(kill.ended - at) <= _SLACK for at in lost.get(kill.uid, ())):
-            how = "memory" if kill.reason == "OOMKilled" else "kill"
-            alone = (at for at in times if not any(abs(at - other) <= _SLACK for other in lost.get(kill.uid, ())))
-            yield from (Loss(at, kill.pod, kill.uid, how) for at in alone)
+        boxes, how = lost.get(kill.uid, []), "memory" if kill.reason == "OOMKilled" else "kill"
+        if not _is_near(kill.ended, boxes):
+            times = (at for at in _kill_times(churn, kill) if not _is_near(at, boxes))
+            yield from (Loss(at, kill.pod, kill.uid, how) for at in times)
+
+
+def _is_near(at: int, others: list[int]) -> bool:
+    return any(abs(at - other) <= _SLACK for other in others)
 
 
 def _kill_times(churn: Churn, kill: Kill) -> list[int]:

@@ -7,10 +7,11 @@ import os
 from dataclasses import replace
 
 import pytest
-from builders.captured import captured
+from builders.captured import captured, changed
 from builders.probe_functions import probe_section
 
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._diagnose.edits.changed import with_changes
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._diagnose.edits.changes import changes_of
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._diagnose.edits.worked import has_worked_with
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._inspect.edits.history import (
     ConfigFile,
@@ -109,6 +110,21 @@ def test_it_stays_a_suspect_for_a_failure_that_names_it():
 
 def test_it_stays_a_suspect_for_what_a_start_does_not_prove():
     assert outcome(Finding("node.logs_unavailable", "w1", "critical", "no logs"), started=20)[:2] == (True, True)
+
+
+@pytest.mark.parametrize(
+    ("component", "form", "usual", "own"),
+    [
+        ("kubelet", "yaml", "cgroupDriver: cgroupfs\n", "typo: 1\ncgroupDriver: systemd\n"),
+        ("runtime", "toml", USUAL, f"typo = 1\n{USUAL}[plugins.cri.runtimes.runc.options]\n  SystemdCgroup = true\n"),
+    ],
+)
+def test_a_later_edit_does_not_make_the_right_cgroup_driver_a_suspect(component, form, usual, own):
+    files = [(replace(config(text), form=form),) for text in (own, usual)]
+    history = History({component: files[0]}, now=NOW, peers={component: Peer("m1", files[1])})
+    cluster = changed(HEALTHY, "w1", "kubelet", has_cgroup_v2=True)
+    cluster = replace(cluster, nodes=tuple(replace(n, history=history) if n.name == "w1" else n for n in cluster.nodes))
+    assert [each.key for __, each in changes_of(cluster, cluster.node("w1"), component).suspects] == ["typo"]
 
 
 def test_only_pods_of_the_api_with_an_address_count(shell, tmp_path):

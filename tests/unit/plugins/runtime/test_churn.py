@@ -102,7 +102,8 @@ def test_no_churn(churn):
         ((1200, 600), ("swap_off", 300), False),
         ((1200, 600), ("runtime_cgroup", 60), False),
         ((1200, 600), ("runtime_cgroup", 100), True),
-        ((1200, 600, 130), ("runtime_cgroup", 300), False),
+        ((1200, 600, 200), ("runtime_cgroup", 300), True),
+        ((1200, 600, 200, 130), ("runtime_cgroup", 300), False),
         ((400, 300, 60), ("runtime_cgroup", 100), False),
     ],
 )
