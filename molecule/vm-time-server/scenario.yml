@@ -17,3 +17,6 @@ steps:
   clock_set: [m1, w1]
 undo: false
 ends: partly
+shows: ['time\s+server\s+\S+\s+confirms']
+prove:
+  - {at: w1, sh: "chronyc -c tracking | awk -F, '{ exit !($5 < 30 && $5 > -30) }'"}

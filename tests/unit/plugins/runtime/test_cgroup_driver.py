@@ -208,3 +208,11 @@ def test_only_sandboxes_with_the_other_driver_are_ended(shell, tmp_path, driver,
         before = f"kr_new_kubelet() {{ :; }}\n{'' if is_ended else AT_ONCE}"
         answer = machine.run("runtime_cgroup.sh", before, driver=driver, restarted="runtime", path="", healthz="")
         assert (answer.done, process.poll() is not None) == (is_done, is_ended)
+
+
+@pytest.mark.parametrize("code", [200, 500])
+def test_the_step_fails_unless_the_api_server_is_ready_again(shell, tmp_path, code):
+    machine = Machine(tmp_path, shell)
+    machine.answers({"GET /readyz": [(code, "ok" if code == 200 else "etcd failed")]})
+    answer = machine.run("api.sh runtime_cgroup_api.sh", AT_ONCE)
+    assert (answer.done, "is not ready" in answer.failure) == (code == 200, code != 200)
