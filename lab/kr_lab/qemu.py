@@ -12,7 +12,7 @@ from kr_lab import podman
 from kr_lab.host import LabError, run
 from kr_lab.state import Lab, Node
 
-__all__ = ["PROGRAM", "arguments", "boot_file", "dead_battery", "kill", "run_machine", "running", "wait_ended"]
+__all__ = ["PROGRAM", "arguments", "boot_file", "dead_battery", "kill", "run_machine", "running", "tap", "wait_ended"]
 
 PROGRAM = "qemu-system-x86_64"
 _KERNEL_FLAGS = "root=/dev/vda ro console=ttyS0 net.ifnames=0 mitigations=off quiet"
@@ -31,7 +31,8 @@ def dead_battery(lab: Lab, node: Node) -> Path:
     return lab.disks / f"{node.name}.dead-battery"
 
 
-def _tap(lab: Lab, node: Node) -> str:
+def tap(lab: Lab, node: Node) -> str:
+    """Return the name of the machine's link on the host."""
     return f"kr{lab.index}-{node.name}"
 
 
@@ -55,7 +56,7 @@ def arguments(lab: Lab, node: Node) -> list[str]:
         "-append": _KERNEL_FLAGS,
         # What the machine has written has to outlive its own power cut, but none of the host.
         "-drive": f"file={lab.disk(node)},format=raw,if=virtio,cache=unsafe",
-        "-netdev": f"tap,id=lab,ifname={_tap(lab, node)},script=no,downscript=no",
+        "-netdev": f"tap,id=lab,ifname={tap(lab, node)},script=no,downscript=no",
         "-chardev": f"socket,id=agent,path={lab.agent(node)},server=on,wait=off",
         "-pidfile": str(_pid_file(lab, node)),
     }
@@ -70,7 +71,7 @@ def arguments(lab: Lab, node: Node) -> list[str]:
 def run_machine(lab: Lab, node: Node, bridge: str) -> None:
     """Switch the machine on. Its tap exists as long as QEMU runs."""
     run(arguments(lab, node))
-    run(["ip", "link", "set", _tap(lab, node), "master", bridge, "up"])
+    run(["ip", "link", "set", tap(lab, node), "master", bridge, "up"])
     podman.favour(_pid(lab, node))
 
 
@@ -99,7 +100,7 @@ def kill(lab: Lab, node: Node) -> None:
 def wait_ended(lab: Lab, node: Node, seconds: float) -> None:
     """Wait until QEMU has ended and has let go of its tap, which is the last that it holds."""
     deadline = time.monotonic() + seconds
-    while running(lab, node) or Path("/sys/class/net", _tap(lab, node)).exists():
+    while running(lab, node) or Path("/sys/class/net", tap(lab, node)).exists():
         if time.monotonic() > deadline:
             raise LabError(f"{node.name} of lab '{lab.name}' is still on after {seconds:.0f} s: 'lab cut {node.name}'")
         time.sleep(0.25)
