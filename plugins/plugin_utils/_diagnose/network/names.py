@@ -16,6 +16,7 @@ from ..edits.config_lines import Place, places_in
 from ..node_gates import briefly
 from ..nodes.node_names import owns_address
 from .client_side import Edit, address_in, facts_on, is_loopback, open_at, restart_of, trial_of, with_lines
+from .dns_cache import deleted_cache
 from .failed import working_peer
 from .hops import Hop
 from .lost_addresses import former_addresses
@@ -87,6 +88,8 @@ def resolver_hop(cluster: Cluster, connection: Connection, facts: ClientFacts) -
         return replace(hop, state="unread", says="the kubelet's clusterDNS or the address of DNS was not read")
     if server.value not in right and not _is_cache(cluster, host, server.value):
         why = f"which does not answer: the cluster's DNS is at {right[0]}"
+        if cache := deleted_cache(cluster, server.value):
+            why = f"but the DaemonSet {cache} of that DNS cache was deleted: create it again, or use {right[0]}"
         pods = [each.pod for each in facts.pods if each.server == server.value]
         if asked == server.value:
             return _wrong(cluster, connection, files, server, right[0], why, pods)

@@ -11,6 +11,7 @@ from ..packets.kernel_hops import kernel_hops
 from .balancers import balancer_hop
 from .client_side import facts_on, trial_of
 from .connections import blocked, kubelets_tried
+from .dns_cache import cache_hop
 from .failed import failed_connections, left_behind, onward
 from .hops import Hop, Path
 from .names import name_hop, resolver_hop
@@ -106,6 +107,9 @@ def _hops(cluster: Cluster, connection: Connection) -> Iterator[Hop]:
             yield name_hop(cluster, connection, facts)
     if any((q.host, q.destination) == (connection.host, connection.address) for q in left_behind(cluster)):
         return  # the cluster owes no way to that address
+    if connection.server == "dns" and (cache := cache_hop(cluster, connection)):
+        yield cache
+        return  # the question was never meant to leave the node
     if taken := taken_hop(cluster, connection):
         yield taken
         return  # the packets go to the pods of that Service, so the rest of the path says nothing about the server

@@ -8,6 +8,7 @@ from ...model import Cluster, Node
 from ..engine import Found, NotApplicable, Verdict, check
 from .balancers import BALANCER
 from .client_side import Edit
+from .dns_cache import NO_CACHE
 from .failed import left_behind
 from .hops import Path
 from .names import CLUSTER_DNS, HOSTS_LINE, OLD_PODS
@@ -80,6 +81,22 @@ def _cluster_dns(node: Node, cluster: Cluster) -> Verdict:
     edits = (hop.remedy for __, hop in broken_at(cluster, node.name, CLUSTER_DNS))
     notes = [each.note for each in edits if isinstance(each, Edit) and each.note][:1]
     return replace(verdict, evidence=(*notes, *verdict.evidence)) if isinstance(verdict, Found) else verdict
+
+
+@check(
+    NO_CACHE,
+    layer="controllers",
+    needs=(),
+    explained_by=("node.essential_pod_down", "kubelet.pods_stuck", "addon.dns_broken@any", "node.not_ready"),
+    breaks=("dns@here",),
+)
+def _no_cache(node: Node, cluster: Cluster) -> Verdict:
+    """Pods ask NodeLocal DNS, but no pod of that cache has taken its address on their node.
+
+    Repair: repair its cause; otherwise reported.
+    """
+    verdict = hop_verdict(node, cluster, NO_CACHE)
+    return replace(verdict, settling=True) if isinstance(verdict, Found) else verdict
 
 
 @check(OLD_PODS, layer="controllers", needs=(), breaks=("dns@here",))

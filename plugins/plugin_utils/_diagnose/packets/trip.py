@@ -57,6 +57,8 @@ class World:
         """Return the node that has the address, itself or in a pod, or ""."""
         if known := self.nodes.get(address) or self.pods.get(address):
             return known
+        if is_within(address, "169.254.0.0/16"):  # each node may have the same, as for a DNS cache
+            return ""
         found = [host for host in self.kernels if self.pod(host, address)]
         found = found or [host for host, kernel in self.kernels.items() if kernel.own.holder(address)]
         return found[0] if len(found) == 1 and not self.is_service(address) else ""

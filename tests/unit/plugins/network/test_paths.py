@@ -238,6 +238,14 @@ def test_a_wrong_dns_address_is_set_back_and_its_pods_are_named(form, text):
     assert broken(cluster).remedy.note.endswith("replaced: shop/a")
 
 
+@pytest.mark.parametrize(("left", "is_named"), [("kube-system/nodelocaldns", True), ("kube-system/other", False)])
+def test_a_deleted_dns_cache_is_named_if_its_configmap_is_left(left, is_named):
+    cluster = asking("clusterDNS: [169.254.25.10]\n", ("169.254.25.10", "timeout", "both"))
+    hop = broken(changed(cluster, "m1", "rbac", config_maps=(left,)))
+    assert ("the DaemonSet nodelocaldns of that DNS cache was deleted" in hop.says) == is_named
+    assert hop.remedy.text == "clusterDNS: [10.96.0.10]\n"
+
+
 def test_a_wrong_domain_is_set_back():
     text = "clusterDNS: [10.96.0.10]\nclusterDomain: %s\n"
     assert broken(asking(text % "other", ("10.96.0.10", "error", "both"))).remedy.text == text % "cluster.local"
