@@ -1,10 +1,10 @@
 ---
 says: |
-  The power loss of incident.power_loss, with a worker that has a kernel of its own. Its swap is real, the battery of its hardware
-  clock is dead, and it loses its power while it writes, so its boot replays the journal. Needs w1 as a virtual machine.
+  The power loss of incident.power_loss, with one control plane node, and a worker with a kernel of its own that has all faults of hosts.
+  The worker boots with a journal to replay, a full disk, real swap, a disabled kubelet and a dead battery. Needs w1 as a virtual machine.
 nodes: [all]
 steps:
-  # Before the cut: this machine would replay the journal if it mounted the worker's disk afterwards.
+  # Before the cut: the lab's host would replay the journal if it mounted the worker's disk afterwards.
   - fault: host.service_disabled
     nodes: [w1]
   - expire: kubelet
@@ -15,19 +15,17 @@ steps:
       chmod 600 /swap.img
       mkswap /swap.img >/dev/null
       echo '/swap.img none swap sw 0 0' >>/etc/fstab
-      sync
-      systemd-run -q sh -c 'while date >>/var/log/application.log; do sleep 0.2; done'
+  - fault: host.disk_full
+    nodes: [w1]
+  - sh: sync
+    nodes: [w1]
   - power: battery
     nodes: [w1]
   - power: cut
   - fault: pki.certs_expired
-    nodes: [m1, m2, m3]
+    nodes: [m1]
   - fault: pki.admin_kubeconfig_stale
     nodes: [m1]
   - fault: kubelet.client_cert_expired
-    nodes: [m1, m2, m3]
-  - fault: etcd.member_data_lost
-    nodes: [m2]
-  - fault: host.disk_full
-    nodes: [m2]
+    nodes: [m1]
   - power: "on"
