@@ -9,5 +9,4 @@ finds:
   network.dns_cache_missing: [w1]
 leaves:
   network.dns_cache_missing: [w1]
-  node.pod_network_broken: [w1]
 ends: refused

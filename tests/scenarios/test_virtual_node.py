@@ -1,4 +1,4 @@
-"""The lab's own promises for a running virtual machine: no packet leaves, and faults reach it. Only in make test-all."""
+"""No packet of a running virtual machine leaves its lab, and faults reach that machine. Only in make test-all."""
 
 from __future__ import annotations
 

@@ -34,7 +34,7 @@ def cache_hop(cluster: Cluster, connection: Connection) -> Hop | None:
     return Hop(
         *("cache", host, "fails", f"pods on {host} ask the DNS cache at {address}, but no cache is on that node"),
         code=NO_CACHE,
-        origin=f"no interface of {host} has that address; {cache.ready} of {cache.wanted} pods of {cache.name} are ready",
+        origin=f"no interface has that address; {cache.ready} of {cache.wanted} pods of {cache.name} are ready",
         compared=peer and f"on {peer}, the interface {_DEVICE} has that address",
         advice=f"see whether the node selector and the tolerations of {cache.name} fit {host}",
         command=f"kubectl -n kube-system describe daemonset {cache.name}",
