@@ -20,11 +20,13 @@ from ansible.utils.color import stringc
 from ansible.utils.display import Display
 
 from ..plugin_utils._actions.functions.asking import ask_if_due
+from ..plugin_utils._actions.functions.counting import count_workloads
 from ..plugin_utils._actions.precheck import obstacles, with_obstacles, without_unshown_pods
 from ..plugin_utils._actions.second_look import second_look
 from ..plugin_utils._actions.site_look import run_site_checks
 from ..plugin_utils._actions.step_base import StepBase
 from ..plugin_utils._diagnose.controllers.leases import leaders
+from ..plugin_utils._diagnose.functions.census import Census
 from ..plugin_utils._diagnose.site.site_findings import with_site_results
 from ..plugin_utils._repair import registry
 from ..plugin_utils._repair.etcd.restore.salvage import examine_sources
@@ -92,13 +94,14 @@ class ActionModule(ActionBase):
             small |= _counts(judgement)
         elif show in ("plan", "diagnosis"):
             judgement = _foretold(judgement, cluster, inside)
+        workloads = self._workloads(variables, cluster) if show == "end" else None
         if show != "nothing":
             judgement = self._without_vain_questions(judgement, cluster, store, variables)
             if show in ("diagnosis", "end") and (site := run_site_checks(self, variables, observed[1])):
                 judgement = with_site_results(judgement, site)
                 observed = with_site_results(observed[0], site), observed[1]
                 small |= {**_counts(judgement), "unknown": _unknown(judgement)}
-            more = {"inside": inside, "done": done, "again": again, "told": store.note(_TOLD)}
+            more = {"inside": inside, "done": done, "again": again, "told": store.note(_TOLD), "workloads": workloads}
             self._show(judgement, cluster, show=show, is_last=show != "plan", **more)
             store.put_note(_TOLD, PrintedPlan.of(judgement) if show == "plan" else None)
         if show in ("diagnosis", "end"):
@@ -110,7 +113,14 @@ class ActionModule(ActionBase):
             logs = f"evidence-{store.run_id}.tar.gz"
             try:
                 saved = report.save(
-                    directory, judgement, cluster, would=would, done=done, run_id=store.run_id, repairs=show == "end"
+                    directory,
+                    judgement,
+                    cluster,
+                    would=would,
+                    done=done,
+                    run_id=store.run_id,
+                    repairs=show == "end",
+                    workloads=workloads,
                 )
                 if show != "nothing":
                     shown = page_of(
@@ -123,6 +133,7 @@ class ActionModule(ActionBase):
                         inside=inside,
                         again=again,
                         observed=observed,
+                        workloads=workloads,
                         logs=logs if (directory / logs).exists() else "",
                     )
                     _save_page(directory, shown)
@@ -175,6 +186,13 @@ class ActionModule(ActionBase):
             wait = Wait(work.host, began, datetime.now(timezone.utc), f"waited because {awaited}")
             work.store.add_wait(wait)
         return judgement, cluster
+
+    def _workloads(self, variables: dict[str, Any], cluster: Cluster) -> Census | None:
+        """Count the workloads that are ready. --check cannot predict that."""
+        if self._task.check_mode:
+            return None
+        with self._work(variables) as work:
+            return count_workloads(work, cluster)
 
     def _without_vain_questions(
         self, judgement: Judgement, cluster: Cluster, store: RunStore, variables: dict[str, Any]

@@ -9,6 +9,7 @@ from pathlib import Path
 from typing import Any
 
 from .._diagnose.coverage import coverage
+from .._diagnose.functions.census import Census
 from .._diagnose.functions.table import table
 from .._diagnose.node_gates import briefly, expected_down
 from .._diagnose.nodes.backups import last_backup
@@ -137,6 +138,7 @@ def save(
     done: Collection[StepReport],
     run_id: str,
     repairs: bool = False,
+    workloads: Census | None = None,
 ) -> str:
     """Write report.json (docs/report.md) into the directory (atomically) and return its path."""
     state, ending = end(judgement, would, done, repairs)
@@ -155,6 +157,7 @@ def save(
         ],
         "findings": [{**to_plain(f), "playbook": playbook_for(f.repair)} for f in judgement.findings],
         "functions": to_plain(table(cluster, judgement.findings)),
+        "workloads": to_plain(workloads),
         "changes": to_plain(what_changed(judgement, cluster)),
         "paths": plain_paths(cluster),
         "could_not_tell": to_plain(judgement.unknown),

@@ -5,6 +5,7 @@ from __future__ import annotations
 from collections.abc import Collection, Iterator
 from dataclasses import replace
 
+from .._diagnose.functions.census import Census
 from .._diagnose.functions.table import Row, table
 from .._diagnose.log_lines import tidy
 from .._repair.step_report import StepReport
@@ -24,6 +25,8 @@ from .what_changed import NodeChanges, what_changed
 
 __all__ = ["as_text"]
 
+_WORKLOADS = 10  # listed without -v
+
 
 def as_text(
     judgement: Judgement,
@@ -38,6 +41,7 @@ def as_text(
     columns: int = WIDTH,
     told: PrintedPlan | None = None,
     is_last: bool = True,
+    workloads: Census | None = None,
 ) -> str:
     """Render the report for a terminal.
 
@@ -46,6 +50,7 @@ def as_text(
     again: the command that repairs this cluster (see rerun), shown with the consent that a refused repair needs.
     full: every finding of every node, with all its evidence.
     told: what the plan of this run has printed. is_last: no report follows, so this one has the verdict.
+    workloads: their count at the end of a run.
     """
     writer = Writer(cluster, is_brief=True)
     if full:
@@ -62,6 +67,8 @@ def as_text(
         lines = [line for each in sections if each for line in _lines(each, columns)]
     if show != "plan" and not cluster.predicted:
         lines += _functions(table(cluster, judgement.findings), columns, full=full)
+    if workloads is not None:
+        lines += _lines(_of_workloads(workloads, None if full else _WORKLOADS), columns)
     has_plan = show == "diagnosis" and any(not inside or step.host in inside for step in judgement.steps)
     would = sum(step.state == "would" for step in done)
     if show == "diagnosis":
@@ -93,6 +100,15 @@ def _functions(rows: Collection[Row], columns: int, *, full: bool) -> Iterator[L
         margin = f"   {state.replace('_', ' '):12}"
         for text in filled(", ".join(titles) + (why and f": {why}"), columns, margin, " " * len(margin)):
             yield Line(text, "critical" if state == "fails" else "warning" if state == "not_proven" else "")
+
+
+def _of_workloads(workloads: Census, most: int | None) -> Section:
+    """Return the count of the workloads, and the first of those that are not ready."""
+    shown = workloads.not_ready[:most]
+    entries = [Entry(f"{each.kind} {each.name}, {each.ready} of {each.wanted} pods: {each.reason}") for each in shown]
+    if more := workloads.total - workloads.ready - len(shown):
+        entries.append(Entry(f"and {more:,} more: kubectl get deployments,statefulsets,daemonsets -A"))
+    return Section(plain(workloads.sentence) + (". Not ready:" if entries else "."), entries)
 
 
 def _before(

@@ -9,6 +9,8 @@ from .._diagnose.causes import causes_of
 from .._diagnose.controllers.leases import heartbeats
 from .._diagnose.functions.answers import failed_questions
 from .._diagnose.functions.functions import broken_by, shown_by
+from .._diagnose.functions.large_packets import losses
+from .._diagnose.functions.node_ports import closed_ports
 from .._diagnose.functions.ring import sample
 from .._diagnose.scheduling.closed_nodes import closed_hosts
 from .._repair.registry import KINDS
@@ -54,6 +56,8 @@ def failing_hosts(cluster: Cluster, findings: Collection[Finding] = ()) -> list[
     Add the nodes of these findings.
     """
     hosts = [host for each in failed_questions(cluster) for host in (each.host, each.destination_host) if host]
+    hosts += [host for each in losses(cluster) for host in (each.host, each.destination_host)]
+    hosts += [host for each in closed_ports(cluster) for host in (each.host, each.to_host)]
     hosts += [host for host, each in cluster.asked.items() if each.log not in ("", "ok")]
     hosts += [host for host, each in cluster.pod_canaries.items() if each.not_started or each.garbage == "left"]
     hosts += [each.host for each in findings]

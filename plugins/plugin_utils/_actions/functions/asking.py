@@ -4,7 +4,7 @@ from __future__ import annotations
 
 import os
 import re
-from collections.abc import Callable, Collection, Mapping, Sequence
+from collections.abc import Callable, Collection, Iterable, Mapping, Sequence
 from dataclasses import replace
 from datetime import datetime, timezone
 from typing import Literal
@@ -12,11 +12,14 @@ from typing import Literal
 from ansible.errors import AnsibleError
 
 from ..._diagnose.controllers.leases import heartbeats
-from ..._diagnose.functions import ring
+from ..._diagnose.functions import node_ports, ring
+from ..._diagnose.functions.further import Errand
 from ..._diagnose.functions.other_pods import other_questions
 from ..._diagnose.functions.policies.verdict import Policies
-from ..._inspect.functions import listing
+from ..._diagnose.sizes import grouped
+from ..._inspect.functions import listing, offered
 from ..._inspect.functions.listing import Listing, Place
+from ..._inspect.functions.offered import Offered
 from ..._inspect.functions.questions import Asked, Services
 from ..._repair.apiserver.apiserver_plan import asking_args
 from ..._repair.work import Work
@@ -30,6 +33,8 @@ from ..look import in_parallel
 __all__ = ["ask_if_due", "ask_pods"]
 
 _READS = "api.sh list.sh pod_reads.sh"
+_ASKS = "pod_questions.sh further_questions.sh"
+_DNS_PODS = 4  # pods of DNS whose forwarders are asked
 _SAMPLE = 20  # nodes that ask, besides those with a finding or a canary
 _LIMIT = 60  # seconds
 # The answers to a request for a log that say something about the node, and not about the pod or our own request.
@@ -66,10 +71,22 @@ def ask_pods(
             store.put_asked(Services(unread="no API server lists the pods"), {})
         else:
             groups = ({host: names[host] for host in each} for each in ring.rings(hosts))
-            rounds = [_Round(work, store, cluster, master, each).run() for each in groups]
+            every = {name: host for host, name in names.items()}
+            rounds = [
+                _Round(work, store, cluster, master, each).run({} if n else every) for n, each in enumerate(groups)
+            ]
             services = min((each for each, __ in rounds), key=lambda each: bool(each.unread))
-            store.put_asked(services, {host: each for __, asked in rounds for host, each in asked.items()})
+            store.put_asked(services, _joined(asked for __, asked in rounds))
         return store.asked()[1]
+
+
+def _joined(rounds: Iterable[Mapping[str, Asked]]) -> dict[str, Asked]:
+    """Join the answers of all rounds. The first has asked the forwarders, also on the nodes of later ones."""
+    found: dict[str, Asked] = {}
+    for host, each in (pair for asked in rounds for pair in asked.items()):
+        forwarders = found.get(host, each).further.forwarders
+        found[host] = replace(each, further=replace(each.further, forwarders=forwarders))
+    return found
 
 
 def _answer(ask: Callable[[], Answer]) -> Answer:
@@ -95,25 +112,54 @@ class _Round:
         self.work, self.store, self.cluster, self.master, self.nodes = work, store, cluster, master, nodes
         self.confs: Sequence[str] = master.layout.admin_confs
         self.has_asked = False
+        self.offered = Offered()
 
-    def run(self) -> tuple[Services, dict[str, Asked]]:
-        """List the pods and ask them. Look closer if a question has failed, or could not be asked."""
-        listed = self._list(with_policies=False)
+    def run(self, dns_hosts: Mapping[str, str] | None = None) -> tuple[Services, dict[str, Asked]]:
+        """List the pods and ask them. Look closer if a question has failed, or could not be asked.
+
+        `dns_hosts` maps the names of Node objects to the hosts on which pods of DNS may ask their forwarders.
+        """
+        listed = self._list(with_policies=False, also=offered.PATHS)
         why = listed.services.unread or "the API server did not list the pods of this node"
         unread = {host: Asked(untried=why) for host in self.nodes if host not in listed.places and self.has_asked}
         if not (places := ring.serving(listed)):
             return listed.services, unread
         due = ring.questions_for(self.cluster, listed)
-        asked = dict.fromkeys(places, Asked()) | self._ask_all(due, places)
+        errands = self._errands(due, places, dns_hosts or {})
+        asked = dict.fromkeys(places, Asked()) | self._ask_all(errands, places)
         if any(each.untried == _NOT_ENTERED or any(q.has_failed for q in each.questions) for each in asked.values()):
             asked = self._looked_closer(asked, due)
+        if node_ports.are_in_doubt(asked.values(), self.cluster):
+            asked = self._ports_confirmed(asked, errands)
         logs, now = self.store.note(f"asked-{_LOGS}"), datetime.now(timezone.utc)
         return listed.services, unread | {
-            host: replace(each, at=now, log=logs.get(host, ""), stray=ring.stray(places, host))
+            host: replace(
+                each, at=now, log=logs.get(host, ""), stray=ring.stray(places, host) if host in places else ()
+            )
             for host, each in asked.items()
         }
 
-    def _ask_all(self, due: Mapping[str, list[ring.Due]], logs_of: Mapping[str, Place]) -> dict[str, Asked]:
+    def _errands(
+        self, due: Mapping[str, list[ring.Due]], places: Mapping[str, Place], dns_hosts: Mapping[str, str]
+    ) -> dict[str, Errand]:
+        """Add the NodePorts and the pods of DNS to the questions of each host."""
+        ports = grouped((each.host, each) for each in node_ports.port_trials(self.offered.ports, places))
+        known = [pod for pod in self.offered.dns_pods if pod.node in dns_hosts]
+        dns_pods = grouped((dns_hosts[pod.node], pod) for pod in known[:_DNS_PODS])
+        return {h: Errand(due.get(h, ()), ports.get(h, ()), dns_pods.get(h, ())) for h in (*due, *ports, *dns_pods)}
+
+    def _ports_confirmed(self, first: Mapping[str, Asked], errands: Mapping[str, Errand]) -> dict[str, Asked]:
+        """Try all NodePorts again with patience, and compare those that stay closed with what may want that."""
+        again = self._ask_all({h: Errand(ports=each.ports, is_patient=True) for h, each in errands.items()}, {})
+        tried = {host: each.further.ports for host, each in again.items()}
+        if closed := node_ports.differing([each for some in tried.values() for each in some], self.cluster):
+            later = self._with_referred(self._list(with_policies=True, also=[offered.PROXY_SETTINGS]), {})
+            context = (later, self.offered.port_networks, Policies(later))
+            for host, some in tried.items():
+                tried[host] = tuple(node_ports.weighed(each, *context) if each in closed else each for each in some)
+        return {h: replace(each, further=replace(each.further, ports=tried.get(h, ()))) for h, each in first.items()}
+
+    def _ask_all(self, due: Mapping[str, Errand], logs_of: Mapping[str, Place]) -> dict[str, Asked]:
         """Ask on all hosts at once, and meanwhile leave the result of these logs in the store."""
         parent = os.getpid()
 
@@ -133,7 +179,7 @@ class _Round:
         kept = {host: tuple(ring.confirmed(each.questions, later, policies)) for host, each in first.items()}
         able = {host: each for host, each in due.items() if first[host].untried in ("", _NOT_ENTERED)}
         more = {h: other_questions(self.cluster.node(h), able[h], kept[h], later, policies) for h in able}
-        second = self._ask_all(more, {}) if any(more.values()) else {}
+        second = self._ask_all({h: Errand(each) for h, each in more.items()}, {}) if any(more.values()) else {}
         if any(question.has_failed for each in second.values() for question in each.questions):
             pods = self._list(with_policies=False)  # one of these pods may have ended meanwhile, too
             later = replace(later, places=pods.places)
@@ -142,7 +188,9 @@ class _Round:
             again = second.get(host, Asked())
             questions = (*kept[host], *ring.confirmed(again.questions, later, policies))
             why = "" if questions else _why_silent(each, again, due.get(host, []), later.places.get(host))
-            found[host] = Asked(questions, why, forward_policy=each.forward_policy or again.forward_policy)
+            further = replace(each.further, sizes=(*each.further.sizes, *again.further.sizes))
+            policy = each.forward_policy or again.forward_policy
+            found[host] = Asked(questions, why, forward_policy=policy, further=further)
         return found
 
     def _with_referred(self, listed: Listing, asked: Mapping[str, Asked]) -> Listing:
@@ -157,12 +205,15 @@ class _Round:
         except (ValueError, LookupError):
             return listed
 
-    def _read(self, do: str, paths: list[str]) -> Answer:
-        args = {**asking_args(self.master), "do": do, "confs": self.confs, "paths": paths}
+    def _read(self, do: str, paths: list[str], also: Sequence[str] = ()) -> Answer:
+        args = {**asking_args(self.master), "do": do, "confs": self.confs, "paths": paths, "also": also}
         return _answer(lambda: self.work.pipe(_READS, args, _LIMIT, self.master.name))
 
-    def _list(self, *, with_policies: bool) -> Listing:
-        answer = self._read("lists", listing.paths(self.nodes.values(), with_policies=with_policies))
+    def _list(self, *, with_policies: bool, also: Sequence[str] = ()) -> Listing:
+        """List the nodes and their pods. What was listed of `also` replaces self.offered."""
+        answer = self._read("lists", listing.paths(self.nodes.values(), with_policies=with_policies), also)
+        if also:
+            self.offered = offered.parse(answer.rest)
         self.has_asked = "conf" in answer.values or not answer.done
         if "conf" not in answer.values:
             return Listing(Services(unread=f"{self.master.name} did not list the pods: {answer.why}"))
@@ -173,14 +224,16 @@ class _Round:
         except (ValueError, LookupError) as error:
             return Listing(Services(unread=f"the list of pods was not understood: {error}"))
 
-    def _ask(self, host: str, due: list[ring.Due]) -> Asked:
-        lines = [each.line(n) for n, each in enumerate(due)]
-        answer = _answer(lambda: self.work.pipe("pod_questions.sh", {"questions": lines}, _LIMIT, host))
+    def _ask(self, host: str, errand: Errand) -> Asked:
+        answer = _answer(lambda: self.work.pipe(_ASKS, errand.args, _LIMIT, host))
         if not answer.done:
-            return Asked(untried=answer.why)
-        questions = ring.answered(host, due, answer.rest)
+            return Asked(untried=answer.why if errand.due else "")
+        questions = ring.answered(host, errand.due, answer.rest)
         return Asked(
-            questions, "" if questions else _NOT_ENTERED, forward_policy=answer.values.get("forward_policy", "")
+            questions,
+            _NOT_ENTERED if errand.due and not questions else "",
+            forward_policy=answer.values.get("forward_policy", ""),
+            further=errand.answers(host, answer.rest),
         )
 
     def _logs(self, places: Mapping[str, Place]) -> dict[str, str]:

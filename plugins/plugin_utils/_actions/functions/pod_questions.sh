@@ -21,7 +21,7 @@ KR_CONNECT='
   errors "$family"; before=$n
   if true 3<>"/dev/tcp/$1/$2"; then echo connected; else errors "$family"; [ "$n" != "$before" ] || echo quiet; fi'
 # shellcheck disable=SC2016 # of bash
-KR_RESOLVE='exec 3<>"/dev/udp/$1/53" && echo "$2" | base64 -d >&3 && exec dd bs=4 count=1 <&3'
+KR_RESOLVE='exec 3<>"/dev/udp/$1/$3" && echo "$2" | base64 -d >&3 && exec dd bs=4 count=1 <&3'
 
 # kr_has_own_kernel CGROUP-FILE…: succeed if one of these processes is gVisor or a virtual machine (Kata, KubeVirt).
 # That kernel has the pod's address, so a program of the node gets no answer in the pod's namespace.
@@ -71,10 +71,11 @@ kr_dns_query() {
   } | base64
 }
 
-# kr_once FUNCTION DESTINATION WORD: ask once, and set KR_OUTCOME. DNS needs no record: the name may have only IPv6.
+# kr_once FUNCTION DESTINATION WORD [WHOSE [PORT-OF-DNS]]: ask once, and set KR_OUTCOME. DNS needs no record: the name
+# may have only IPv6.
 kr_once() {
   case $1 in
-    dns) kr_got=$({ kr_in_pod "$KR_RESOLVE" "$2" "$(kr_dns_query "$3")" | od -An -tx1; } 2>&1) ;;
+    dns) kr_got=$({ kr_in_pod "$KR_RESOLVE" "$2" "$(kr_dns_query "$3")" "${5:-53}" | od -An -tx1; } 2>&1) ;;
     *) kr_got=$(kr_in_pod "$KR_CONNECT" "$2" "$3" 2>&1) ;;
   esac
   case $1:$kr_got in
@@ -146,9 +147,9 @@ kr_turn() {
 for kr_tool in nsenter bash dd od timeout; do
   kr_have "$kr_tool" || kr_refuse no_tool "there is no $kr_tool on this node to test the network of a pod with"
 done
-kr_first=$(kr_turn 1)
-printf '%s\n' "$kr_first"
-if printf '%s\n' "$kr_first" | grep -qv ' answered$'; then
-  kr_turn 2
+KR_ANSWERS=${KR_ARG_QUESTIONS:+$(kr_turn 1)}
+if [ -n "$KR_ARG_QUESTIONS" ] && printf '%s\n' "$KR_ANSWERS" | grep -qv ' answered$'; then
+  KR_ANSWERS=$KR_ANSWERS$NL$(kr_turn 2)
   kr_value forward_policy "$(kr_limit 10 iptables -w -S FORWARD 2>/dev/null | sed -n 's/^-P FORWARD //p')"
 fi
+printf '%s\n' "$KR_ANSWERS"

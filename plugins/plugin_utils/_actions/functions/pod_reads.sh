@@ -2,20 +2,26 @@
 # Reads KR_ARG_PATHS through this node's API server, with the first of the kubeconfigs KR_ARG_CONFS that is accepted.
 # Needs api.sh and list.sh. KR_ARG_DO:
 # lists  print each row as JSON, with its cells and a few fields. Only a network policy, and a tier or network
-#        set of Calico, is printed whole.
+#        set of Calico, is printed whole. The rows that KR_ARG_ALSO has within a second follow, each after "also".
 # logs   print "log PATH CODE [ERROR]" for each log. The log itself does not leave the node.
 # Requires: ca confs do paths
+# Optional: also
 KR_NO_JOURNAL=1 # a diagnosis writes nothing on a node
 
+# kr_short_rows SECONDS PATHS
 kr_short_rows() {
   # shellcheck disable=SC2086 # a list of paths
-  kr_lists_within 20 kr_list "$kr_login" 9 $KR_ARG_PATHS | awk '
+  kr_lists_within "$1" kr_list "$kr_login" 9 $2 | awk '
     function field(pattern) { return match($0, pattern) ? "," substr($0, RSTART, RLENGTH) : "" }
     !/^[{]/ || /"object":[{]("apiVersion":"[^"]*",)?"kind":"([A-Za-z]*Network(Policy|Set)|Tier)"/ { print; next }
     match($0, /\],"(object|conditions)":/) {
       row = substr($0, 1, RSTART)
       row = row field("\"namespace\":\"[^\"]*\"") field("\"uid\":\"[^\"]*\"") field("\"generateName\":\"[^\"]*\"")
-      row = row field("\"serviceAccountName\":\"[^\"]*\"")
+      row = row field("\"serviceAccountName\":\"[^\"]*\"") field("\"externalTrafficPolicy\":\"[A-Za-z]*\"")
+      if (match($0, /\\nnodePortAddresses:[][0-9a-z .:\/,"\\-]*/)) {
+        networks = substr($0, RSTART + 20, RLENGTH - 20); gsub(/[^0-9a-f.:\/]+/, " ", networks)
+        row = row ",\"nodePortAddresses\":\"" networks "\""
+      }
       print row field("\"labels\":[{][^}]*[}]") field("\"podCIDRs\":[[][^]]*[]]") "}"
     }'
 }
@@ -23,11 +29,15 @@ kr_short_rows() {
 kr_read_lists() {
   for kr_login in $KR_ARG_CONFS; do
     [ -s "$kr_login" ] || continue
-    kr_try kr_short_rows
+    # shellcheck disable=SC2016 # said when asked
+    kr_try 'kr_short_rows 20 "$KR_ARG_PATHS"'
     case $KR_SAID in *@code=200*) break ;; esac
   done
   [ -z "${KR_SAID:-}" ] || kr_value conf "$kr_login"
   printf '%s\n' "${KR_SAID:-}"
+  case ${KR_ARG_ALSO:+wanted}${KR_SAID:-} in
+    wanted*@code=200*) kr_short_rows 1 "$KR_ARG_ALSO" | sed -e '/^[^{]/d' -e '/","ClusterIP","/d' -e 's/^/also /' ;;
+  esac
 }
 
 kr_log_end_of() { kr_as "$KR_ARG_CONFS" "$KR_ARG_CA" 4 "$KR_URL$kr_log?tailLines=1&limitBytes=1&pretty=0"; }

@@ -2,10 +2,17 @@
 
 from __future__ import annotations
 
+from collections.abc import Iterable
+
 from ...model import Cluster, Node, once
 from ..causes import CERT_UNUSABLE, NODE_NOT_READY
 from ..engine import CouldNotTell, Found, NotApplicable, Ok, Verdict, check
+from ..node_gates import briefly
 from .answers import answers_of, attempted, failed_questions
+from .functions import Proof
+from .large_packets import losses, lost_above, size_proofs
+from .node_ports import closed_ports, open_on, port_proofs, unreached
+from .outside_names import zones_on
 
 __all__: list[str] = []
 
@@ -137,3 +144,51 @@ def _garbage(node: Node, cluster: Cluster) -> Verdict:
         evidence = ("a ConfigMap whose owner does not exist was not deleted",)
         return Found("critical", "kube-controller-manager collects no garbage", evidence)
     return Ok() if garbage == "collected" else NotApplicable("garbage collection was not tested with this node")
+
+
+def _unless_failed(node: Node, proofs: Iterable[Proof], why: str) -> Verdict:
+    return Ok() if any((each.host, each.state) == (node.name, "works") for each in proofs) else NotApplicable(why)
+
+
+@check("node.large_packets_lost", layer="controllers", needs=(), explained_by=("network.config_wrong@any",))
+def _large(node: Node, cluster: Cluster) -> Verdict:
+    """Small packets from a pod on another node reach a pod of this node, but packets of the size that both pods use are
+    lost, and the sender is not told. Connections open, and large answers hang. The finding names the size that passes.
+
+    Repair: repair its cause, if that is a rule or an interface of a node.
+    """
+    if not (lost := [each for each in losses(cluster) if each.destination_host == node.name]):
+        return _unless_failed(node, size_proofs(cluster), "no large packet was sent to this node")
+    first = min(lost, key=lambda each: each.passes)
+    sent = f"{first.pod} sends packets of up to {first.sent:,} bytes to {first.destination_pod}"
+    return Found("critical", lost_above(first), (f"{sent}; the MTU that passes is {first.passes}",))
+
+
+@check(
+    "node.node_port_closed", layer="controllers", needs=(), explained_by=("addon.proxy_broken@any", "node.not_ready")
+)
+def _node_port(node: Node, cluster: Cluster) -> Verdict:
+    """A NodePort that answers on other nodes cannot be reached on this one. This is a warning, because a firewall may
+    close it on purpose. A port that is closed on all nodes, or only on the control plane, is no finding.
+
+    Repair: repair its cause, if that is a route, a rule that no firewall manages, or a missing rule of kube-proxy.
+    """
+    if not (closed := [each for each in closed_ports(cluster) if each.to_host == node.name]):
+        return _unless_failed(node, port_proofs(cluster), "no NodePort was reached on this node")
+    others = open_on(closed[0].to, (each for asked in cluster.asked.values() for each in asked.further.ports))
+    evidence = (f"that port answers on {briefly(others)}", *map(unreached, closed[1:]))
+    return Found("warning", unreached(closed[0]), evidence)
+
+
+@check("addon.dns_forwarders_failing", layer="controllers", needs=(), explained_by=("host.ip_forward_off",))
+def _forwarders(node: Node, cluster: Cluster) -> Verdict:
+    """A pod of CoreDNS on this node gets no answer from any server to which its Corefile forwards a zone, so pods
+    cannot resolve names outside the cluster. This is a warning, because a site may be offline on purpose. It is no
+    finding if these are the node's own servers, outside the cluster, and they do not answer the node either.
+
+    Repair: reported only, with what the node itself gets from these servers.
+    """
+    zones = zones_on(cluster, node.name)
+    if not (failing := [each for each in zones if each.proof.state == "fails"]):
+        return _unless_failed(node, [each.proof for each in zones], "no forwarder has answered on this node")
+    return Found("warning", failing[0].proof.why, tuple(line for each in failing for line in each.evidence))

@@ -10,6 +10,9 @@ from ..controllers.leases import heartbeats
 from ..node_gates import briefly
 from .answers import ASKED, answers_of
 from .functions import FUNCTIONS, Proof, State, broken_by, shown_by
+from .large_packets import LARGE, size_proofs
+from .node_ports import NODE_PORT, port_proofs
+from .outside_names import OUTSIDE, name_proofs
 from .ring import lacking
 
 __all__ = ["Row", "proofs", "table"]
@@ -18,6 +21,12 @@ _OF_CANARY = {
     "start_pod": "a canary pod was scheduled and ran",
     "pod_address": "a canary pod got one",
     "volumes": "a canary pod got an emptyDir and a projected volume",
+}
+_NO_POD = {
+    **dict.fromkeys(("pod_to_pod", LARGE), "no two nodes have a pod to ask"),
+    **dict.fromkeys(("service", "dns", "logs"), "no running pod could be asked"),
+    NODE_PORT: "none was found to try",
+    OUTSIDE: "no forwarder of CoreDNS was found",
 }
 
 
@@ -56,12 +65,13 @@ def table(cluster: Cluster, findings: Collection[Finding]) -> tuple[Row, ...]:
 def proofs(cluster: Cluster, findings: Collection[Finding]) -> tuple[Proof, ...]:
     """Return what the tests and the critical findings say of each function on each node."""
     tested = [*_writes(cluster), *_of_canaries(cluster), *_of_questions(cluster)]
+    tested += [*size_proofs(cluster), *port_proofs(cluster), *name_proofs(cluster)]
     # A finding only says that a function may be broken. If pods have asked, their answers decide.
     decided = {each.function for each in tested if each.state != "not_tested"} & {*ASKED, "logs"}
     for finding in findings:
         if finding.severity != "critical":
             continue
-        if (shown := shown_by(finding)) and shown not in ASKED:
+        if (shown := shown_by(finding)) and shown not in (*ASKED, LARGE, NODE_PORT):
             tested.append(Proof(shown, finding.host, "fails", finding.summary))
         broken = (name for name in broken_by(finding) if name not in decided)
         tested += [Proof(name, finding.host, "fails", finding.summary, finding=finding.code) for name in broken]
@@ -118,7 +128,7 @@ def _row(name: str, known: list[Proof], cluster: Cluster) -> Row:
 def _with_gaps(row: Row, known: list[Proof]) -> Row:
     """Add the nodes without a result. An answer for a new pod stands in for the running ones, but not the reverse."""
     decided = {each.host for each in known if each.state == "fails" or (each.state, each.part) == ("works", "new")}
-    untested = [each for each in known if each.state == "not_tested" and each.host not in decided]
+    untested = [each for each in known if each.state == "not_tested" and each.host not in ("", *decided)]
     excused = dict.fromkeys(each.host for each in untested if each.is_excused)
     unproven = dict.fromkeys(each.host for each in untested if each.host not in excused)
     return replace(row, excused=tuple(excused), unproven=tuple(unproven))
@@ -128,7 +138,8 @@ def _why_not(name: str, cluster: Cluster) -> str:
     """Say why nothing is known about a function."""
     if name == "write":
         return "no lease was seen to be renewed"
-    if name not in (*ASKED, "logs"):
+    if name not in _NO_POD:
         return "no canary was run"
-    no_pod = "no two nodes have a pod to ask" if name == "pod_to_pod" else "no running pod could be asked"
-    return cluster.services.unread or lacking(cluster, cluster.services).get(name, no_pod)
+    if name == LARGE and any(q.function == "pod_to_pod" for each in cluster.asked.values() for q in each.questions):
+        return "no pod has reached another, or its node lacks the program ip"
+    return cluster.services.unread or lacking(cluster, cluster.services).get(name, _NO_POD[name])

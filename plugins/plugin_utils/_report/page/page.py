@@ -14,6 +14,7 @@ from typing import Any
 from jinja2 import Environment, FileSystemLoader, StrictUndefined
 from markupsafe import Markup
 
+from ..._diagnose.functions.census import Census
 from ..._diagnose.functions.table import Row, table
 from ..._diagnose.log_lines import tidy
 from ..._repair.step_report import StepReport, Wait
@@ -88,6 +89,8 @@ class Page:
     certificates: Expiries | None
     # The file beside the page with the logs from before the first repair, or empty.
     logs: str
+    # Only at the end of a run.
+    workloads: Census | None = None
 
 
 def page_of(
@@ -102,6 +105,7 @@ def page_of(
     again: Collection[str] = rerun.DEFAULT,
     logs: str = "",
     observed: tuple[Judgement, Cluster] | None = None,
+    workloads: Census | None = None,
 ) -> Page:
     """Collect everything that the report shows.
 
@@ -149,6 +153,7 @@ def page_of(
         timeline=timeline(done or (), waits),
         certificates=expiries(rows, writer.names) if rows else None,
         logs=logs,
+        workloads=workloads,
     )
 
 

@@ -74,7 +74,7 @@ class Site:
         )
 
     def script(self, name, args, host):
-        if name == "pod_questions":
+        if name == "further_questions":
             said = "".join(map(self.answer, args["questions"]))
             if host == "w1":
                 self.after_question()

@@ -39,7 +39,7 @@ def ask(tmp_path, shell, questions, dns_port=0, limit=60, program="/pause"):
         path.write_text(text)
         path.chmod(0o700)
     (tmp_path / "snmp").touch()
-    places = {"/proc/[0-9]*": process, "$1/53": Path(f"$1/{dns_port}"), "/proc/self/net/snmp": tmp_path / "snmp"}
+    places = {"/proc/[0-9]*": process, "5:-53": Path(f"5:-{dns_port}"), "/proc/self/net/snmp": tmp_path / "snmp"}
     inside = f'shift 5; env PATH={tmp_path}/uutils:"$PATH" timeout {limit} "$@"'
     outside = f'kr_limit() {{ case $2 in nsenter) {inside} ;; awk) shift; "$@" ;; esac; }}'
     answer = Machine(tmp_path, shell, places=places).run("pod_questions.sh", outside, questions=questions)

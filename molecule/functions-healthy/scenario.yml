@@ -1,0 +1,15 @@
+---
+says: >-
+  NodePorts that a firewall closes on the control plane, a resolver of the site, and broken applications, one of them called coredns, give
+  no finding. The recovery lists those applications.
+profile: v1.31
+topology: 1+1
+breaks:
+  - {fault: network.functions_used}
+  - {fault: network.node_ports_dropped, nodes: [m1]}
+settle: 45 # then that coredns has crashed twice
+shows:
+  - 'works\s[^:]*send\s+large\s+packets[^:]*reach\s+a\s+NodePort[^:]*resolve\s+outside\s+names'
+  - '4 of 6 workloads are ready'
+  - 'Deployment team/coredns, 0 of 1 pods: (CrashLoopBackOff|Error) on w1'
+  - 'Deployment team/homeless, 0 of 1 pods: not scheduled'
