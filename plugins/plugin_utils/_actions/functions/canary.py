@@ -29,19 +29,26 @@ _FAILURES = re.compile("Pending|ContainerCreating|(Create|Run)ContainerError|Sta
 _STATUS = re.compile(r'\s*[{]"kind":"Status".*?"message":"((?:[^"\\]|\\.)*).*')
 
 
-def renew_canary(work: Work, store: RunStore, node: Node, seconds: int, *, garbage: bool) -> PodCanary:
+def renew_canary(
+    work: Work, store: RunStore, node: Node, seconds: int, *, garbage: bool, is_still: bool = False
+) -> PodCanary:
     """Start a canary pod in place of the node's earlier one, and leave the result in the run store."""
     delete_canaries(work, store, [node.name])
     if (master := _master(work, store, node.name)) is None:
         canary = PodCanary("no API server is ready")
     else:
-        canary = start_canary(work, node, master, seconds, garbage=garbage)
+        canary = start_canary(work, node, master, seconds, garbage=garbage, is_still=is_still)
     store.put_pod(node.name, canary)
     return canary
 
 
-def start_canary(work: Work, node: Node, master: Node, seconds: int, *, garbage: bool = False) -> PodCanary:
-    """Start a canary pod on the node through the master's API server. Errors go into PodCanary.untried."""
+def start_canary(
+    work: Work, node: Node, master: Node, seconds: int, *, garbage: bool = False, is_still: bool = False
+) -> PodCanary:
+    """Start a canary pod on the node through the master's API server. Errors go into PodCanary.untried.
+
+    is_still: nothing was repaired and nothing starts, so an error that repeats will not pass.
+    """
     if node.runtime is None:
         return PodCanary("the container runtime could not be inspected")
     name = ""
@@ -52,6 +59,7 @@ def start_canary(work: Work, node: Node, master: Node, seconds: int, *, garbage:
         name = f"kuberevive-canary-{secrets.token_hex(4)}"
         pod = {"name": name, "node": names_of(node)[0], "pod": json.dumps(_pod(name, names_of(node)[0], image))}
         args = {**asking_args(master), **pod, "ca_key": "", "do": "create", "seconds": seconds, "garbage": garbage}
+        args["is_still"] = is_still
         seen = _values(work, work.pipe(_API, args, 3 * seconds + 120, master.name))
     except StepRefused as refusal:  # the script only refuses before the pod exists
         return PodCanary(_STATUS.sub(lambda found: ": " + found[1].replace('\\"', '"'), str(refusal)))

@@ -2,14 +2,16 @@
 # The canary pod KR_ARG_NAME in kube-system, through this node's own kube-apiserver. KR_ARG_DO:
 # create  from KR_ARG_POD (JSON, spec last), for the node KR_ARG_NODE, and wait up to KR_ARG_SECONDS until it runs
 #         With KR_ARG_GARBAGE, also test whether a ConfigMap without its owner is deleted.
+#         With KR_ARG_IS_STILL, nothing in the cluster is starting: wait only briefly while an error repeats.
 # delete  the pods in KR_ARG_NAME, and those of killed runs: they have ended by their deadline, or have not
 #         started for an hour (the deadline only begins on a node)
 # Only tables are read: a webhook may have put anything into the pod itself. Needs admin.sh and list.sh.
 # Requires: do
-# Optional: garbage name node pod seconds
+# Optional: garbage is_still name node pod seconds
 KR_NO_JOURNAL=1 # a diagnosis writes nothing on a node
 KR_SPACE=namespaces/kube-system
 KR_PODS=/api/v1/$KR_SPACE/pods
+KR_BRIEFLY=12 # seconds
 
 # kr_cells PATH?QUERY: the rows of that table as JSON lists, into KR_CELLS; into KR_CODE 200 only if these are all.
 kr_cells() {
@@ -25,11 +27,24 @@ kr_known_cells() {
   case $KR_CODE in 200 | 404) ;; *) kr_refuse unread "$1 could not be read: $(kr_list_failure "$KR_BODY")" ;; esac
 }
 
+kr_canary_warnings() {
+  kr_cells "/api/v1/$KR_SPACE/events?fieldSelector=type%3DWarning,involvedObject.name%3D$KR_ARG_NAME"
+}
+
+# kr_canary_keeps_failing: in a still cluster, succeed if the pod has had its time, and two attempts have failed.
+kr_canary_keeps_failing() (
+  [ -n "${KR_ARG_IS_STILL:-}" ] && kr_tick && [ "$KR_TICK" -ge "$KR_OVERDUE" ] || exit 1
+  kr_canary_warnings
+  # The cell before the last counts the repetitions.
+  printf '%s\n' "$KR_CELLS" |
+    awk -F , 'NF > 2 { count = $(NF - 1); gsub(/"/, "", count); all += count } END { exit all < 2 }'
+)
+
 # kr_canary_decided: waiting changes nothing any more.
 kr_canary_decided() {
   kr_cells "$KR_PODS/$KR_ARG_NAME?"
   case $KR_CODE:$KR_CELLS in
-    *'"Pending"'* | *'"ContainerCreating"'* | *'"Init:'* | *'"PodInitializing"'*) return 1 ;;
+    *'"Pending"'* | *'"ContainerCreating"'* | *'"Init:'* | *'"PodInitializing"'*) kr_canary_keeps_failing ;;
     *'"CreateContainerConfigError"'*) return 1 ;; # a kubelet that has not read the Services yet tries again
     200:* | 404:*) ;;
     *) return 1 ;;
@@ -55,7 +70,7 @@ kr_canary_garbage() {
     --data "{$kr_type,\"metadata\":{\"name\":\"$KR_ARG_NAME\",\"ownerReferences\":[$kr_owner]}}"
   if [ "$KR_CODE" != 201 ]; then
     kr_value garbage "the ConfigMap was not created: $(kr_answered)"
-  elif kr_wait "$KR_ARG_SECONDS" "the garbage collector" kr_is_collected; then
+  elif kr_wait "$kr_for_errors" "the garbage collector" kr_is_collected; then
     kr_value garbage collected
   else
     [ "$KR_CODE" != 200 ] || kr_value garbage left
@@ -74,18 +89,22 @@ kr_canary_create() {
       kr_spec="${KR_ARG_POD%??},\"nodeName\":\"$KR_ARG_NODE\"}}" ;;
     *) kr_spec=$KR_ARG_POD ;;
   esac
-  kr_wait "$KR_ARG_SECONDS" "the canary pod to be accepted" kr_canary_posted
+  kr_for_errors=$KR_ARG_SECONDS
+  [ -z "${KR_ARG_IS_STILL:-}" ] || [ "$kr_for_errors" -le "$KR_BRIEFLY" ] || kr_for_errors=$KR_BRIEFLY
+  kr_wait "$kr_for_errors" "the canary pod to be accepted" kr_canary_posted
   case $KR_CODE in
     201 | 409) ;;
     5??) kr_value error "$(kr_answered)"; return ;;
     4??) kr_refuse rejected "the pod was not created: $(kr_answered)" ;;
     *) kr_fail "it is unknown whether the pod was created: $(kr_answered)" ;;
   esac
+  kr_tick
+  KR_OVERDUE=$((KR_TICK + KR_BRIEFLY * KR_FACTOR))
   [ -z "${KR_ARG_GARBAGE:-}" ] || kr_canary_garbage
   kr_wait "$KR_ARG_SECONDS" "the canary pod to run" kr_canary_decided
   kr_value pod "$KR_CELLS"
   case $KR_CELLS in *'"Running"'*) return ;; esac
-  kr_cells "/api/v1/$KR_SPACE/events?fieldSelector=type%3DWarning,involvedObject.name%3D$KR_ARG_NAME"
+  kr_canary_warnings
   kr_value warning "$(printf '%s\n' "$KR_CELLS" | tail -n 1)"
 }
 

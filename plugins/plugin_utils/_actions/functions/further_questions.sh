@@ -135,7 +135,10 @@ kr_forwarder() {
 # that is silent for the node itself.
 kr_forwarders() {
   kr_pod_process "$1" || return 0
-  kr_pid=$KR_POD_PID kr_corefile=${KR_RESOLVER%/resolv.conf}/coredns/Corefile
+  for kr_process in $kr_groups; do # the sandbox has no Corefile
+    kr_pid=$KR_POD_PID kr_corefile=${kr_process%/cgroup}/root/etc/coredns/Corefile
+    [ ! -f "$kr_corefile" ] || break
+  done
   [ -f "$kr_corefile" ] || return 0
   kr_forwarders_in "$kr_corefile" "$KR_RESOLVER" /etc/resolv.conf /run/systemd/resolve/resolv.conf | {
     while read -r kr_zone kr_to kr_port kr_how kr_whose; do

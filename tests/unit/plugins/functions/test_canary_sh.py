@@ -160,3 +160,19 @@ def test_a_rejection_is_given_in_the_words_of_the_api_server(end):
     cluster, work = captured("current", "healthy"), Work(lambda name, *_: said[name], "w1")
     canary = start_canary(work, cluster.node("w1"), cluster.node("m2"), 1)
     assert canary.untried.endswith('HTTP 403: pods "c" is forbidden: exceeded quota')
+
+
+@pytest.mark.parametrize(("is_still", "count", "polls"), [("true", 2, 3), ("true", 1, 9), ("", 2, 9)])
+def test_in_a_still_cluster_the_wait_ends_once_the_error_of_the_pod_repeats(shell, tmp_path, is_still, count, polls):
+    machine = Machine(tmp_path, shell)
+    machine.answers(
+        {
+            "GET /api/v1/nodes/w1": table(["w1", "Ready"]),
+            f"POST {SPACE}/pods": [(201, "{}")],
+            f"GET {SPACE}/pods/c": table(pod("ContainerCreating")),
+            f"GET {SPACE}/events": table([*warning("FailedCreatePodSandBox")[:8], count, "c.1"]),
+        }
+    )
+    clock = "KR_TICK=0; kr_tick() { :; }; kr_between_polls() { KR_TICK=$((KR_TICK + 6)); }"
+    machine.run(CREATE, clock, do="create", name="c", node="w1", pod="{}", seconds=48, is_still=is_still)
+    assert sum(f"{SPACE}/pods/c" in line for line in machine.asked("GET")) == polls
