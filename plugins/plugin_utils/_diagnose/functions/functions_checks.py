@@ -20,8 +20,8 @@ _UNPROVEN = "the network of the pods may be broken"
 _NO_LEADER = ("controllers.down@any", "controllers.lease_stale@any")
 _NO_START = (
     *("kubelet.network_plugin_missing", "kubelet.network_config_missing", "kubelet.resolver_missing"),
-    *("kubelet.pod_addresses_exhausted", "kubelet.cgroup_driver", "kubelet.network_differs", "kubelet.pods_stuck"),
-    *("host.disk_full", "node.cache_outdated", "node.not_ready"),
+    *("kubelet.pod_addresses_exhausted", "kubelet.cgroup_driver", "kubelet.network_differs", "runtime.image_missing"),
+    *("kubelet.pods_stuck", "host.disk_full", "node.cache_outdated", "node.not_ready"),
     *("apiserver.webhook_unavailable@any", "apiserver.admission_failing@any", "etcd.no_space@any", *_NO_LEADER),
     *("etcd.cluster_empty@any", *NODE_NOT_READY),
 )

@@ -36,9 +36,9 @@ class NodePort:
     # The Service's own port.
     service_port: int
     # Empty if the Service has no selector.
-    selector: tuple[tuple[str, str], ...] = ()
+    selector: tuple[tuple[str, str], ...]
     # externalTrafficPolicy is Local: only nodes with a ready pod of the Service answer.
-    is_local: bool = False
+    is_local: bool
 
 
 @dataclass(frozen=True)
@@ -54,8 +54,8 @@ class PortTrial:
     # The network policy that may forbid the connection, or another reason why its failure may be wanted.
     policy: str = ""
     excuse: str = ""
-    # The failure has outlasted several patient attempts.
-    is_confirmed: bool = False
+    # The failure has outlasted several patient attempts. None if these were not made.
+    is_confirmed: bool | None = None
 
 
 @dataclass(frozen=True)
