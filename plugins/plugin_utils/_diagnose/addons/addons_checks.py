@@ -6,6 +6,8 @@ from collections.abc import Iterator
 
 from ...model import Cluster, Node
 from ..apiserver.working_apiservers import serving
+from ..complaints.complaints import Complaint, complaints_of
+from ..complaints.errors import Refused, Unreachable
 from ..controllers.leases import heartbeats
 from ..engine import CouldNotTell, Found, NotApplicable, Ok, Verdict, check
 from ..lists import why_unlisted
@@ -127,12 +129,33 @@ def _loops(cluster: Cluster) -> tuple[str, ...]:
     )
 
 
+def _turned_away(master: Node, cluster: Cluster) -> list[Complaint]:
+    """Return kube-proxy's errors about the server in its ConfigMap, on nodes whose kubelets report through another one.
+
+    That server may work from the master that has tried it, as 127.0.0.1 does, or lack this name in its certificate.
+    """
+    server, beats = master.controllers.proxy_server if master.controllers is not None else "", heartbeats(cluster)
+    found = []
+    for each in complaints_of(cluster, "kube-system/kube-proxy") if server and beats else ():
+        node = cluster.node(each.host)
+        has_other = node.kubelet is not None and server not in node.kubelet.kubeconfig_server
+        is_about_it = isinstance(each.error, Unreachable) or (isinstance(each.error, Refused) and each.error.name)
+        if is_about_it and f"//{server}" in each.line and has_other and beats and (p := beats.node(node)) and p.fresh:
+            found += [] if each.is_young and isinstance(each.error, Unreachable) else [each]
+    return found
+
+
+def _proxy_reporter(cluster: Cluster) -> Node | None:
+    masters = (n for n in cluster.masters if n.controllers and (n.controllers.unreached or _turned_away(n, cluster)))
+    return next(masters, None)
+
+
 @check(
     "addon.proxy_server_unreachable",
     layer="controllers",
     on="masters",
     needs=("controllers",),
-    reported_by=lambda cluster: next((n for n in cluster.masters if n.controllers and n.controllers.unreached), None),
+    reported_by=_proxy_reporter,
     explained_by=(
         "addon.change_unfinished@any",
         "host.address_changed@master",
@@ -143,12 +166,14 @@ def _loops(cluster: Cluster) -> tuple[str, ...]:
 )
 def _proxy(node: Node, cluster: Cluster) -> Verdict:
     """kube-proxy cannot reach the API server that its ConfigMap names, usually because the address of the API server
-    has changed: services route to pods that no longer exist.
+    has changed, or it refuses that server's certificate: services route to pods that no longer exist.
 
     Repair: `proxy_server`, with consent: sets the server of the kubelets, and restarts its pods.
     """
     facts = node.controllers
-    failed = [to for to in facts.unreached if to.how] if facts is not None else []
+    failed = [f"{node.name} to {to.at}: {to.how}" for to in (facts.unreached if facts is not None else ()) if to.how]
+    logged = [f"{each.pod} on {each.host}: {each.said}" for each in _turned_away(node, cluster)]
+    failed += logged
     if facts is not None and serving(cluster) and (why := facts.unread.get("workloads" if failed else "proxy")):
         return CouldNotTell(f"the {'DaemonSet' if failed else 'ConfigMap'} of kube-proxy could not be read: {why}")
     if facts is None or not failed or not serving(cluster):
@@ -159,11 +184,11 @@ def _proxy(node: Node, cluster: Cluster) -> Verdict:
     right = next((server for server in kubelets if server and facts.proxy_server not in server), "the API server")
     others = [n for n in cluster.masters if n.controllers is not None and n.controllers.proxy_server]
     return Found(
-        "critical" if all(n.controllers and n.controllers.unreached for n in others) else "warning",
+        "critical" if logged or all(n.controllers and n.controllers.unreached for n in others) else "warning",
         f"kube-proxy cannot reach the API server at {facts.proxy_server}, "
         "so services route to pods that no longer exist",
         (
-            f"{node.name} to {failed[0].at}: {failed[0].how}",
+            failed[0],
             f"correct the server in it: kubectl -n kube-system edit configmap kube-proxy ({right})",
             "then restart its pods: kubectl -n kube-system rollout restart daemonset kube-proxy",
         ),

@@ -4,6 +4,7 @@ from __future__ import annotations
 
 from dataclasses import replace
 
+from ..._inspect.pods.pod_needs import PodNeeds
 from ...model import Cluster, Finding
 from ..rbac.denials import lost_default
 from .complaints import Complaint, complaint_behind
@@ -32,16 +33,19 @@ _OF_REFUSAL = {
 _ADVICE_ON_REFUSAL = {
     "dates": "compare the clocks of both ends, and renew the certificate of that server",
     "names": "connect by a name that is in the certificate of that server, or add this name to it",
-    "authority": "give it the CA that has signed the certificate of that server",
-    "credential": "give it a credential that the server accepts",
+    "authority": "give the client the CA that has signed the certificate of that server",
+    "credential": "give the client a credential that the server accepts",
 }
 
 
 def with_error_causes(finding: Finding, cluster: Cluster, causes: tuple[str, ...]) -> tuple[str, ...]:
     """Add the causes that the finding's error calls for to the declared ones (see causes.py).
 
-    A denial or an undecryptable record names its cause, which then comes first.
+    A denial, an undecryptable record or an image that cannot be pulled names its cause, which then comes first.
     """
+    canary = cluster.pod_canaries.get(finding.host) if finding.code == "node.canary_failed" else None
+    if canary is not None and PodNeeds(errors=(canary.not_started,)).missing_images:
+        return ("runtime.image_missing", *causes)
     complaint = complaint_behind(finding, cluster)
     error = complaint.error if complaint is not None else None
     if isinstance(error, Forbidden) and (code := lost_default(error, cluster)):
@@ -82,10 +86,17 @@ def advice_on(finding: Finding, cluster: Cluster) -> tuple[Complaint, str] | Non
     error, name = complaint.error, complaint.name
     if isinstance(error, Unreachable):
         return complaint, f"let {name} reach port {error.port} of {error.host}, or correct that address"
+    if isinstance(error, Forbidden) and error.user.startswith("system:node:"):
+        return complaint, "give kube-apiserver the authorizer Node, and the kubelet the name that is in its certificate"
+    if isinstance(error, Refused) and complaint.pod and error.why == "authority":
+        return (
+            complaint,
+            "let --root-ca-file of kube-controller-manager name the API server's CA, which pods get from it",
+        )
     if isinstance(error, Forbidden):
         return complaint, f"find out why {error.user} may not {error}"
     if isinstance(error, Refused):
-        return complaint, f"{name} has a certificate or a token refused: {_ADVICE_ON_REFUSAL[error.why]}"
+        return complaint, f"{name} and its server do not trust each other: {_ADVICE_ON_REFUSAL[error.why]}"
     if isinstance(error, Undecryptable):
         what = (
             "start its KMS plugin" if error.is_of_plugin else "give it the configuration with the keys of its records"

@@ -11,10 +11,12 @@ from ..._inspect.pods.pod_needs import NamedFile
 from ..._inspect.records import FileFact
 from ..._inspect.runtime.runtimes import abilities
 from ...model import Cluster, Node, facts_of, once
+from ..addons.addons import system_workloads
+from ..addons.roles import role_of, workload_of
 from ..edits.failure_rules import cleaned, search
 from ..edits.named import values_of
 from ..file_problems import FILE_PROBLEMS
-from .pods import essential_errors
+from .pods import essential_errors, pods_of
 
 __all__ = [
     "REFERENCE_PLUGINS",
@@ -29,6 +31,7 @@ __all__ = [
     "misplaced_plugins",
     "missing_files",
     "missing_images",
+    "pull_errors",
     "resolver_stopped",
 ]
 
@@ -71,8 +74,22 @@ def kubelet_says(node: Node, component: str) -> tuple[str, ...]:
     return (f"the kubelet: {cleaned(said)}",) if said else ()
 
 
-def missing_images(node: Node, cluster: Cluster) -> tuple[str, ...]:
-    """Return the images that cannot be pulled. Ignore log lines about a version that the manifest no longer names."""
+def pull_errors(node: Node, cluster: Cluster, *, only_vital: bool = False) -> tuple[str, ...]:
+    """Return why a canary or an add-on of kube-system does not start on the node. An image may be the reason."""
+    canary = cluster.pod_canaries.get(node.name)
+    vital = (*essential_errors(node, cluster), *([canary.not_started] if canary and canary.not_started else []))
+    idle = {f"kube-system/{w.name}" for w in system_workloads(cluster) if not w.ready or w.kind == "DaemonSet"}
+    pods = pods_of(node)
+    down = {pod.name for pod in pods.waiting if workload_of(pod) in idle and role_of(workload_of(pod))}
+    others = (each.said for each in pods.failing if each.step == "image" and each.pod in down and not only_vital)
+    return tuple(dict.fromkeys((*vital, *others)))
+
+
+def missing_images(node: Node, cluster: Cluster, *, only_vital: bool = False) -> tuple[str, ...]:
+    """Return the images that cannot be pulled. Ignore log lines about a version that the manifest no longer names.
+
+    only_vital: leave out the add-ons without which pods still work.
+    """
     kubelet = facts_of(node, KubeletFacts)
     named = [pod.image.rpartition("/")[2] for pod in kubelet.pods]
 
@@ -82,7 +99,7 @@ def missing_images(node: Node, cluster: Cluster) -> tuple[str, ...]:
         return bool(versions) and not any(re.search(rf":{re.escape(each)}(?![\w.-])", line) for each in versions)
 
     errors = tuple(line for line in kubelet.needs.errors if not is_obsolete(line))
-    return replace(kubelet.needs, errors=(*errors, *essential_errors(node, cluster))).missing_images
+    return replace(kubelet.needs, errors=(*errors, *pull_errors(node, cluster, only_vital=only_vital))).missing_images
 
 
 def resolver_stopped(node: Node) -> bool:

@@ -6,7 +6,7 @@ from collections.abc import Iterator
 
 from ..._inspect.kubelet.kubelet import KubeletFacts
 from ..._inspect.pods.pod_needs import NamedFile
-from ...model import Cluster, Node, facts_of, once
+from ...model import Cluster, Node, Severity, facts_of, once
 from ..addons.faults import cause_of, faults
 from ..controllers.leases import STALE, heartbeats
 from ..engine import Found, NotApplicable, Ok, Verdict, check
@@ -20,8 +20,8 @@ from .pod_needs import (
     misplaced_plugins,
     missing_files,
     missing_images,
+    pull_errors,
 )
-from .pods import essential_errors
 
 __all__: list[str] = []
 
@@ -39,7 +39,7 @@ _FEW = 3  # free addresses; a pod that is replaced needs a second one for a mome
 def _images(node: Node, cluster: Cluster) -> Verdict:
     """A static pod of the control plane, kube-proxy or the network plugin does not start, because its image or the
     pause image was removed from the node, and no registry answers. Also for CoreDNS if none of its pods is ready, and
-    if containerd has lost all images.
+    if containerd has lost all images. A warning for the other add-ons of kube-system.
 
     Repair: `image_copy`: copies those of the static pods and of kube-system from another node.
     """
@@ -57,7 +57,8 @@ def _images(node: Node, cluster: Cluster) -> Verdict:
         each for each in faults(cluster) if each.cause and all(one in each.cause.edit.request[1] for one in images)
     )
     cause = next((cause_of(cluster, each.workload) for each in edited), "")
-    return Found("critical", summary, needs.errors[-2:] or needs.stuck or essential_errors(node, cluster), cause=cause)
+    severity: Severity = "critical" if missing_images(node, cluster, only_vital=True) else "warning"
+    return Found(severity, summary, needs.errors[-2:] or needs.stuck or pull_errors(node, cluster), cause=cause)
 
 
 @check("runtime.copy_unfinished", needs=("host",))

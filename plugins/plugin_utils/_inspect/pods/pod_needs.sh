@@ -277,6 +277,7 @@ kr_kubelet_api_errors() { kr_log_end 2 kubelet.service 1000 $(($(date +%s) - 60)
 # guard:            kr_api_words <FILE
 # leaves the node:  E1218 09:00:00 1 x.go:1] "Failed to ensure lease" err="x509: certificate signed by unknown CA"
 # leaves the node:  E1218 09:00:00 1 x.go:1] "Error updating node status" err="proxyconnect tcp: i/o timeout"
+# leaves the node:  E1218 09:00:00 1 x.go:1] "Failed to ensure lease" err="is forbidden: User a cannot get resource"
 # stays:            E1218 09:00:00 1 x.go:1] "Failed to ensure lease" err="Get https://a:hunter2@b: invalid"
 # stays:            E1218 09:00:00 1 x.go:1] "Failed to update lease" err="failed calling webhook: x509: hunter2"
 # stays:            E1218 09:00:00 1 x.go:1] "Probe failed" output="x509: hunter2"
@@ -285,8 +286,10 @@ kr_api_words() {
     !/^E[0-9]+ [^]]*\] "?([Ff]ailed to (ensure|update) lease|Error updating node status|Unable to register)/ { next }
     /(calling|admission) webhook/ { said = ""; next } # the API server was reached
     match($0, /x509: [A-Za-z0-9 .,:*-]+|proxyconnect tcp[a-z0-9 .:\/]*|TLS handshake timeout/) ||
+      match($0, /is forbidden: User [a-z0-9:.\\"-]+ cannot [A-Za-z0-9 .\\"\/-]+/) ||
       match($0, /HTTP response to HTTPS client|connection reset by peer|Unauthorized|Forbidden/) {
       said = substr($0, RSTART, RLENGTH > 300 ? 300 : RLENGTH)
+      sub(/" [a-z]+$/, "", said); gsub(/\\/, "", said) # the end of err="…", and its escapes
     }
     END { if (said != "") print said }'
 }

@@ -15,12 +15,12 @@ kr_is_released() {
   ! printf '%s\n' "$kr_rules" | grep -F -e "-d $KR_ARG_ADDRESS/" | grep -qF -e "--dport $KR_ARG_PORT "
 }
 
-kr_what="kube-proxy to remove its rule for $KR_ARG_ADDRESS"
-if ! kr_wait 5 "$kr_what" kr_is_released; then
+kr_release="kube-proxy to remove its rule for $KR_ARG_ADDRESS"
+if ! kr_wait 5 "$kr_release" kr_is_released; then
   trap 'kr_bypass -D 2>/dev/null' EXIT
   kr_trap_signals
   kr_bypass -I || kr_fail "the connections of kube-proxy could not be led past its own rule"
-  if kr_wait 90 "$kr_what" kr_is_released; then
+  if kr_wait 90 "$kr_release" kr_is_released; then
     kr_note "kube-proxy could not reach the API server, and was led past its own rule until it had removed that"
   else
     kr_note "kube-proxy has not removed its rule for $KR_ARG_ADDRESS"

@@ -73,6 +73,7 @@ YES_OR_NO = {
     "Probe.authorized": _FILE,
     "ProbeAnswer.kubelet": "the probe's mark is only missing where its answer is cut off",
     "RbacFacts.skipped": "it says that nobody asked",
+    "Grant.is_aggregated": "a field of the role, which is read as a whole",
     "RbacObject.autoupdate": "an annotation",
     "RbacObject.untouched": "where that is unknown, its rules are compared",
     "RuntimeFacts.config_secret": _FILE,

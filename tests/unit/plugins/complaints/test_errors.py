@@ -1,0 +1,146 @@
+"""The kind and the fields of logged errors, and what a finding makes of an error that nothing explains."""
+
+from __future__ import annotations
+
+from dataclasses import replace
+from datetime import timedelta
+
+import pytest
+from builders.captured import changed
+from builders.complaining import addon_logs, dns_logs, logs, outcome, settled
+
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._diagnose.complaints.complaints import complaint_behind
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._diagnose.complaints.errors import (
+    Forbidden,
+    Refused,
+    Undecryptable,
+    Unreachable,
+    read_error,
+)
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._diagnose.network.failed import failed_connections
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._inspect.apiserver.webhooks import Webhook
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._inspect.pods.canary import PodCanary
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._report.advice import advice_for
+
+NOT_READY = {"readyz": 500, "readyz_failed": ("poststarthook/any",)}
+CALL = (
+    'failed calling webhook "pods.example.org": failed to call webhook: Post "https://injector.team.svc:443/pods?timeout'
+    '=5s": dial tcp 10.96.7.7:443: connect: connection refused'
+)
+LISTING = 'Failed to watch *v1.Service: Get "https://{}/api/v1/services?limit=500": {}'.format
+
+
+@pytest.mark.parametrize(
+    ("line", "error"),
+    [
+        (LISTING("10.96.0.1:443", "dial tcp 10.96.0.1:443: i/o timeout"), Unreachable("10.96.0.1", 443)),
+        (LISTING("[fd00::1]:6443", "net/http: TLS handshake timeout"), Unreachable("fd00::1", 6443)),
+        (LISTING("api.example.org", "EOF"), Unreachable("api.example.org", 443)),
+        ('to {Addr: "10.0.0.2:2379", }. Err: "dial tcp 10.0.0.2:2379: i/o timeout"', Unreachable("10.0.0.2", 2379)),
+        (CALL, Unreachable("injector.team.svc", 443, is_relayed=True)),
+        (
+            r'err="leases.coordination.k8s.io \"a\" is forbidden: User \"u\" cannot get resource \"leases\" in API '
+            r'group \"coordination.k8s.io\" in the namespace \"kube-system\""',
+            Forbidden("u", "get", "coordination.k8s.io", "leases", "kube-system", "a"),
+        ),
+        ('unable to transform key "/registry/secrets/a/b": invalid padding on input', Undecryptable()),
+        ('failed to decrypt DEK: desc = "dial unix /run/kms.sock: connect"', Undecryptable(is_of_plugin=True)),
+        (LISTING("a", "x509: certificate is valid for 10.0.0.1, ::1, not 10.96.0.1"), Refused("names", "10.96.0.1")),
+        (LISTING("a", "x509: certificate has expired or is not yet valid: current time"), Refused("dates")),
+        (LISTING("a", "x509: certificate signed by unknown authority"), Refused("authority")),
+        ("[INFO] plugin/kubernetes: failed to list *v1.Service: Unauthorized", Refused("credential")),
+        ('E0104 1 "Unable to authenticate the request" err="x509: certificate has expired"', None),
+        ("[ERROR] plugin/errors: 2 example.org. A: dial tcp 10.0.0.53:53: i/o timeout", None),
+        ("I0104 19:24:00.1 1 any.go:1] Caches are synced", None),
+    ],
+)
+def test_an_error_is_read_into_its_kind(line, error):
+    assert read_error(line) == error
+
+
+def test_an_error_of_no_known_kind_is_the_headline_and_the_next_step_shows_the_log():
+    cluster = logs(settled(), "the frobnicator has no pool 7", **NOT_READY)
+    found = outcome(cluster)[0]["apiserver.not_ready@m1"]
+    assert found.summary.endswith("kube-apiserver keeps failing with: the frobnicator has no pool 7")
+    advice = advice_for(found, cluster)
+    assert (advice.command, advice.is_exact) == ("tail -n 20 /var/log/containers/kube-apiserver-*", True)
+
+
+def test_the_same_holds_for_an_add_on():
+    cluster = dns_logs("[ERROR] plugin/own: no pool")
+    found = outcome(cluster)[0]["addon.not_ready@m1"]
+    assert found.summary.endswith("coredns on w1 keeps failing with: [ERROR] plugin/own: no pool")
+    assert advice_for(found, cluster).command == "kubectl -n kube-system logs coredns-5d-abcde -c c --tail 40"
+
+
+@pytest.mark.parametrize(("message", "when"), [("no pool", {"times": 1}), ("no pool", {"silent_for": 600}), (CALL, {})])
+def test_a_single_an_old_or_a_relayed_error_explains_no_readiness(message, when):
+    cluster = logs(settled(), message, **when, **NOT_READY)
+    assert complaint_behind(outcome(cluster)[0]["apiserver.not_ready@m1"], cluster) is None
+
+
+def test_a_failing_readiness_check_names_the_kms_plugin():
+    cluster = changed(settled(), "m1", "apiserver", readyz=500, readyz_failed=("kms-providers",))
+    assert "start its KMS plugin" in advice_for(outcome(cluster)[0]["apiserver.not_ready@m1"], cluster).text
+
+
+@pytest.mark.parametrize(("name", "is_missed"), [("10.96.0.1", True), ("elsewhere.example.org", False)])
+def test_a_refused_name_of_the_service_leads_to_the_certificate(name, is_missed):
+    cluster = dns_logs(LISTING(name, f"x509: certificate is valid for m1, not {name}"))
+    for master in cluster.masters:
+        certs = (replace(c, sans=tuple(san for san in c.sans if san != "IP:10.96.0.1")) for c in master.pki.certs)
+        cluster = changed(cluster, master.name, "pki", certs=tuple(certs))
+    assert outcome(cluster)[0]["addon.not_ready@m1"].cause == "pki.names_missing@m1" * is_missed
+
+
+@pytest.mark.parametrize(("server", "followed"), [("10.9.9.9:6443", [("10.244.3.2", "10.9.9.9")]), ("10.9.9.9:22", [])])
+def test_an_add_on_is_followed_from_its_own_address_to_servers_of_the_cluster(server, followed):
+    cluster = dns_logs(LISTING(server, f"dial tcp {server}: i/o timeout"))
+    assert [(each.source, each.address) for each in failed_connections(cluster)] == followed
+
+
+@pytest.mark.parametrize(
+    "error",
+    ["dial tcp 127.0.0.1:6443: connect: connection refused", "x509: certificate is valid for m1, not 127.0.0.1"],
+)
+def test_a_ready_kube_proxy_that_only_a_master_could_serve_gets_the_server_of_the_kubelets(error):
+    workloads = dns_logs().node("m1").controllers.workloads[1:]
+    cluster = changed(settled(), "m1", "controllers", proxy_server="127.0.0.1:6443", workloads=workloads)
+    refusals = outcome(addon_logs(cluster, "kube-system/kube-proxy-abcde", LISTING("127.0.0.1:6443", error)))[2]
+    assert "addon.proxy_server_unreachable" in [each.consent for each in refusals]
+
+
+def with_webhook(ready_for):
+    since = settled().now - timedelta(seconds=ready_for)
+    hook = Webhook(
+        "mutatingwebhookconfigurations/a", 0, "pods.example.org", True, "team/injector", ("pods",), False, True
+    )
+    return changed(settled(), "m1", "rbac", webhooks=(replace(hook, since=since),))
+
+
+def test_a_ready_webhook_whose_calls_fail_may_be_ignored_and_is_no_api_server():
+    cluster = logs(with_webhook(600), CALL)
+    found, __, (refusal,) = outcome(cluster)
+    assert (
+        "calls fail although a pod of team/injector is ready" in found["apiserver.webhook_unavailable@m1"].evidence[0]
+    )
+    assert refusal.consent == "apiserver.webhook_ignore"
+    assert [(each.client, each.server) for each in failed_connections(cluster)] == [("kube-apiserver", "webhook")]
+
+
+def test_calls_that_failed_before_its_pod_was_ready_do_not_count():
+    assert not outcome(logs(with_webhook(20), CALL, silent_for=30))[0]
+
+
+def test_a_canary_that_a_ready_webhook_stops_is_its_consequence():
+    canary = PodCanary(not_started=f"it could not be created: {CALL}", lacks="start_pod")
+    found = outcome(replace(with_webhook(600), pod_canaries={"w1": canary}))[0]
+    assert found["node.canary_failed@w1"].cause == "apiserver.webhook_unavailable@m1"
+
+
+def test_the_pause_image_that_a_canary_lacks_is_copied():
+    pull = 'failed to get sandbox image "registry.k8s.io/pause:3.10": failed to pull image'
+    canary = PodCanary(not_started=f"its status is ContainerCreating; FailedCreatePodSandBox: {pull}")
+    found, (step,), __ = outcome(replace(settled(), pod_canaries={"w1": canary}))
+    assert found["node.canary_failed@w1"].cause == "runtime.image_missing@w1"
+    assert (step.id, step.args["images"]) == ("image_copy@w1", ["registry.k8s.io/pause:3.10"])
