@@ -22,6 +22,7 @@ from ._inspect.etcd.etcd_cluster_match import addresses, remote
 from ._inspect.etcd.salvage import Salvage
 from ._inspect.functions.questions import Asked, Services
 from ._inspect.host.host import HostFacts
+from ._inspect.host.motion import Motion
 from ._inspect.host.run_lock import Holder
 from ._inspect.kubelet.kubelet import KubeletFacts
 from ._inspect.layout import Layout
@@ -167,6 +168,8 @@ class Cluster:
     # Host -> what its pods were asked. A large cluster has only a sample.
     asked: dict[str, Asked] = field(default_factory=dict)
     services: Services = field(default_factory=Services)
+    # Host -> whether anything advances there. Only measured if that decides about a wait.
+    motions: dict[str, Motion] = field(default_factory=dict)
     # The consents that only cover what a question has shown (_repair/binding.py). Only the planner reads them.
     bound: dict[str, frozenset[str]] = field(default_factory=dict)
     # A time service keeps the controller's clock right.

@@ -115,6 +115,7 @@ def cluster_of(
         pod_canaries=store.pods(),
         asked=asked,
         services=services,
+        motions=store.note("motions") or {},
         encryption=store.encryption(),
         backup=store.backup(),
         salvages=store.note("salvages") or {},
