@@ -12,13 +12,15 @@ from typing import Any
 from ansible.errors import AnsibleError
 
 from ..._diagnose.controllers.leases import names_of
+from ..._diagnose.pods.pod_needs import image_donors
 from ..._inspect.excerpt import excerpt
 from ..._inspect.pods.canary import PodCanary
+from ..._inspect.runtime.runtime import RuntimeFacts
 from ..._repair.apiserver.apiserver_plan import asking_args
 from ..._repair.work import StepRefused, Work
 from ..._run.store import RunStore
 from ..._transport.answer import Answer
-from ...model import Node
+from ...model import Node, facts_of
 
 __all__ = ["delete_canaries", "renew_canary", "start_canary"]
 
@@ -53,8 +55,7 @@ def start_canary(
         return PodCanary("the container runtime could not be inspected")
     name = ""
     try:
-        images = {"do": "pause", "runtime": node.runtime.kind, "socket": node.runtime.socket}
-        if not (image := _values(work, work.pipe("image.sh", images, 60, node.name)).get("image")):
+        if not (image := _pause_image(work, node) or _pause_image_of_peer(work, node)):
             return PodCanary("no pause image was found on the node")
         name = f"kuberevive-canary-{secrets.token_hex(4)}"
         pod = {"name": name, "node": names_of(node)[0], "pod": json.dumps(_pod(name, names_of(node)[0], image))}
@@ -66,6 +67,22 @@ def start_canary(
     except AnsibleError as error:
         return PodCanary(str(error), name=name)
     return replace(_result(seen), name=name, unscheduled=seen.get("unscheduled", ""), garbage=seen.get("garbage", ""))
+
+
+def _pause_image(work: Work, node: Node) -> str:
+    """Return the name of a pause image on the node, or ""."""
+    runtime = facts_of(node, RuntimeFacts)
+    args = {"do": "pause", "runtime": runtime.kind, "socket": runtime.socket}
+    return _values(work, work.pipe("image.sh", args, 60, node.name)).get("image", "")
+
+
+def _pause_image_of_peer(work: Work, node: Node) -> str:
+    """Return the name of another node's pause image, or "".
+
+    The kubelet may have pruned the node's own. The runtime pulls it for the sandbox, or says that it cannot.
+    """
+    cluster = work.cluster_known()
+    return next(filter(None, (_pause_image(work, cluster.node(peer)) for peer in image_donors(node, cluster))), "")
 
 
 def delete_canaries(work: Work, store: RunStore, hosts: Collection[str]) -> None:

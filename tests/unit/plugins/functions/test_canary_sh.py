@@ -176,3 +176,18 @@ def test_in_a_still_cluster_the_wait_ends_once_the_error_of_the_pod_repeats(shel
     clock = "KR_TICK=0; kr_tick() { :; }; kr_between_polls() { KR_TICK=$((KR_TICK + 6)); }"
     machine.run(CREATE, clock, do="create", name="c", node="w1", pod="{}", seconds=48, is_still=is_still)
     assert sum(f"{SPACE}/pods/c" in line for line in machine.asked("GET")) == polls
+
+
+@pytest.mark.parametrize(("has_image", "image"), [("m2", "r/pause:3"), ("", None)])
+def test_a_node_whose_pause_image_was_pruned_is_tried_with_that_of_a_peer(has_image, image):
+    cluster, images = captured("current", "healthy"), []
+
+    def answer(script, args, host):
+        if script == "canary_pod":
+            images.append(json.loads(args["pod"])["spec"]["containers"][0]["image"])
+        return "@value image r/pause:3\n@done\n" if (script, host) == ("image", has_image) else ""
+
+    work = Work(answer, "w1")
+    work.cluster_known = lambda: cluster
+    start_canary(work, cluster.node("w1"), cluster.node("m1"), 1)
+    assert images == [image] * bool(image)
