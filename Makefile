@@ -51,6 +51,7 @@ test: setup
 # SHARD=2/4: the second quarter of the scenarios; other values: see docs/testing.md. What passed on the same tree is not played again.
 test-all: setup
 	tests/setup-uutils.sh
+	tests/setup-firewalls.sh
 	lab/setup-host.sh --vm
 	KUBEREVIVE_SHARD=$(SHARD) tests/run.sh --all
 

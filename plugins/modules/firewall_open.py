@@ -9,9 +9,10 @@ module: firewall_open
 short_description: Open the ports of Kubernetes on a node for the nodes of the cluster
 version_added: 1.0.0
 description:
-  - Adds rules that accept connections from the control plane to etcd, from the nodes to kube-apiserver and the kubelet,
-    and from their load balancer to kube-apiserver. It uses firewalld, ufw, iptables or nftables, whichever is in
-    charge, now and after a reboot. The UDP port of the network plugin's VXLAN or Geneve tunnel is opened, too.
+  - "Adds rules that accept connections from the control plane to etcd, from the nodes to kube-apiserver and the
+    kubelet, and from their load balancer to kube-apiserver. It uses firewalld, ufw, iptables or nftables, whichever is
+    in charge, now and after a reboot. The ports of the network plugin are opened, too: those of its tunnel, of BGP and
+    of Typha."
   - The question lists each rule that these packets would skip. A port stays closed to a node if a rule that has not
     caused the finding singles it out, if a comment marks the rule as deliberate, or if fail2ban or its like manages the
     rule.

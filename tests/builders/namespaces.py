@@ -14,7 +14,11 @@ from contextlib import ExitStack
 
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._diagnose.packets.trip import World
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._inspect.network.traces import Connection
-from ansible_collections.kuberevive.cluster.plugins.plugin_utils._inspect.packets.packets import parse, read_kernel
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._inspect.packets.packets import (
+    Dumps,
+    parse,
+    read_kernel,
+)
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._inspect.records import read_probe
 
 from .sh_files import sh_text
@@ -132,10 +136,14 @@ class Network:
         """Run the repair's script, and return what it did."""
         return self.sh(host, _STEP + sh_text("packet_path.sh"), make, take_back)
 
-    def world(self) -> World:
-        """Dump both nodes. A node has the programs in its /run/bin, and lacks those in its /run/without."""
+    def dumps(self, host: str) -> Dumps:
+        """Dump a node. It has the programs in its /run/bin, and lacks those in its /run/without."""
         script = "".join(map(sh_text, ("probe_lib.sh", "settings.sh", "packets.sh"))) + _PROBE
-        kernels = {host: read_kernel(parse(read_probe(self.sh(host, script)).sections["packets"])) for host in "ab"}
+        return parse(read_probe(self.sh(host, script)).sections["packets"])
+
+    def world(self) -> World:
+        """Dump both nodes."""
+        kernels = {host: read_kernel(self.dumps(host)) for host in "ab"}
         pods = {each.source: each.host for each in CONNECTIONS if each.source}
         nodes = {"10.0.0.1": "a", "10.0.0.2": "b"}
         return World(kernels, nodes, pods, ("10.244.0.0/16",), ("10.96.0.0/12",), api_ports=("6443",))

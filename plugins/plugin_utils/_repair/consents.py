@@ -162,6 +162,10 @@ CONSENTS: dict[str, str] = {
         "evict the listed pod of the network plugin on a node where no pod gets a network. Running pods of that node "
         "may lose their connections until the new one is ready, which may have to pull its image"
     ),
+    "network.open_firewall": (
+        "run the listed commands, with which firewalld, ufw or nftables.service allows what the cluster needs, also "
+        "after a reboot: ports for the nodes, the network of the pods, and with IPVS all Services and NodePorts"
+    ),
     "network.open_path": (
         "make the listed changes to interfaces, routes, sysctls and firewall rules, although somebody may have blocked "
         "the cluster's packets on purpose, or replace the listed pod of kube-proxy or the network plugin"

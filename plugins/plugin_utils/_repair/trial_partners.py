@@ -21,7 +21,7 @@ from .work import OpenTrial, Work
 __all__ = ["PARTNER_KINDS", "try_partner", "was_partner"]
 
 # These repairs can always take their change back. config_revert cannot once it has started a component that was down.
-PARTNER_KINDS = ("packet_path", "connection_setting", "network_revert", "object_change")
+PARTNER_KINDS = ("packet_path", "firewall_allow", "connection_setting", "network_revert", "object_change")
 _MOST = 4  # changes in one trial
 _NOTE = "partners"
 

@@ -20,6 +20,7 @@ __all__ = [
     "balancer_pods",
     "blocked",
     "dead_endpoints",
+    "failed_ports",
     "kubelets_tried",
     "stopped_balancers",
     "vacant_endpoint",
@@ -68,6 +69,11 @@ def kubelets_tried(cluster: Cluster) -> dict[str, Failed | None]:
             if target is not None and target is not by and not found.get(target.name):
                 found[target.name] = Failed(by.name, to) if to is not None and _kubelet_listens(target, to) else None
     return found
+
+
+def failed_ports(cluster: Cluster, host: str) -> tuple[Failed, ...]:
+    """Return the blocked connections of other nodes to the host."""
+    return tuple(filter(None, (*blocked(cluster).get(host, ()), kubelets_tried(cluster).get(host))))
 
 
 @once

@@ -15,10 +15,10 @@ def _port_blocked(node: Node, cluster: Cluster) -> Verdict:
     """Other nodes cannot connect to etcd or kube-apiserver on this node, although these listen, or would if the etcd
     member were not held: usually a firewall that was turned on again by a reboot.
 
-    Repair: `firewall_open`, with consent: accepts connections of the cluster's nodes; nothing is removed or turned off.
+    Repair: `firewall_allow` or `firewall_open`, with consent: adds rules; nothing is removed or turned off.
     """
     failed = blocked(cluster).get(node.name, ())
-    if failed and cluster.would("firewall_open"):
+    if failed and _would_open(cluster):
         return NotApplicable("its ports would be open")
     if not failed:
         untried = _untried(cluster)
@@ -39,6 +39,10 @@ def _port_blocked(node: Node, cluster: Cluster) -> Verdict:
         "or the network between them",
         (*(each.line for each in failed), *_tools(node)),
     )
+
+
+def _would_open(cluster: Cluster) -> bool:
+    return cluster.would("firewall_allow") or cluster.would("firewall_open")
 
 
 def _tools(node: Node) -> tuple[str, ...]:
@@ -62,7 +66,7 @@ def _kubelet_port_blocked(node: Node, cluster: Cluster) -> Verdict:
     and `port-forward` fail, and metrics are missing. The first control plane node that answers tries it, with at most
     50 other nodes.
 
-    Repair: `firewall_open`, with consent: accepts connections of the cluster's nodes; nothing is removed or turned off.
+    Repair: `firewall_allow` or `firewall_open`, with consent: adds rules; nothing is removed or turned off.
     """
     tried = kubelets_tried(cluster)
     if node.name not in tried:
@@ -70,7 +74,7 @@ def _kubelet_port_blocked(node: Node, cluster: Cluster) -> Verdict:
     failed = tried[node.name]
     if failed is None:
         return Ok()
-    if cluster.would("firewall_open"):
+    if _would_open(cluster):
         return NotApplicable("its port would be open")
     summary = (
         f"{failed.by} cannot connect to the kubelet of {node.name}, so that kubectl logs and exec fail, "

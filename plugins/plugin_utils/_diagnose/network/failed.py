@@ -25,6 +25,7 @@ from ..functions.node_ports import NODE_PORT, closed_ports
 from ..functions.policies.matching import CLOSED
 from .client_side import address_in, is_loopback
 from .connections import blocked, kubelets_tried
+from .sessions import sessions_behind
 
 __all__ = [
     "connects",
@@ -119,6 +120,9 @@ def to_ask(cluster: Cluster) -> dict[str, tuple[Connection, ...]]:
             for host in (each.host, each.to_host, working_peer(cluster, first), *_backends(cluster, each)):
                 if host and cluster.node(host).reachable:
                     asked.setdefault(host, {})[each] = None
+        for each in sessions_behind(cluster, first):
+            for host in (name for name in (each.host, each.to_host) if cluster.node(name).reachable):
+                asked.setdefault(host, {})[each] = None
     return {host: tuple(connections) for host, connections in asked.items()}
 
 

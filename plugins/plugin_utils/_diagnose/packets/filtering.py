@@ -214,7 +214,7 @@ class Passage:
         owner = owner_of(chain, text or "")
         if chain.hook and at >= len(chain.rules) - 1:
             owner = owner or next((each for each in FIREWALLS if each in self._met), "")
-        command = advice(owner, self._world, self._host, self._packet, chain) if owner else ""
+        command = advice(owner, self._packet, chain) if owner else ""
         lost = Lost(self._host, kind, says, (), shown(chain, at), tuple(words), elsewhere, owner, command)
         return replace(lost, place=(self._host, chain.key, at))
 

@@ -2,15 +2,14 @@
 
 from __future__ import annotations
 
-from collections.abc import Collection, Generator, Iterator, Sequence
+from collections.abc import Collection, Iterator, Sequence
 from dataclasses import dataclass
 from typing import NamedTuple
 
-from ..._inspect.packets.netfilter import Act, Chain, Match
 from ..._inspect.packets.packets import Kernel
-from .filtering import all_hold, shown
-from .owners import FIREWALLS, is_deliberate, owner_of
+from .owners import FIREWALLS, owner_of
 from .routing import best_route, source_for
+from .rule_ways import Met, rules_met
 from .trip import Packet
 
 __all__ = ["Opening", "Openings", "judge_openings"]
@@ -68,34 +67,13 @@ def _refusals(kernel: Kernel, opening: Opening) -> Iterator[_Refusal]:
     device = route.device if route else ""
     address = source_for(kernel, device, opening.source)
     packet = Packet(opening.protocol, opening.source, 0, address, opening.port, iif=device, state=frozenset({"new"}))
-    chains = {each.key: each for each in kernel.chains if each.family != "ip6"}
-
-    def run(chain: Chain, callers: tuple[tuple[Chain, int], ...], is_certain: bool) -> Generator[_Refusal, None, bool]:
-        """Yield the refusals of a chain, and return whether the packet is certainly accepted."""
-        for at, rule in enumerate(chain.rules):
-            answer = all_hold([each for each in rule.steps if isinstance(each, Match)], kernel, packet, packet.ends)
-            for act in (each for each in rule.steps if isinstance(each, Act) and answer is not False):
-                way, target = (*callers, (chain, at)), chains.get((*chain.key[:3], act.value))
-                if act.kind in ("drop", "reject", "unknown"):
-                    yield _refusal(way, is_certain and bool(answer) and act.kind != "unknown")
-                accepts = False
-                if target and act.kind in ("jump", "goto"):
-                    accepts = yield from run(target, way, is_certain and bool(answer))
-                if answer and (accepts or act.kind in ("accept", "return", "goto")):
-                    return accepts or act.kind == "accept"
-        return False
-
-    for base in (each for each in chains.values() if each.hook == "input" and not each.is_nat):
+    for base in kernel.chains:
         # iptables only gets a rule in its table "filter".
-        is_opened = base.tool == "nft" or base.table == "filter"
-        if is_opened and not (yield from run(base, (), True)) and base.policy == "drop":
-            yield _Refusal(shown(base, len(base.rules)), is_certain=True, singles_out=False, is_wanted=False)
+        is_opened = base.family != "ip6" and not base.is_nat and (base.tool == "nft" or base.table == "filter")
+        if base.hook == "input" and is_opened:
+            yield from (_refusal(each) for each in rules_met(kernel, base, packet) if each.refuses)
 
 
-def _refusal(way: tuple[tuple[Chain, int], ...], is_certain: bool) -> _Refusal:
-    rules, (chain, at) = [each.rules[number] for each, number in way], way[-1]
-    conditions = (each for rule in rules for each in rule.steps if isinstance(each, Match))
-    named = {name for each in conditions for name in each.fields}
-    is_managed = owner_of(chain, chain.rules[at].text) not in ("", *FIREWALLS)
-    is_wanted = is_managed or is_deliberate(chain, *(each.text for each in rules))
-    return _Refusal(shown(chain, at), is_certain, bool(named & _SINGLING), is_wanted)
+def _refusal(met: Met) -> _Refusal:
+    is_managed = bool(met.rules) and owner_of(met.chain, met.rules[-1].text) not in ("", *FIREWALLS)
+    return _Refusal(met.text, met.is_certain, bool(met.fields & _SINGLING), is_managed or met.is_marked)

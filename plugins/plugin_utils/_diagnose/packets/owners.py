@@ -4,10 +4,8 @@ from __future__ import annotations
 
 import re
 
-from ..._inspect.packets.ip_text import version_of
 from ..._inspect.packets.netfilter import Chain
-from .scopes import Scope, needed
-from .trip import Packet, World
+from .trip import Packet
 
 __all__ = ["FIREWALLS", "PLUGIN", "POLICY", "PROXY", "advice", "is_deliberate", "owner_of", "restart"]
 
@@ -60,54 +58,16 @@ def restart(owner: str) -> str:
     return "delete this node's pod of the network plugin: kubectl get pods -A -o wide"
 
 
-def advice(owner: str, world: World, host: str, packet: Packet, chain: Chain) -> str:
-    """Say how the owner of a rule in the chain is made to let the packet pass, behind the operator's own refusals."""
+def advice(owner: str, packet: Packet, chain: Chain) -> str:
+    """Say how the owner of a rule in the chain is made to let the packet pass."""
     if owner in (PROXY, PLUGIN):
         return restart(owner)
     if owner in FIREWALLS and re.search(r"ufw6?-user-|_(deny|pre|direct)$", chain.name):
         listing = "ufw status numbered" if owner == "ufw" else "firewall-cmd --list-all-zones"
         return f"change that rule so that it spares {packet}: {listing}"
-    # Both firewalls let replies pass.
-    scopes = [each for each in needed(world, host, packet) if not each.keys() & {"state", "sport"}]
-    if owner in FIREWALLS and scopes:
-        way = "out" if not packet.iif else "in" if not packet.oif else "route"
-        return _by_ufw(scopes, way) if owner == "ufw" else _by_firewalld(scopes, way)
     known = {
         POLICY: "kubectl get networkpolicies -A",
         "fail2ban": f"fail2ban-client unban {packet.saddr}",
         "CrowdSec": f"cscli decisions list --ip {packet.saddr}",
     }
     return known.get(owner, f"allow {packet} in the configuration of {owner}")
-
-
-def _for_each_pair(scope: Scope, command: str) -> str:
-    return f"for s in {' '.join(scope['saddr'])}; do for d in {' '.join(scope['daddr'])}; do {command}; done; done"
-
-
-def _by_ufw(scopes: list[Scope], way: str) -> str:
-    """Return commands that add rules after all others."""
-    verb, commands = {"in": "allow", "out": "allow out", "route": "route allow"}[way], []
-    for each in scopes:
-        port = f" port {each['dport'][0]} proto {each['protocol'][0]}" if "dport" in each else ""
-        if "protocol" in each and not port:
-            return f"accept the IP protocol {each['protocol'][0]} between the nodes in /etc/ufw/before.rules"
-        commands.append(_for_each_pair(each, f"ufw {verb} from $s to $d{port}"))
-    return "; ".join(commands)
-
-
-def _by_firewalld(scopes: list[Scope], way: str) -> str:
-    """Return commands that add rich rules. Zones only filter for the node itself, so other packets need a policy."""
-    tool, commands = "firewall-cmd --permanent", []
-    if way != "in":
-        name, ingress = ("pods", "ANY") if way == "route" else ("node-out", "HOST")
-        commands.append(f"{tool} --new-policy={name}")
-        tool += f" --policy={name}"
-        # With a positive priority, the policy comes after the rules of the zones.
-        commands += [f"{tool} --{each}" for each in ("set-priority=30000", f"add-ingress-zone={ingress}")]
-        commands.append(f"{tool} --add-egress-zone=ANY")
-    for each in scopes:
-        what = "".join(f" protocol value={protocol}" for protocol in each.get("protocol", ()))
-        what = f" port port={each['dport'][0]} protocol={each['protocol'][0]}" if "dport" in each else what
-        rule = f"rule family=ipv{version_of(each['saddr'][0])} source address=$s destination address=$d{what} accept"
-        commands.append(_for_each_pair(each, f'{tool} --add-rich-rule="{rule}"'))
-    return "; ".join((*commands, "firewall-cmd --reload"))

@@ -48,7 +48,9 @@ def own_scope(world: World, host: str, packet: Packet) -> Scope:
     }
 
     def is_of_node(address: str) -> bool:
-        return not (world.is_pod(address) or world.is_service(address)) or bool(world.kernels[host].own.holder(address))
+        """With IPVS, a node has the address of each Service, and no port of such an address stands for the others."""
+        own = world.kernels[host].own.holder(address)
+        return own.device != "kube-ipvs0" if own else not (world.is_pod(address) or world.is_service(address))
 
     is_reply = packet.turn == 1
     is_tracked = is_reply and "established" in packet.state

@@ -126,13 +126,26 @@ kr_trials() {
   [ -z "$kr_proxy" ] || kr_trial "proxied.$1" "$kr_ca" "$kr_url" "${kr_proxy#*=}" &
 }
 
+# kr_calico_session INDEX END ADDRESS PORT: have BGP or Typha tried, unless the node has such a session. BIRD would take
+# a second connection of its peer for a restart.
+kr_calico_session() {
+  [ -d /run/calico ] || return 0
+  KR_HAS_COMPONENT=yes
+  case $2:$4 in
+    from:179) kr_said=$(kr_limit 5 ip route show proto 12 via "$3") && [ -z "$kr_said" ] || return 0 ;;
+    from:*) case $KR_FAR in *:1561' '*) return 0 ;; esac ;;
+    *) return 0 ;;
+  esac
+  KR_TRIALS="$KR_TRIALS$1 calico-node $3 $4$NL"
+}
+
 # kr_follow ROW: read what concerns this node of one connection.
 kr_follow() {
   set -f
   # shellcheck disable=SC2086 # INDEX END CLIENT PID SOURCE PROTOCOL ADDRESS PORT NAME
   set -- $1
   set +f
-  case $3 in balancer | node) return 0 ;; esac
+  case $3 in balancer | node) return 0 ;; calico-node) kr_calico_session "$1" "$2" "$7" "$8"; return 0 ;; esac
   kr_client "$3"
   [ "$3" != pod ] || return 0
   KR_HAS_COMPONENT=yes kr_server_at=$7

@@ -1,13 +1,16 @@
 # shellcheck shell=sh
-# Take back what firewall_open.sh has added in this run, the last change first. Each line of the run's file
-# firewall-close is a command whose words the byte 037 separates; no shell reads them.
+# Take back what a step has added to a firewall in this run, the last change first. Each line of the run's file
+# firewall-close is a command whose words the byte 037 separates; no shell reads them. KR_ARG_NOTES is the suffix of
+# that file's name. A rollback gives such lines as KR_ARG_ROWS, in the order in which they run.
 # Writes only: the rules that are read at boot.
+# Optional: notes rows
 kr_ignore_changes # a checksum guards each file
 KR_GAP=$(printf '\037') KR_LEFT='' KR_FILE_LEFT=''
 
 # kr_close_file PATH SUM: restore or remove the file, unless it has changed since it was written. After such a file, the
 # others stay, too: it may include them.
 kr_close_file() {
+  [ -e "$1" ] || [ "${1##*/}" != kuberevive.nft ] || return 0
   [ -z "$KR_FILE_LEFT" ] && KR_FILE_LEFT=yes && [ "$(kr_sha256 <"$1")" = "$2" ] || return 1
   if kr_old=$(kr_kept "$(readlink -f "$1")" || kr_kept "$1"); then
     # shellcheck disable=SC2046,SC2094 # mode and owner; the backup is only read
@@ -15,14 +18,24 @@ kr_close_file() {
   else
     rm -f "$1" || return 1
   fi
-  KR_FILE_LEFT=
+  KR_FILE_LEFT='' kr_has_closed=yes
 }
 
 # kr_close_nft FAMILY TABLE CHAIN COMMENT: delete the rule with this comment. nft only deletes by handle.
 kr_close_nft() {
   kr_rules=$(kr_limit 20 nft -a list chain "$1" "$2" "$3") || return 1
   kr_handle=$(printf '%s\n' "$kr_rules" | sed -n "s/.*$4 # handle //p" | head -n 1)
-  [ -z "$kr_handle" ] || kr_limit 20 nft delete rule "$1" "$2" "$3" handle "$kr_handle"
+  [ -z "$kr_handle" ] || { kr_limit 20 nft delete rule "$1" "$2" "$3" handle "$kr_handle" && kr_has_closed=yes; }
+}
+
+# kr_close_by WORD…: run the command. A rule that is gone already is no failure.
+kr_close_by() {
+  kr_said=$(kr_limit 120 env LC_ALL=C "$@" 2>&1)
+  case $?:$kr_said in
+    *NOT_ENABLED* | *INVALID_POLICY* | *non-existent*) ;;
+    0:*) kr_has_closed=yes ;;
+    *) return 1 ;;
+  esac
 }
 
 kr_close_one() {
@@ -35,16 +48,17 @@ kr_close_one() {
   case $1 in
     file) kr_close_file "$2" "$3" || KR_LEFT="$KR_LEFT, $2" ;;
     nft) kr_close_nft "$2" "$3" "$4" "$5" || KR_LEFT="$KR_LEFT, the rule in the chain $2 $3 $4" ;;
-    iptables | ufw | firewall-cmd) kr_limit 120 "$@" >/dev/null 2>&1 || KR_LEFT="$KR_LEFT, this failed: $*" ;;
+    iptables | ufw | firewall-cmd) kr_close_by "$@" || KR_LEFT="$KR_LEFT, this failed: $*" ;;
   esac </dev/null
 }
 
-kr_todo=$(for kr_run_dir in $(kr_places "$KR_RUN"); do
-  cat "$kr_run_dir/firewall-close" 2>/dev/null && rm -f "$kr_run_dir/firewall-close"
-done | awk 'NF { line[++count] = $0 } END { while (count) print line[count--] }')
+kr_todo=${KR_ARG_ROWS:-$(for kr_run_dir in $(kr_places "$KR_RUN"); do
+  kr_f=$kr_run_dir/firewall-close${KR_ARG_NOTES:-}
+  cat "$kr_f" 2>/dev/null && rm -f "$kr_f"
+done | awk 'NF { line[++count] = $0 } END { while (count) print line[count--] }')}
 while [ -n "$kr_todo" ]; do
   kr_close_one "${kr_todo%%"$NL"*}"
-  case $kr_todo in *"$NL"*) kr_todo=${kr_todo#*"$NL"} ;; *) kr_todo='' kr_has_closed=yes ;; esac
+  case $kr_todo in *"$NL"*) kr_todo=${kr_todo#*"$NL"} ;; *) kr_todo='' ;; esac
 done
 [ -z "$KR_LEFT" ] || kr_fail "${KR_LEFT#, }"
 if [ -n "${kr_has_closed:-}" ]; then

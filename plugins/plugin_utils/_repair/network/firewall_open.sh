@@ -2,10 +2,10 @@
 # Accept TCP connections from KR_ARG_SOURCES (IPv4 addresses) to KR_ARG_PORTS, with the tool that is in charge of this
 # node's firewall, also after the next boot. Nothing is removed, flushed, stopped or restarted.
 # KR_ARG_TUNNELS are UDP ports to open as well. KR_ARG_CLOSED has words SOURCE/PROTOCOL:PORT that are left out.
+# Needs firewall_lib.sh.
 # Writes only: the rules that are read at boot.
 # Requires: ports sources
 # Optional: tunnels closed
-kr_ignore_changes # this script decides by the present content of the files
 KR_LIST=$(printf %s "$KR_ARG_PORTS" | tr ' \n' ',,')
 KR_UDP=$(printf %s "${KR_ARG_TUNNELS:-}" | tr ' \n' ',,')
 # The words of KR_WANTED are SOURCE/PROTOCOL:PORTS, and those of KR_SETS are PROTOCOL:PORTS.
@@ -21,7 +21,6 @@ KR_WANTED=$(printf '%s\n' "${KR_ARG_CLOSED:-}" "$KR_ARG_SOURCES" | awk -v tcp="$
   { for (w = 1; w <= NF; w++) if (index($w, "/")) closed[$w]; else sources[++total] = $w }
   END { show("tcp", tcp); show("udp", udp) }')
 KR_SETS=$(printf '%s\n' "$KR_WANTED" | awk -F / '!seen[$2]++ { print $2 }')
-KR_COMMENT='Kubernetes, by Kuberevive'
 
 # kr_opening WORD: set kr_from, kr_by and kr_to to the source, the protocol and the ports of a word of KR_WANTED.
 kr_opening() {
@@ -29,50 +28,29 @@ kr_opening() {
   kr_by=${kr_by%:*}
 }
 
-# kr_on_close WORD…: note the command with which firewall_close.sh takes a new rule back.
-kr_on_close() {
-  kr_append firewall-close "$(printf '%s\037' "$@")" || kr_fail "there is no space to note a new rule: $*"
-}
-
-kr_file_on_close() { kr_on_close file "$1" "$(kr_sha256 <"$1")"; }
-
 # kr_by_firewalld: open the ports in every active zone, and in the default zone, which filters interfaces without one.
 # Skip the zone of Docker's bridge: nodes do not connect through it.
 kr_by_firewalld() {
   kr_zones=$({ kr_limit 20 firewall-cmd --get-active-zones; kr_limit 20 firewall-cmd --get-default-zone; } |
     awk '/^[^ \t]/ && $1 !~ /^(docker|trusted)$/ && !seen[$1]++ { print $1 }')
   [ -n "$kr_zones" ] || kr_fail "firewalld has no zone that could have closed the ports"
-  for kr_zone in $kr_zones; do kr_zone_opened "$kr_zone" && kr_zone_opened "$kr_zone" --permanent; done
-}
-
-# kr_zone_opened ZONE [--permanent]: add the rules that the zone lacks.
-# shellcheck disable=SC2086 # kr_when is one word or none
-kr_zone_opened() {
-  kr_in=$1 kr_when=${2:-}
-  kr_has=$(kr_limit 20 firewall-cmd $kr_when --zone="$kr_in" --list-rich-rules | tr -d '"')
   set --
   for kr_s in $KR_WANTED; do
     kr_opening "$kr_s"
     for kr_p in $(echo "$kr_to" | tr , ' '); do
-      kr_rich="rule family=ipv4 source address=$kr_from port port=$kr_p protocol=$kr_by accept"
-      case $NL$kr_has$NL in *"$NL$kr_rich$NL"*) ;; *) set -- "$@" "--add-rich-rule=$kr_rich" ;; esac
+      set -- "$@" "--add-rich-rule=rule family=ipv4 source address=$kr_from port port=$kr_p protocol=$kr_by accept"
     done
   done
-  [ $# -gt 0 ] || return 0
-  # Noted first: firewalld may take some rules and reject others.
-  kr_on_close firewall-cmd -q $kr_when --zone="$kr_in" "$(printf '%s\037' "$@" | sed 's/--add-/--remove-/g; s/.$//')"
-  kr_limit 120 firewall-cmd -q $kr_when --zone="$kr_in" "$@" ||
-    kr_fail "firewalld rejected the rules for its zone $kr_in"
+  for kr_zone in $kr_zones; do
+    kr_rich_rules '' "--zone=$kr_zone" "$@"
+    kr_rich_rules --permanent "--zone=$kr_zone" "$@"
+  done
 }
 
 kr_by_ufw() {
   for kr_s in $KR_WANTED; do
     kr_opening "$kr_s"
-    # Insert the rule first, because another rule may refuse. Without any rule, inserting fails: then add it.
-    set -- allow proto "$kr_by" from "$kr_from" to any port "$kr_to"
-    kr_said=$(kr_limit 30 env LC_ALL=C ufw insert 1 "$@" comment "$KR_COMMENT" 2>/dev/null ||
-      kr_limit 30 env LC_ALL=C ufw "$@" comment "$KR_COMMENT") || kr_fail "ufw rejected the rule for $kr_s"
-    case $kr_said in *Skipping* | *"Rule updated"*) ;; *) kr_on_close ufw delete "$@" ;; esac
+    kr_ufw_rule first allow proto "$kr_by" from "$kr_from" to any port "$kr_to" comment "$KR_COMMENT"
   done
 }
 
@@ -165,9 +143,6 @@ kr_rules_beside() { kr_limit 20 nft list chain $(printf %s "${kr_chain%:*}" | tr
 # kr_chain_words: print kr_chain as arguments for nft.
 kr_chain_words() { printf %s "$kr_chain" | tr ':' ' '; }
 
-# shellcheck disable=SC2046 # three words
-kr_chain_rules() { kr_limit 20 nft list chain $(kr_chain_words) 2>/dev/null; }
-
 # kr_nft_rule PROTOCOL:PORTS: set kr_new to the rule, and kr_mark to a comment that tells it from any other rule.
 kr_nft_rule() {
   kr_new=$(printf '%s\n' "$KR_WANTED" | awk -F / -v set="$1" '$2 == set { printf "%s%s", comma, $1; comma = "," }')
@@ -178,56 +153,14 @@ kr_nft_rule() {
 
 # kr_by_nftables: insert the rules first in each closed chain.
 kr_by_nftables() {
-  for kr_set in $KR_SETS; do
-    kr_nft_rule "$kr_set"
-    for kr_chain in $kr_chains; do
-      ! kr_chain_rules | grep -qF "$kr_mark" || continue
+  for kr_chain in $kr_chains; do
+    for kr_set in $KR_SETS; do
+      kr_nft_rule "$kr_set"
       # shellcheck disable=SC2046 # three words
-      kr_on_close nft $(kr_chain_words) "$kr_mark"
-      kr_limit 20 nft "insert rule $(kr_chain_words) $kr_new $kr_mark" ||
-        kr_fail "nftables rejected the rule for its chain $(kr_chain_words)"
+      kr_nft_add insert rule $(kr_chain_words) "$kr_new $kr_mark"
     done
   done
   kr_nftables_lasting
-}
-
-# kr_nftables_lasting: make the rule outlast a reboot, in a file of ours that the rules file of nftables.service
-# includes last. Cover only chains which that file creates, and only if nft accepts the result: after an error, the node
-# would boot without any firewall.
-kr_nftables_lasting() {
-  kr_f=
-  ! kr_limit 10 systemctl -q is-enabled nftables.service 2>/dev/null ||
-    kr_f=$(kr_limit 10 systemctl show -p ExecStart nftables.service | sed -n 's/.* -f \([^ ;]*\).*/\1/p')
-  kr_made=
-  # shellcheck disable=SC2046 # paths, which may be patterns
-  [ ! -f "$kr_f" ] || kr_made=$(
-    cat "$kr_f" $(sed -n 's/^[[:space:]]*include[[:space:]]*"\(.*\)".*/\1/p' "$kr_f") 2>/dev/null | tr -s '\t {' '   ')
-  kr_own=${kr_f%/*}/kuberevive.nft
-  kr_lines=$(for kr_chain in $kr_chains; do
-    kr_at=$(kr_chain_words)
-    case "$kr_made " in
-      *"table ${kr_at% *} "*"chain ${kr_at##* } "*)
-        printf '%s\n' "add table ${kr_at% *}" "add chain $kr_at"
-        for kr_set in $KR_SETS; do kr_nft_rule "$kr_set"; echo "insert rule $kr_at $kr_new $kr_mark"; done ;;
-    esac
-  done)
-  if [ -n "$kr_lines" ]; then
-    kr_backup "$kr_own" "$kr_f"
-    printf '%s\n' "$kr_lines" | kr_put "$kr_own" 600 root:root || exit 4
-    if grep -qF "include \"$kr_own\"" "$kr_f"; then kr_file_on_close "$kr_own"; return 0; fi
-    { awk 1 "$kr_f"; echo "include \"$kr_own\""; } | kr_put_rules "$kr_f" &&
-      kr_file_on_close "$kr_own" && kr_file_on_close "$kr_f" && return 0
-    [ $? -eq 1 ] || exit 4
-    rm -f "$kr_own"
-  fi
-  kr_note "nftables keeps the rule only until the next boot: add it to the file that makes the chain"
-}
-
-# kr_put_rules PATH <content: write the file like kr_put, but only if nft accepts the content.
-kr_put_rules() {
-  kr_stage "${1%/*}" "$1" "$(stat -L -c %a "$1")" root:root
-  if ! kr_limit 20 nft -c -f "$KR_STAGED" 2>/dev/null; then rm -f "$KR_STAGED"; return 1; fi
-  kr_unstage
 }
 
 kr_tools='' kr_chains='' kr_its=''

@@ -2,14 +2,13 @@
 
 from __future__ import annotations
 
-import ipaddress
 from collections.abc import Iterable, Iterator
 
-from ..._diagnose.network.connections import blocked, kubelets_tried
-from ..._diagnose.packets.kernel_hops import INNER, world_of
+from ..._diagnose.network.connections import failed_ports
+from ..._diagnose.packets.kernel_hops import world_of
+from ..._diagnose.packets.needs import addresses_of, node_ports, plugin_ports
 from ..._diagnose.packets.openings import Opening, Openings, judge_openings
-from ..._diagnose.packets.walk import overlays
-from ..._inspect.network.connections import KUBELET_PORT
+from ..._inspect.packets.ip_text import version_of
 from ...model import Cluster, Finding, Node
 from ..registry import Case, Planned, Refuse, StepKind, Undoing
 
@@ -19,10 +18,9 @@ _CONSENT = "network.open_ports"
 
 
 def _plan(node: Node, cluster: Cluster, findings: tuple[Finding, ...]) -> Planned:
-    kernel, own = world_of(cluster).kernels.get(node.name), list(_addresses(node))
-    tunnels = sorted(set(overlays(kernel).values())) if kernel else []
+    kernel, own = world_of(cluster).kernels.get(node.name), addresses_of(node)
     # A bridge may have the same address on each node.
-    wanted = sorted({each for each in _wanted(node, cluster, tunnels) if each.source not in own})
+    wanted = sorted({each for each in _wanted(node, cluster) if each.source not in own})
     if not wanted:
         raise Refuse("the nodes have no IPv4 addresses: open the ports by hand")
     failed = set(_failed(node, cluster)) & set(wanted)
@@ -36,8 +34,8 @@ def _plan(node: Node, cluster: Cluster, findings: tuple[Finding, ...]) -> Planne
     title = f"open ports {', '.join(map(str, ports))} of {node.name} for the nodes of the cluster"
     if tunnels:
         title += f", and UDP port {', '.join(map(str, tunnels))} of the pods' tunnel"
-    if kernel and any(each.device == "tunl0" for each in kernel.own.addresses):
-        title += "; Calico also needs IP protocol 4 and TCP port 179, which this does not open"
+    if ("4", "") in plugin_ports(cluster):
+        title += "; Calico also needs IP protocol 4, which this does not open"
     if findings and _CONSENT not in cluster.allow:
         raise Refuse(f"{title}: this needs consent", _CONSENT, diff=tuple(_diff(node, judged)))
     closed = set(_each(sources, "tcp", ports)).union(_each(sources, "udp", tunnels)).difference(judged.opened)
@@ -59,59 +57,21 @@ def _each(sources: Iterable[str], protocol: str, ports: Iterable[int]) -> list[O
     return [Opening(source, protocol, port) for source in sources for port in listed]
 
 
-def _wanted(node: Node, cluster: Cluster, tunnels: list[int]) -> Iterator[Opening]:
-    """Yield all that the cluster needs of this node: a firewall that closed one port has closed the others, too.
-
-    Every node may need a kubelet, for a pod such as metrics-server. A worker has no use for etcd.
-    """
-    urls = (*node.etcd.peer_urls, *node.etcd.client_urls) if node.etcd is not None else ()
-    of_etcd = {int(port) for url in urls if (port := url.rstrip("/").rpartition(":")[2]).isdigit()}
-    of_api = [node.apiserver.port] if node.is_master and node.apiserver is not None else []
-    clients = {each.name for each in (*cluster.masters, *cluster.etcd_hosts)}
+def _wanted(node: Node, cluster: Cluster) -> Iterator[Opening]:
+    """Yield all that the nodes need of this node: a firewall that closed one port has closed the others, too."""
     for other in (each for each in cluster.hosts if each is not node):
-        addresses = list(_addresses(other))
-        yield from _each(addresses, "tcp", (KUBELET_PORT, *of_api, *(of_etcd if other.name in clients else ())))
-        yield from _each(addresses, "udp", tunnels)
-        yield from _each(_endpoint(other), "tcp", of_api)
+        for sources, (protocol, port) in node_ports(cluster, other, node):
+            yield from _each(_ipv4(sources), protocol, [int(port)] if port else [])
 
 
 def _failed(node: Node, cluster: Cluster) -> Iterator[Opening]:
     """Yield the connections that the findings name."""
-    for each in filter(None, (*blocked(cluster).get(node.name, ()), kubelets_tried(cluster).get(node.name))):
-        yield from _each(_addresses(cluster.node(each.by)), "tcp", [each.to.port])
+    for each in failed_ports(cluster, node.name):
+        yield from _each(_ipv4(addresses_of(cluster.node(each.by))), "tcp", [each.to.port])
 
 
-def _addresses(node: Node) -> Iterator[str]:
-    """Return the IPv4 addresses from which the node connects, without virtual IPs and those of containers' bridges.
-
-    The SSH address is only a fallback, because it may be a gateway for other machines, too.
-    """
-    kubelet = node.kubelet
-    if kubelet is None or not kubelet.addresses:
-        return _ipv4(node.login)
-    outer = (address for device, address in kubelet.addresses if not INNER.match(device))
-    return _ipv4(*(address for address in outer if address not in kubelet.floating))
-
-
-def _endpoint(node: Node) -> Iterator[str]:
-    """Return the IPv4 address that the kubelet connects to: a load balancer there must reach the API servers, too."""
-    kubelet = node.kubelet
-    if kubelet is None:
-        return _ipv4()
-    if kubelet.endpoint is not None:
-        return _ipv4(kubelet.endpoint.address)
-    return _ipv4(kubelet.kubeconfig_server.partition("//")[2].rpartition(":")[0])
-
-
-def _ipv4(*found: str) -> Iterator[str]:
-    """Yield those of the strings that are IPv4 addresses, except loopback addresses."""
-    for each in found:
-        try:
-            address = ipaddress.ip_address(each)
-        except ValueError:
-            continue
-        if address.version == 4 and not address.is_loopback:
-            yield str(address)
+def _ipv4(addresses: Iterable[str]) -> list[str]:
+    return [each for each in addresses if version_of(each) == 4]
 
 
 StepKind(
@@ -120,14 +80,14 @@ StepKind(
     5,
     _plan,
     answers=(Case("network.blocked", consent=_CONSENT), Case("network.kubelet_blocked", consent=_CONSENT)),
-    precheck="firewall_open.sh",
+    precheck="firewall_lib.sh firewall_open.sh",
     limit=900,
     undo=Undoing("never", "close the ports with the tool of the firewall: the journal lists them"),
     doc="""Open the ports of Kubernetes on a node for the nodes of the cluster.
 
 Adds rules that accept connections from the control plane to etcd, from the nodes to kube-apiserver and the kubelet, and
 from their load balancer to kube-apiserver. It uses firewalld, ufw, iptables or nftables, whichever is in charge, now
-and after a reboot. The UDP port of the network plugin's VXLAN or Geneve tunnel is opened, too.
+and after a reboot. The ports of the network plugin are opened, too: those of its tunnel, of BGP and of Typha.
 
 The question lists each rule that these packets would skip. A port stays closed to a node if a rule that has not caused
 the finding singles it out, if a comment marks the rule as deliberate, or if fail2ban or its like manages the rule.

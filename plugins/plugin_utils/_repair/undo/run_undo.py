@@ -4,6 +4,7 @@ from __future__ import annotations
 
 import base64
 import re
+import shlex
 from collections.abc import Collection, Iterator, Mapping
 from contextlib import suppress
 from dataclasses import replace
@@ -165,6 +166,8 @@ def apply(work: Work, step: Step[UndoArgs], cluster: Cluster) -> Iterator[Part]:
         yield work.outcome(work.pipe(SCRIPTS, {"do": "undo", "id": run, **args}), step.title)
     if undo.kernel:
         yield work.outcome(work.pipe("packet_path.sh", {"make": "", "take_back": undo.kernel}), step.title)
+    if undo.firewall:
+        yield work.outcome(work.pipe("firewall_close.sh", {"rows": undo.firewall}), step.title)
     if undo.modes:
         yield work.outcome(work.pipe("key_mode.sh", {"rows": undo.modes}), step.title)
     if undo.etcd:
@@ -195,6 +198,14 @@ def _in_kernel(row: str) -> str:
     return f"put this rule back into the chain {words[3]} of {words[1]}: {' '.join(words[6:])}"
 
 
+def _in_firewall(row: str) -> str:
+    """Describe a line of firewall_close.sh."""
+    words = row.rstrip("\x1f").split("\x1f")
+    if words[0] == "nft":
+        return f"delete the rule with the {words[-1]} from the nftables chain {' '.join(words[1:-1])}"
+    return f"run {shlex.join(words)}"
+
+
 def describe_changes(undo: Undo) -> list[str]:
     """Describe each change that the undo makes."""
     found = ["restore the earlier certificates of the control plane"] if undo.certificates else []
@@ -208,6 +219,7 @@ def describe_changes(undo: Undo) -> list[str]:
     found += [f"change the host name to {undo.host_name}"] if undo.host_name else []
     found += [f"remove the address {each.replace(' ', ' from ')}" for each in undo.addresses]
     found += [f"unless the node has booted, {_in_kernel(each)}" for each in undo.kernel]
+    found += map(_in_firewall, undo.firewall)
     found += ["set the mode of {2} to {1}".format(*each.split("|", 2)) for each in undo.modes]
     return found + ([f"put the earlier etcd data of {', '.join(undo.etcd)} back"] if undo.etcd else [])
 

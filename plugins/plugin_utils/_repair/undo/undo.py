@@ -92,6 +92,8 @@ class Undo:
     addresses: tuple[str, ...] = ()
     # Changes of the kernel's network, the last one first, as packet_path.sh takes them back.
     kernel: tuple[str, ...] = ()
+    # What takes new rules out of a firewall, the last one first, as firewall_close.sh runs it.
+    firewall: tuple[str, ...] = ()
     # File modes of private keys, as NOW|BEFORE|PATH.
     modes: tuple[str, ...] = ()
     # API objects with their paths, the last changed first.
@@ -215,6 +217,7 @@ def undo_of(
         host_name=next((m[1] for text in texts if (m := re.fullmatch(r"host name \S+, was (\S+)", text))), ""),
         addresses=tuple(f"{m[1]} {m[2]}" for text in texts if (m := re.fullmatch(r"address (\S+) dev (\S+)", text))),
         kernel=tuple(text.removeprefix("kernel ") for text in reversed(texts) if text.startswith("kernel ")),
+        firewall=tuple(text.removeprefix("firewall ") for text in reversed(texts) if text.startswith("firewall ")),
         modes=tuple(
             f"{m[2]}|{m[3]}|{m[1]}" for text in texts if (m := re.fullmatch(r"mode (/.+) ([0-7]+), was ([0-7]+)", text))
         ),

@@ -15,6 +15,7 @@ WANTED = {"ports": "2380\n6443", "sources": "10.0.0.1\n10.0.0.2"}
 BEFORE = {("m2", 2380), ("w1", 6443)}
 EARLIER = "INPUT -s 10.0.0.1/32 -p tcp -m multiport --dports 2380,6443 -j ACCEPT"
 NFT = "table inet filter {\n\tchain input { type filter hook input priority 0; policy drop; }\n}\n"
+OPEN = "firewall_lib.sh firewall_open.sh"
 
 
 @pytest.mark.parametrize(("after", "stays"), [(set(), True), ({("w1", 6443)}, True), (BEFORE, False)])
@@ -59,7 +60,7 @@ def test_real_rules_and_their_files_are_as_before(machine, kernel, is_edited):
     machine.program("systemctl", f"case $* in *ExecStart*) echo '{started}' ;; esac")
     listing = "iptables -S INPUT; nft list table inet filter"
     before = kernel(f"nft -f {boot}; iptables -P INPUT DROP; iptables -A {EARLIER}; {listing}")
-    assert machine.run("firewall_open.sh", **WANTED).changed
+    assert machine.run(OPEN, **WANTED).changed
     assert kernel(listing).count("10.0.0.2") == 2
     assert all(path.read_text() != text for path, text in texts.items())
     if is_edited:
@@ -79,9 +80,12 @@ def test_ufw_loses_only_the_new_rule_and_a_failure_is_told(machine):
     log = machine.root / "told"
     answers = f"status) echo 'Status: active' ;; delete*) echo \"$*\" >>{log}; exit 1 ;; *10.0.0.1*) echo Skipping ;;"
     machine.program("ufw", f"case $* in {answers} esac")
-    assert machine.run("firewall_open.sh", **WANTED).done
+    assert machine.run(OPEN, **WANTED).done
     assert "this failed: ufw delete" in machine.run("firewall_close.sh").failure
-    assert log.read_text() == "delete allow proto tcp from 10.0.0.2 to any port 2380,6443\n"
+    assert (
+        log.read_text()
+        == "delete allow proto tcp from 10.0.0.2 to any port 2380,6443 comment Kubernetes, by Kuberevive\n"
+    )
 
 
 @pytest.mark.needs("root")
@@ -90,7 +94,7 @@ def test_firewalld_loses_only_the_new_rules(machine):
     listed = 'rule family="ipv4" source address="10.0.0.1" port port="6443" protocol="tcp" accept'
     answers = f"*--get*) echo public ;; --zone*--list*) echo '{listed}' ;; *--remove*) printf '%s\\n' \"$@\" >>{log} ;;"
     machine.program("firewall-cmd", f"case $* in {answers} esac")
-    assert machine.run("firewall_open.sh", **{**WANTED, "ports": "6443"}).done
+    assert machine.run(OPEN, **{**WANTED, "ports": "6443"}).done
     assert machine.run("firewall_close.sh").changed
     one, two = (f"--remove-rich-rule={rule.format(number)}" for number in (1, 2))
-    assert log.read_text().splitlines() == ["-q", "--permanent", "--zone=public", one, two, "-q", "--zone=public", two]
+    assert log.read_text().splitlines() == ["--permanent", "--zone=public", one, two, "--zone=public", two]

@@ -25,6 +25,7 @@ from ansible_collections.kuberevive.cluster.plugins.plugin_utils._repair.undo.un
 M1, W1, PODS = "10.77.2.11", "10.77.2.21", "10.244.0.0/16"
 TO_POD = Connection("w1", "pod", "pod", "10.244.0.4", 80, to_host="m1", source="10.244.1.4")
 TO_KUBELET = Connection("m1", "kube-apiserver", "kubelet", W1, 10250, to_host="w1")
+OPEN = "firewall_lib.sh firewall_open.sh"
 
 
 def dumps(host, *lines, **texts):
@@ -68,7 +69,7 @@ def test_the_consent_shows_all_hops_and_opens_only_for_the_cluster():
     ("lines", "words"),
     [
         ((":cali-x -", "-A FORWARD -j DROP", "-A FORWARD -j cali-x", "-A cali-x -j DROP"), "get networkpolicies"),
-        ((":ufw-x -", ":FORWARD DROP", "-A FORWARD -j ufw-x"), "ufw route allow"),
+        ((":ufw-x -", ":FORWARD DROP", "-A FORWARD -j ufw-x"), "in the configuration of ufw"),
     ],
 )
 def test_no_exception_skips_network_policies_or_a_firewalls_tool(lines, words):
@@ -162,12 +163,12 @@ def test_the_payload_in_a_neighbour_of_a_deleted_rule_stays_out_of_the_undo():
     assert "hunter2" not in str(lost.changes)
 
 
-@pytest.mark.parametrize("chain", ["ufw-x", "FWD_public"])
-def test_the_advice_opens_one_port_of_the_nodes_for_pods_and_comes_after_other_rules(chain):
-    (lost,) = mended(f":{chain} -", ":FORWARD DROP", f"-A FORWARD -j {chain}").left
-    to_nodes = [each for each in lost.command.split("for s in ") if each.startswith(f"{PODS}; do for d in {M1}")]
-    assert ["6443" in each for each in to_nodes] == [True]
-    assert not any(word in lost.command for word in ("prepend", "trusted", " any"))
+def test_with_ipvs_pods_get_all_services_and_no_port_of_the_node():
+    own = dumps("w1").texts["addresses"] + "\n9: kube-ipvs0    inet 10.96.0.1/32 scope global kube-ipvs0"
+    saved = dumps("w1", ":INPUT DROP").texts["nft.iptables"].replace("-A PREROUTING", "-A UNUSED")
+    connection = replace(TO_POD, server="service", address="10.96.0.1", port=443, to_host="")
+    mending = mended(connection=connection, addresses=own, **{"nft.iptables": saved})
+    assert exceptions(mending) == [f"-s {PODS} -d 10.96.0.0/12"]
 
 
 def test_the_advice_does_not_overrule_the_operators_own_rule():
@@ -252,7 +253,7 @@ def test_the_script_leaves_the_closed_ports_out(shell, tmp_path, tool):
         machine.program(each, "exit 1")
     machine.program(tool, f'case $1 in {answers[tool]} ;; *) echo "$*" >>{told} ;; esac')
     closed = "10.0.0.2/tcp:2380\n10.0.0.3/tcp:2380\n10.0.0.3/tcp:6443"
-    assert machine.run("firewall_open.sh", ports="2380 6443", sources="10.0.0.1 10.0.0.2 10.0.0.3", closed=closed).done
+    assert machine.run(OPEN, ports="2380 6443", sources="10.0.0.1 10.0.0.2 10.0.0.3", closed=closed).done
     lines = told.read_text().splitlines()
     rules = [[word for word in line.split() if word[:2] in ("10", "23", "64")][:2] for line in lines]
     assert rules == [["10.0.0.1", "2380,6443"], ["10.0.0.2", "6443"]]

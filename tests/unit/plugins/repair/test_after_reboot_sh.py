@@ -10,6 +10,7 @@ from builders.small_steps import Machine
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._transport.answer import Answer
 
 pytestmark = pytest.mark.needs("root")
+OPEN = "firewall_lib.sh firewall_open.sh"
 
 
 @pytest.fixture
@@ -35,13 +36,13 @@ def test_a_setting_holds_now_and_after_the_next_boot(machine: Machine) -> None:
     (machine.root / "etc/sysctl.d/50-hardening.conf").write_text("net.ipv4.ip_forward = 0\n")
     forward = machine.root / "sys/net/ipv4/ip_forward"
     forward.write_text("0\n")
-    answer = twice(machine, "kernel_setting.sh", settings="net.ipv4.ip_forward 1", module="")
-    assert any("50-hardening.conf sets net.ipv4.ip_forward to 0" in line for line in answer.lines)
+    answer = twice(machine, "kernel_setting.sh", key="net.ipv4.ip_forward", module="")
+    assert any("50-hardening.conf sets it to 0" in line for line in answer.lines)
     assert forward.read_text() == "1\n"
 
     bridge = machine.root / "sys/net/bridge/bridge-nf-call-iptables"
     machine.program("modprobe", f'echo "$*" >{machine.root}/loaded; echo 0 >{bridge}')
-    twice(machine, "kernel_setting.sh", settings="net.bridge.bridge-nf-call-iptables 1", module="br_netfilter")
+    twice(machine, "kernel_setting.sh", key="net.bridge.bridge-nf-call-iptables", module="br_netfilter")
     assert (bridge.read_text(), (machine.root / "loaded").read_text()) == ("1\n", "br_netfilter\n")
     lasting = (machine.root / "etc/sysctl.d/zz-kuberevive.conf").read_text().splitlines()
     assert lasting[1:] == ["net.ipv4.ip_forward = 1", "net.bridge.bridge-nf-call-iptables = 1"]
@@ -142,7 +143,7 @@ def test_iptables_takes_a_rule_for_each_node_and_so_does_its_file(machine: Machi
         esac""",
     )
     for _ in range(2):
-        assert machine.run("firewall_open.sh", **WANTED).done
+        assert machine.run(OPEN, **WANTED).done
         assert (machine.root / "rules").read_text().splitlines() == [RULE.format(f"10.0.0.{i}") for i in (1, 2)]
         assert rules.read_text().splitlines()[4:] == [
             ":INPUT DROP",
@@ -155,18 +156,18 @@ def test_iptables_takes_a_rule_for_each_node_and_so_does_its_file(machine: Machi
 def test_firewalld_and_ufw_are_told_in_their_own_words(machine: Machine) -> None:
     log = machine.root / "told"
     machine.program("ufw", f'[ "$1" = status ] && echo "Status: active" || echo "$*" >>{log}')
-    assert machine.run("firewall_open.sh", **WANTED).done
+    assert machine.run(OPEN, **WANTED).done
     assert "insert 1 allow proto tcp from 10.0.0.2 to any port 2380,6443" in log.read_text()
     log.unlink()
     zones = "printf 'public (default)\\n  interfaces: eth0\\ndocker\\n  interfaces: docker0\\n'"
     machine.program(
         "firewall-cmd", f'case $* in *--state* | *--list*) ;; *--get*) {zones} ;; *) echo "$*" >>{log} ;; esac'
     )
-    assert machine.run("firewall_open.sh", **WANTED).done
+    assert machine.run(OPEN, **WANTED).done
     now, lasting = log.read_text().splitlines()
     rule = "--add-rich-rule=rule family=ipv4 source address=10.0.0.2 port port=6443 protocol=tcp accept"
-    assert now.startswith("-q --zone=public --add")
-    assert lasting.startswith("-q --permanent --zone=public --add")
+    assert now.startswith("--zone=public --add")
+    assert lasting.startswith("--permanent --zone=public --add")
     assert rule in now
     assert rule in lasting
 
@@ -215,19 +216,19 @@ NFT_RULE = "ip saddr { 10.0.0.1,10.0.0.2 } tcp dport { 2380,6443 } accept commen
 
 def test_the_port_of_the_pods_tunnel_is_opened_too(machine: Machine) -> None:
     boot = nftables(machine)
-    assert machine.run("firewall_open.sh", **WANTED, tunnels="4789").done
+    assert machine.run(OPEN, **WANTED, tunnels="4789").done
     for file in (machine.root / "rules/inet.filter.input", boot.with_name("kuberevive.nft")):
         assert NFT_RULE in file.read_text()
         assert "ip saddr { 10.0.0.1,10.0.0.2 } udp dport { 4789 } accept" in file.read_text()
     machine.program("ufw", f'[ "$1" = status ] && echo "Status: active" || echo "$*" >>{machine.root}/told')
-    assert machine.run("firewall_open.sh", **WANTED, tunnels="4789").done
+    assert machine.run(OPEN, **WANTED, tunnels="4789").done
     assert "allow proto udp from 10.0.0.2 to any port 4789 " in (machine.root / "told").read_text()
 
 
 def test_chains_of_nftables_accept_before_they_refuse_and_do_so_after_the_next_boot(machine: Machine) -> None:
     boot = nftables(machine)
     for _ in range(2):
-        answer = machine.run("firewall_open.sh", **WANTED)
+        answer = machine.run(OPEN, **WANTED)
         assert answer.done, answer
         assert any("nftables, inet filter input,ip late in" in line for line in answer.lines), answer
         added = {path.name for path in (machine.root / "rules").iterdir() if path.read_text().count(NFT_RULE) == 1}
@@ -245,7 +246,7 @@ def test_a_chain_that_iptables_does_not_read_is_opened_by_nft(machine: Machine, 
     nftables(machine)
     reads = "echo '-P INPUT ACCEPT'" if "legacy" in version else "echo \"incompatible, use 'nft' tool.\" >&2; exit 1"
     machine.program("iptables", f'case $* in -V) echo "iptables v{version}" ;; *) {reads} ;; esac')
-    answer = machine.run("firewall_open.sh", **WANTED)
+    answer = machine.run(OPEN, **WANTED)
     assert answer.done, answer
     assert NFT_RULE in (machine.root / "rules/ip.filter.INPUT").read_text()
 
@@ -254,7 +255,7 @@ def test_a_file_that_nft_would_not_load_at_boot_stays_as_it_is(machine: Machine)
     """Without it the node would have no firewall at all."""
     boot = nftables(machine, accepts="false")
     before = boot.read_text()
-    answer = machine.run("firewall_open.sh", **WANTED)
+    answer = machine.run(OPEN, **WANTED)
     assert answer.done, answer
     assert any("only until the next boot" in line for line in answer.lines), answer
     assert boot.read_text() == before
@@ -266,16 +267,16 @@ def test_an_interface_without_a_zone_is_in_the_default_one(machine: Machine, act
     log = machine.root / "told"
     answers = f"*--state* | *--list*) ;; *active-zones*) {active or ':'} ;; *default-zone*) echo public ;;"
     machine.program("firewall-cmd", f'case $* in {answers} *) echo "$*" >>{log} ;; esac')
-    assert machine.run("firewall_open.sh", **WANTED).done
+    assert machine.run(OPEN, **WANTED).done
     assert [line.split(" --add")[0] for line in log.read_text().splitlines()] == [
-        "-q --zone=public",
-        "-q --permanent --zone=public",
+        "--zone=public",
+        "--permanent --zone=public",
     ]
 
 
 def test_where_no_firewall_closes_anything_nothing_is_opened(machine: Machine) -> None:
     machine.program("iptables", IPTABLES)
-    answer = machine.run("firewall_open.sh", **WANTED)
+    answer = machine.run(OPEN, **WANTED)
     code, why = answer.refused or ("", "")
     assert code == "no_firewall", answer
     assert "allow TCP ports 2380,6443 from the other nodes" in why
@@ -304,10 +305,10 @@ def test_iptables_is_opened_if_a_chain_behind_the_first_one_refuses(machine: Mac
         esac""",
     )
     before = sorted(machine.root.rglob("*"))
-    asked = machine.run("firewall_open.sh", **WANTED, precheck="true")
+    asked = machine.run(OPEN, **WANTED, precheck="true")
     assert (asked.done, asked.changed, bool(asked.refused)) == (closes, False, not closes), asked
     assert sorted(machine.root.rglob("*")) == before
-    assert machine.run("firewall_open.sh", **WANTED).changed is closes
+    assert machine.run(OPEN, **WANTED).changed is closes
     assert not closes or log.read_text().splitlines()[0] == f"-w -I INPUT 1 {RULE.format('10.0.0.1')}"
 
 
@@ -315,5 +316,5 @@ def test_so_is_a_chain_of_nftables_that_jumps_to_one_which_refuses(machine: Mach
     nftables(machine)
     (machine.root / "rules/ip.calm.in").write_text("\t\tiifname vmap { eth0 : jump outside, lo : accept }\n")
     (machine.root / "rules/ip.calm.outside").write_text("\t\tcounter drop\n")
-    assert machine.run("firewall_open.sh", **WANTED).done
+    assert machine.run(OPEN, **WANTED).done
     assert NFT_RULE in (machine.root / "rules/ip.calm.in").read_text()

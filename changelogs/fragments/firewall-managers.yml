@@ -1,0 +1,6 @@
+---
+minor_changes:
+  - network - with the consent ``network.open_firewall``, firewalld, ufw or nftables.service allows all that the cluster needs, also after a reboot.
+  - network - ``firewall_open`` also opens the ports of BGP, Typha and WireGuard if the network plugin uses them.
+bugfixes:
+  - network - with IPVS, an exception in a firewall lets pods reach all Services, not only the two that were asked.

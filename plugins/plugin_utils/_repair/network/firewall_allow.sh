@@ -1,0 +1,83 @@
+# shellcheck shell=sh
+# Run commands that add rules with the managers of this node's firewall. Each line of KR_ARG_COMMANDS is a command whose
+# words the byte 037 separates; no shell reads them. Needs firewall_lib.sh.
+# Writes only: the rules that are read at boot.
+# Requires: commands
+KR_GAP=$(printf '\037')
+
+# kr_settings [--permanent]: print what firewalld has, as lines that begin with the zone or policy.
+kr_settings() {
+  for kr_kind in zones policies; do
+    kr_limit 120 env LC_ALL=C firewall-cmd "$@" "--list-all-$kr_kind" || echo "unread $*"
+  done | awk '/^[^ \t]/ { name = $1; if (name == "unread") print; next }
+    name == "kuberevive" { next }
+    $1 == "rule" || $1 ~ /^port=/ { $1 = $1; print name, $0; next }
+    { for (i = 2; i <= NF; i++) print name, $1, $i }'
+  kr_limit 120 firewall-cmd "$@" --direct --get-all-rules
+}
+
+# kr_mind_reload: refuse if a reload would change more than the new policy. Set KR_BOUND to the lines of the interfaces
+# that only the running firewalld has in their zone, as NetworkManager puts them there.
+kr_mind_reload() {
+  kr_differing=$({
+    kr_settings | sort -u | sed 's/^/now /'
+    kr_settings --permanent | sort -u | sed 's/^/permanent /'
+  } | LC_ALL=C sort -k 2 | uniq -u -f 1)
+  KR_BOUND=$(printf '%s\n' "$kr_differing" | sed -n 's/^now \([^ ]*\) interfaces: /\1:/p')
+  kr_differing=$(printf '%s\n' "$kr_differing" | sed '/^now [^ ]* interfaces: /d' | head -n 3 | tr '\n' ';')
+  [ -z "${kr_differing%;}" ] || kr_refuse firewall_unsaved "firewalld must be reloaded for a new policy, but its \
+running settings are not its permanent ones (only ${kr_differing%;}): run firewall-cmd --runtime-to-permanent or \
+--reload first"
+}
+
+kr_reload() {
+  kr_firewalld --reload
+  for kr_bound in $KR_BOUND; do kr_firewalld "--zone=${kr_bound%%:*}" "--change-interface=${kr_bound#*:}"; done
+}
+
+kr_new_policy() {
+  kr_firewalld --permanent --get-policies
+  case " $kr_said " in *" $1 "*) return 0 ;; esac
+  kr_on_close firewall-cmd --permanent "--delete-policy=$1"
+  kr_firewalld --permanent "--new-policy=$1"
+}
+
+kr_direct_rule() {
+  kr_firewalld "$@"
+  case $kr_said in *ALREADY_ENABLED*) return 0 ;; esac
+  kr_on_close firewall-cmd "$(printf '%s\037' "$@" | sed 's/--add-rule/--remove-rule/; s/.$//')"
+}
+
+kr_allow_one() {
+  set -f
+  IFS=$KR_GAP
+  # shellcheck disable=SC2086 # the words of the command
+  set -- $1
+  unset IFS
+  set +f
+  kr_tool=$1
+  shift
+  case "$kr_tool $*" in
+    'firewall-cmd --permanent '*--add-rich-rule=*) kr_rich_rules "$@" ;;
+    'firewall-cmd '*--add-rich-rule=*) kr_rich_rules '' "$@" ;;
+    'firewall-cmd --permanent --new-policy='*) kr_new_policy "${2#*=}" ;;
+    'firewall-cmd --permanent --policy='*) kr_firewalld "$@" ;;
+    'firewall-cmd '*--direct*) kr_direct_rule "$@" ;;
+    'firewall-cmd --reload') kr_reload ;;
+    'ufw '*) kr_ufw_rule last "$@" ;;
+    'nft '*) kr_nft_add "$@" ;;
+    *) kr_fail "$kr_tool is no program that manages a firewall" ;;
+  esac </dev/null
+}
+
+case $KR_ARG_COMMANDS in *--reload*) kr_mind_reload ;; esac
+kr_no_obstacle
+kr_todo=$KR_ARG_COMMANDS$NL
+while [ -n "$kr_todo" ]; do
+  kr_allow_one "${kr_todo%%"$NL"*}"
+  kr_todo=${kr_todo#*"$NL"}
+done
+KR_PASSING=''
+[ -z "$KR_NFT_LINES" ] || kr_nftables_lasting
+[ -z "${KR_HAS_ADDED:-}" ] || kr_did "the firewall allows what the cluster needs$([ -n "$KR_PASSING" ] ||
+  echo ', also after a reload or a reboot')"

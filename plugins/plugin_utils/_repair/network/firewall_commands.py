@@ -1,0 +1,123 @@
+"""Write the commands with which firewalld, ufw or nft accepts what the cluster needs."""
+
+from __future__ import annotations
+
+import zlib
+from collections.abc import Collection, Iterable, Iterator
+from dataclasses import dataclass
+
+from ..._diagnose.packets.managers import Gate
+from ..._diagnose.packets.needs import Need
+from ..._inspect.packets.packets import Kernel
+
+__all__ = ["Commands", "commands_for"]
+
+_POLICY = "kuberevive"
+_COMMENT = "Kubernetes, by Kuberevive"
+_PERMANENT = ("firewall-cmd", "--permanent")
+_LAST = "32767"  # the priority that comes after all others
+_MULTIPORT = 7  # ufw takes 15 ports in one rule, and a range counts as two
+
+_Command = tuple[str, ...]
+
+
+@dataclass(frozen=True)
+class Commands:
+    """The commands for one gate, and what the operator must know about them."""
+
+    lines: tuple[_Command, ...] = ()
+    notes: tuple[str, ...] = ()
+
+
+def commands_for(kernel: Kernel, gate: Gate, needs: Collection[Need]) -> Commands:
+    """Return the commands that accept the needs at the gate, now and after a reboot."""
+    if gate.manager == "nftables":
+        note = "for the next boot, the rules go into kuberevive.nft, which the file of nftables.service then includes"
+        return Commands(tuple(_nft("insert" if gate.goes_first else "add", gate.chain[1:], needs)), (note,))
+    if gate.manager == "ufw":
+        return _ufw(needs)
+    if gate.chain[3].endswith("INPUT"):
+        rules = (f"--zone={gate.place}", *map(_rich_rule, needs))
+        return Commands((("firewall-cmd", *rules), (*_PERMANENT, *rules)))
+    if gate.chain[0] != "nft":
+        return Commands(tuple((*tool, *_direct(each)) for tool in (_PERMANENT[:1], _PERMANENT) for each in needs))
+    if not gate.place:
+        return Commands(
+            notes=("firewalld before 0.9 cannot allow single forwarded packets: those of pods stay closed",)
+        )
+    return _policy(kernel, gate, needs)
+
+
+def _policy(kernel: Kernel, gate: Gate, needs: Collection[Need]) -> Commands:
+    """Accept forwarded packets by a policy, because zones only filter for the node itself.
+
+    Only a reload starts a new policy. Before firewalld 2, that also empties iptables, and nobody writes the rules for
+    the host ports and the masquerading of running pods again. From 2.2 on, no other program may change its table.
+    """
+    own, rules = f"--policy={_POLICY}", tuple(map(_rich_rule, needs))
+    # In firewalld 0.9, a zone that drops everything comes before the policies with a positive priority.
+    priority = "-1" if gate.place.endswith("_pre") else _LAST
+    settings = (f"--set-priority={priority}", "--add-ingress-zone=ANY", "--add-egress-zone=ANY")
+    lasting = ((*_PERMANENT, f"--new-policy={_POLICY}"), *((*_PERMANENT, own, each) for each in settings))
+    lasting += ((*_PERMANENT, own, *rules),)
+    if any(each.name == f"filter_FWD_policy_{_POLICY}" for each in kernel.chains):
+        return Commands((*lasting, ("firewall-cmd", own, *rules)))
+    if gate.place.endswith("POLICIES"):
+        return Commands((*lasting, ("firewall-cmd", "--reload")))
+    note = "the rules of nft stand in for the policy until firewalld is reloaded, which would empty iptables now"
+    return Commands((*lasting, *_nft("add", (*gate.chain[1:3], gate.place), needs)), (note,))
+
+
+def _rich_rule(need: Need) -> str:
+    words = [f"--add-rich-rule=rule family=ipv{need.version}"]
+    words += [f"{end} address={at}" for end, at in (("source", need.source), ("destination", need.destination)) if at]
+    if need.protocol:
+        words.append(
+            f"port port={need.port} protocol={need.protocol}" if need.port else f"protocol value={need.protocol}"
+        )
+    return " ".join((*words, "accept"))
+
+
+def _direct(need: Need) -> _Command:
+    """Return the options for firewalld with iptables as its back end, where a policy would need a reload."""
+    options = {"-s": need.source, "-d": need.destination, "-p": need.protocol, "--dport": need.port}
+    words = (word for option in options.items() if option[1] for word in option)
+    return "--direct", "--add-rule", f"ipv{need.version}", "filter", "FORWARD", _LAST, *words, "-j", "ACCEPT"
+
+
+def _ufw(needs: Collection[Need]) -> Commands:
+    """Add rules after all others. One rule has several ports, because each call of ufw takes long."""
+    lines = []
+    for need, ports in _joined((each for each in needs if each.port or not each.protocol), "port").items():
+        verb = {"input": ("allow",), "forward": ("route", "allow"), "output": ("allow", "out")}[need.hook]
+        anywhere = "0.0.0.0/0" if need.version == 4 else "::/0"
+        ends = ("from", need.source or anywhere, "to", need.destination or anywhere)
+        for first in range(0, len(ports), _MULTIPORT):
+            some = ",".join(ports[first : first + _MULTIPORT]).replace("-", ":")
+            rule = ("proto", need.protocol, *ends, "port", some) if some else ends
+            lines.append(("ufw", *verb, *rule, "comment", _COMMENT))
+    others = sorted({each.protocol for each in needs if each.protocol and not each.port})
+    notes = (f"ufw has no rule for the IP protocol {each}: accept it in /etc/ufw/before.rules" for each in others)
+    return Commands(tuple(lines), tuple(notes))
+
+
+def _nft(verb: str, chain: tuple[str, ...], needs: Iterable[Need]) -> Iterator[_Command]:
+    by_destination = _joined(needs, "destination")
+    grouped = (need._replace(destination=", ".join(places)) for need, places in by_destination.items())
+    for need, sources in _joined(grouped, "source").items():
+        ip = "ip" if need.version == 4 else "ip6"
+        tests = {f"{ip} saddr": ", ".join(sources), f"{ip} daddr": need.destination}
+        tests |= {f"{need.protocol} dport": need.port} if need.port else {"meta l4proto": need.protocol}
+        tests["ct state"] = "established, related" * need.is_reply
+        text = " ".join(f"{name} {{ {values} }}" for name, values in tests.items() if values)
+        comment = f"{_COMMENT} {zlib.crc32(f'{need.version} {text}'.encode())}"
+        yield "nft", verb, "rule", *chain, f'{text} accept comment "{comment}"'
+
+
+def _joined(needs: Iterable[Need], name: str) -> dict[Need, list[str]]:
+    """Group the needs that only differ in one field. "*" stands for it in the key, unless it has any value."""
+    found: dict[Need, list[str]] = {}
+    for need in needs:
+        value: str = getattr(need, name)
+        found.setdefault(Need(**{**need._asdict(), name: "*" * bool(value)}), []).append(value)
+    return found

@@ -1,0 +1,120 @@
+# shellcheck shell=sh
+# Add rules with firewalld, ufw or nft, unless they exist. Each function notes how firewall_close.sh takes them back.
+# Writes only: the rules that are read at boot.
+# Optional: notes
+kr_ignore_changes # these functions decide by the present content of the files
+KR_COMMENT='Kubernetes, by Kuberevive'
+# The commands of nft that have to be repeated at boot.
+KR_NFT_LINES=''
+
+# kr_on_close WORD…: note the command that takes a new rule back. From now on, a failure has something to take back.
+kr_on_close() {
+  kr_row=$(printf '%s\037' "$@")
+  kr_append "firewall-close${KR_ARG_NOTES:-}" "$kr_row" || kr_fail "there is no space to note a new rule: $*"
+  [ "$1" = file ] || kr_journal "firewall $kr_row"
+  [ -n "${KR_HAS_ADDED:-}" ] || kr_did "began to add rules to the firewall"
+  KR_HAS_ADDED=yes
+}
+
+kr_file_on_close() { kr_on_close file "$1" "$(kr_sha256 <"$1")"; }
+
+# kr_firewalld WORD…: run firewall-cmd, and set kr_said to its output.
+kr_firewalld() {
+  kr_said=$(kr_limit 120 env LC_ALL=C firewall-cmd "$@" 2>&1) ||
+    kr_fail "firewall-cmd $1 ${2:-} failed: $(printf '%s\n' "$kr_said" | tail -n 1)"
+}
+
+# kr_rich_rules WHEN PLACE OPTION…: add the rules that a zone or a policy lacks. WHEN is --permanent or empty.
+# shellcheck disable=SC2086 # kr_when is one word or none
+kr_rich_rules() {
+  kr_when=$1 kr_in=$2
+  shift 2
+  kr_firewalld $kr_when "$kr_in" --list-rich-rules
+  kr_has=$(printf '%s\n' "$kr_said" | tr -d '"')
+  for kr_option; do
+    shift
+    case $NL$kr_has$NL in *"$NL${kr_option#*=}$NL"*) ;; *) set -- "$@" "$kr_option" ;; esac
+  done
+  [ $# -gt 0 ] || return 0
+  # Noted first: firewalld may take some rules and reject others. A reload may give them to a running policy, too.
+  kr_removals=$(printf '%s\037' "$@" | sed 's/--add-/--remove-/g; s/.$//')
+  case $kr_when$kr_in in --permanent--policy=*) kr_on_close firewall-cmd "$kr_in" "$kr_removals" ;; esac
+  kr_on_close firewall-cmd $kr_when "$kr_in" "$kr_removals"
+  kr_firewalld $kr_when "$kr_in" "$@"
+}
+
+# kr_ufw_rule first|last WORD…: add a rule. Without any other rule, inserting fails.
+kr_ufw_rule() {
+  kr_place=$1
+  shift
+  { [ "$kr_place" = first ] && kr_said=$(kr_limit 60 env LC_ALL=C ufw insert 1 "$@" 2>&1); } ||
+    kr_said=$(kr_limit 60 env LC_ALL=C ufw "$@" 2>&1) ||
+    kr_fail "ufw $* failed: $(printf '%s\n' "$kr_said" | tail -n 1)"
+  case $kr_said:$1 in
+    *Skipping* | *"Rule updated"*) ;;
+    *:route) shift; kr_on_close ufw route delete "$@" ;;
+    *) kr_on_close ufw delete "$@" ;;
+  esac
+}
+
+# kr_nft_add add|insert rule FAMILY TABLE CHAIN TEXT: add a rule. TEXT ends with a comment that no other rule has.
+kr_nft_add() {
+  [ "$4" = firewalld ] || KR_NFT_LINES="$KR_NFT_LINES$*$NL"
+  kr_comment="comment ${6##* comment }"
+  ! kr_limit 20 nft list chain "$3" "$4" "$5" 2>/dev/null | grep -qF "$kr_comment" || return 0
+  kr_on_close nft "$3" "$4" "$5" "$kr_comment"
+  kr_limit 20 nft "$*" || kr_fail "nftables rejected the rule for its chain $3 $4 $5"
+}
+
+# kr_nftables_lasting: make KR_NFT_LINES outlast a reboot, in a file of ours that the rules file of nftables.service
+# includes last. Cover only chains which that file creates, and only if nft accepts the result: after an error, the node
+# would boot without any firewall. Set KR_PASSING to the chains whose rules end with the next boot.
+kr_nftables_lasting() {
+  kr_f='' kr_made='' kr_at_boot='' KR_PASSING=''
+  ! kr_limit 10 systemctl -q is-enabled nftables.service 2>/dev/null ||
+    kr_f=$(kr_limit 10 systemctl show -p ExecStart nftables.service | sed -n 's/.* -f \([^ ;]*\).*/\1/p')
+  # shellcheck disable=SC2046 # paths, which may be patterns
+  [ ! -f "$kr_f" ] || kr_made=$(
+    cat "$kr_f" $(sed -n '/kuberevive\.nft/d; s/^[[:space:]]*include[[:space:]]*"\(.*\)".*/\1/p' "$kr_f") 2>/dev/null |
+      sed 's/#.*//' | tr -s '\t {' '   ')
+  kr_all=$(printf %s "$KR_NFT_LINES" | awk '!seen[$3, $4, $5]++ { print $3 ":" $4 ":" $5 }')
+  for kr_chain in $kr_all; do
+    kr_at=$(printf %s "$kr_chain" | tr ':' ' ')
+    case "$kr_made " in
+      *"table ${kr_at% *} "*"chain ${kr_at##* } "*)
+        kr_at_boot="${kr_at_boot}add table ${kr_at% *}${NL}add chain $kr_at$NL"
+        kr_at_boot=$kr_at_boot$(printf %s "$KR_NFT_LINES" | grep -F " rule $kr_at ")$NL ;;
+      *) KR_PASSING="$KR_PASSING, $kr_at" ;;
+    esac
+  done
+  [ -z "$kr_at_boot" ] || kr_include "$kr_f" "$kr_at_boot" || KR_PASSING=", $(printf %s "$kr_all" | tr ':\n' ' ,')"
+  [ -z "$KR_PASSING" ] || kr_note "nftables keeps the rules in ${KR_PASSING#, } only until the next boot: add them to \
+the file that makes the chain"
+}
+
+# kr_include PATH LINES: add the lines to our file beside PATH, and make PATH include it.
+kr_include() {
+  kr_own=${1%/*}/kuberevive.nft
+  kr_had=$(cat "$kr_own" 2>/dev/null)
+  kr_text=$(printf '%s\n' "$kr_had" "$2" | awk 'NF && !seen[$0]++')
+  if [ "$kr_text" != "$kr_had" ]; then
+    kr_backup "$kr_own"
+    printf '%s\n' "$kr_text" | kr_put "$kr_own" 600 root:root || exit 4
+    kr_file_on_close "$kr_own"
+  fi
+  ! grep -qxF "include \"$kr_own\"" "$1" || return 0
+  kr_backup "$1"
+  { awk 1 "$1"; echo "include \"$kr_own\""; } | kr_put_rules "$1"
+  case $? in
+    0) kr_file_on_close "$1" ;;
+    1) [ -n "$kr_had" ] || rm -f "$kr_own"; return 1 ;;
+    *) exit 4 ;;
+  esac
+}
+
+# kr_put_rules PATH <content: write the file like kr_put, but only if nft accepts the content.
+kr_put_rules() {
+  kr_stage "${1%/*}" "$1" "$(stat -L -c %a "$1")" root:root
+  if ! kr_limit 20 nft -c -f "$KR_STAGED" 2>/dev/null; then rm -f "$KR_STAGED"; return 1; fi
+  kr_unstage
+}
