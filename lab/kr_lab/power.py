@@ -15,7 +15,7 @@ from kr_lab.host import LabError, each, remove_tree, run
 from kr_lab.network import make_network, start_balancer
 from kr_lab.node import boot, halt, is_on, wait_booted
 from kr_lab.state import Lab, Node
-from kr_lab.store import is_mounted
+from kr_lab.store import is_mounted, unmount_elsewhere
 
 __all__ = ["close_ssh", "cut", "fsck", "start"]
 
@@ -86,11 +86,11 @@ def _release(lab: Lab, node: Node) -> None:
     """Unmount the node's disk, and wait until its loop device is free."""
     root = lab.root(node)
     for _ in range(240):
-        # The kernel may still be ending the node's last processes. Also, a process with its own mount namespace that
-        # started meanwhile keeps the old mount alive, and a new mount would return errors until that process ends.
-        free = not is_mounted(root) or run(["umount", root], check=False).returncode == 0
-        if free and not run(["losetup", "-j", lab.disk(node)], check=False).stdout.strip():
-            return
+        # The kernel may still be ending the node's last processes. Until then, a new mount would return errors.
+        if not is_mounted(root) or run(["umount", root], check=False).returncode == 0:
+            unmount_elsewhere(root)
+            if not run(["losetup", "-j", lab.disk(node)], check=False).stdout.strip():
+                return
         time.sleep(0.25)
     raise LabError(f"{root} is still in use after its node was cut: see 'fuser -vm {root}'")
 

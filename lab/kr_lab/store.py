@@ -6,7 +6,7 @@ import json
 import os
 import shutil
 from collections.abc import Iterator
-from contextlib import contextmanager
+from contextlib import contextmanager, suppress
 from pathlib import Path
 
 from kr_lab.build import CACHE
@@ -22,6 +22,7 @@ __all__ = [
     "new_disk",
     "open_store",
     "ssh_key",
+    "unmount_elsewhere",
 ]
 
 STORE = RUN / "store"
@@ -135,6 +136,17 @@ def detach(place: Path) -> None:
     """Unmount a disk if it is mounted."""
     if is_mounted(place):
         run(["umount", place])
+        unmount_elsewhere(place)
+
+
+def unmount_elsewhere(place: Path) -> None:
+    """Remove the copies of a former mount that other mount namespaces have, by making its mount point anew.
+
+    Each namespace that another lab has made meanwhile would keep the file system alive, and its last writes in memory.
+    """
+    with suppress(OSError):  # a folder with files below the mount has to stay
+        place.rmdir()
+        place.mkdir()
 
 
 def ssh_key() -> Path:
