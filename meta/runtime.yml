@@ -54,6 +54,7 @@ plugin_routing:
     hosts_entry: {redirect: kuberevive.cluster.step}
     image_copy: {redirect: kuberevive.cluster.step}
     ip_forward: {redirect: kuberevive.cluster.step}
+    kernel_setting: {redirect: kuberevive.cluster.step}
     key_mode: {redirect: kuberevive.cluster.step}
     keys_new: {redirect: kuberevive.cluster.step}
     keys_restore: {redirect: kuberevive.cluster.step}
@@ -76,6 +77,7 @@ plugin_routing:
     kubelet_start: {redirect: kuberevive.cluster.step}
     manifest_copy_remove: {redirect: kuberevive.cluster.step}
     manifest_restore: {redirect: kuberevive.cluster.step}
+    module_load: {redirect: kuberevive.cluster.step}
     named_file: {redirect: kuberevive.cluster.step}
     network_config: {redirect: kuberevive.cluster.step}
     network_plugin: {redirect: kuberevive.cluster.step}
@@ -94,6 +96,7 @@ plugin_routing:
     rbac_autoupdate: {redirect: kuberevive.cluster.step}
     rbac_bootstrap: {redirect: kuberevive.cluster.step}
     rbac_objects: {redirect: kuberevive.cluster.step}
+    run_enlarge: {redirect: kuberevive.cluster.step}
     runtime_cgroup: {redirect: kuberevive.cluster.step}
     runtime_config: {redirect: kuberevive.cluster.step}
     runtime_database: {redirect: kuberevive.cluster.step}
@@ -101,6 +104,7 @@ plugin_routing:
     service_start: {redirect: kuberevive.cluster.step}
     static_pod_restart: {redirect: kuberevive.cluster.step}
     swap_off: {redirect: kuberevive.cluster.step}
+    unit_limit: {redirect: kuberevive.cluster.step}
     unit_restore: {redirect: kuberevive.cluster.step}
     upgrade_undo: {redirect: kuberevive.cluster.step}
     webhook_ignore: {redirect: kuberevive.cluster.step}

@@ -106,3 +106,10 @@
 - reason: The scenario vip-pod finds and repairs it as a consequence. Unit tests have it as the root cause.
   codes:
     - pki.virtual_ip_lost
+- reason: Unit tests judge these from the lines and values of a kernel.
+  codes:
+    - host.disk_failing
+    - host.module_missing
+    - host.out_of_memory
+    - host.run_full
+    - host.table_full

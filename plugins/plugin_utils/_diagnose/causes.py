@@ -23,6 +23,7 @@ from .etcd.etcd_membership import places
 from .etcd.etcd_volume import unmounted
 from .functions.functions import with_breakers
 from .host.clock_effects import wrong_clock_behind
+from .host.witness import cause_in_kernel
 from .node_gates import is_critical, lacks_inodes
 from .rbac.rbac import forbids_probes
 
@@ -155,7 +156,9 @@ def link(
 
     def cause_of(f: Finding) -> str:
         causes = with_error_causes(f, cluster, with_breakers(f, explained_by.get(f.code, ())))
-        return f.cause or _cause(f, first, cluster, causes) or _failing_disk(f, cluster) or _wrong_clock(f, cluster)
+        found = f.cause or _in_kernel(f, first, cluster, is_proven=True) or _cause(f, first, cluster, causes)
+        found = found or _failing_disk(f, cluster) or _wrong_clock(f, cluster)
+        return found or _in_kernel(f, first, cluster, is_proven=False)
 
     linked = tuple(replace(f, cause="" if f.cause == f.id else cause_of(f)) for f in findings)
     worst = _worst(linked)
@@ -166,6 +169,21 @@ def _wrong_clock(finding: Finding, cluster: Cluster) -> str:
     """Return the id of the finding about a clock that explains this finding, or ""."""
     cause = wrong_clock_behind(finding, cluster)
     return "" if cause and _own_failures(finding.code, finding.host, cluster) else cause
+
+
+def _in_kernel(finding: Finding, first: dict[tuple[str, str, str], str], cluster: Cluster, *, is_proven: bool) -> str:
+    """Return the id of the finding with which the kernel of the node explains this one, or ""."""
+    if finding.host not in _inspected(cluster) or (
+        not is_proven and _own_failures(finding.code, finding.host, cluster)
+    ):
+        return ""
+    codes = cause_in_kernel(finding, COMPONENTS_OF.get(finding.code, ()), cluster, is_proven=is_proven)
+    return next(filter(None, (first.get((code, "same", finding.host)) for code in codes)), "")
+
+
+@once
+def _inspected(cluster: Cluster) -> frozenset[str]:
+    return frozenset(node.name for node in cluster.hosts if node.host is not None)
 
 
 def _failing_disk(finding: Finding, cluster: Cluster) -> str:

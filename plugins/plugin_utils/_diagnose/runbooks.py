@@ -44,6 +44,10 @@ RUNBOOKS = {
     "forbidden-system-kube-scheduler": "rbac.bootstrap_object_missing rbac.bootstrap_rules_missing rbac.autoupdate_off",
     "is-not-allowed-to-modify-node": "kubelet.host_name_changed",
     "kubelet-does-not-start-after-a-reboot": "host.service_disabled",
+    "kernel-errors": (
+        "host.access_denied host.disk_failing host.kernel_limit host.kernel_value host.module_missing "
+        "host.mount_hangs host.out_of_memory host.run_full host.table_full host.unit_limit"
+    ),
     "lookup-no-such-host": "kubelet.endpoint_unresolved",
     "member-has-been-permanently-removed": "etcd.member_removed",
     "mvcc-database-space-exceeded": "etcd.no_space",

@@ -8,6 +8,7 @@ from typing import NamedTuple
 from ..model import Cluster, Node
 from .edits.failure import RUNTIME
 from .file_problems import FILE_PROBLEMS
+from .host.limits import unmet_demands
 from .kubelet.kubelet_exit import needed_to_start
 from .kubelet.kubelet_flags_file import has_damaged_flags
 from .kubelet.static_pods import running
@@ -57,6 +58,7 @@ _OF_KUBELET = {
         Lack("it has no valid client certificate", ("kubelet_credential",)),
         Lack("one of its state files is damaged", ("kubelet_checkpoint",)),
         Lack("swap is on", ("swap_off",)),
+        Lack("the kernel lacks a value that protectKernelDefaults demands", ("kernel_setting",)),
         Lack("the machine has another name than its node", ("host_name", "kubelet_flags_file", _EDIT)),
         Lack("its drop-in 10-kubeadm.conf is lost", ("unit_restore", _EDIT)),
     )
@@ -96,6 +98,7 @@ def _of_kubelet(node: Node, cluster: Cluster) -> Iterator[Lack]:
         yield from _file(kubelet.ca.path, kubelet.ca.state, *(_KEYS if is_of_pki else ("named_file",)))
     at_start = {
         "swap_off": node.host is not None and node.host.active_swaps and kubelet.fail_swap_on,
+        "kernel_setting": node.host is not None and unmet_demands(node.host.kernel),
         "host_name": is_renamed(kubelet),
         "kubelet_flags_file": not node.is_etcd_only and has_damaged_flags(node, cluster),
         "unit_restore": kubelet.standalone == "next",

@@ -142,6 +142,13 @@ CONSENTS: dict[str, str] = {
         "empty or delete the listed files to free a disk: logs of applications, security logs, crash dumps, or the "
         "oldest part of the journal. Only the end of an emptied log is saved"
     ),
+    "host.kernel_setting": (
+        "give the kernel the shown values, also after a reboot and against the site's own files. A raised limit lets "
+        "the node use more memory, and does not stop a program that leaks"
+    ),
+    "host.module_load": "load a kernel module that pods need, although somebody has put it on a blacklist",
+    "host.run_enlarge": "give /run more of the node's memory until the next boot; what has filled it stays",
+    "host.unit_limit": "raise the shown limit of a component's unit, which may then use more of its node",
     "network.pod_resolver_outdated": (
         "replace the listed pods, which cannot resolve names, one by one and within their disruption budgets. A "
         "workload with one replica is down meanwhile"

@@ -9,6 +9,7 @@ from .._diagnose.addons.faults import fault_of, network_fault
 from .._diagnose.complaints.following import advice_on
 from .._diagnose.edits.components import unit_of
 from .._diagnose.edits.failure import RUNTIME, broken, failure_of
+from .._diagnose.host.witness import testimonies
 from .._diagnose.network.paths import broken_at
 from .._diagnose.pods.pod_needs import misplaced_plugins
 from .._diagnose.pods.pods import obstacles
@@ -123,6 +124,9 @@ def advice_for(finding: Finding, cluster: Cluster) -> Advice:
             return Advice(hop.advice or "correct what stops the connection", hop.command, is_exact=True)
     usual = _ADVICE[max((start for start in _ADVICE if finding.code.startswith(start)), key=len)]
     node = next((each for each in cluster.hosts if each.name == finding.host), None)
+    for testimony in testimonies(cluster, node.name) if node is not None else ():
+        if testimony.code == finding.code and all(testimony.advice):
+            return Advice(*testimony.advice, is_exact=True)
     if node is not None and (exact := _for_addon(finding, node, cluster)):
         return exact
     if finding.code == "kubelet.pods_stuck" and node is not None:

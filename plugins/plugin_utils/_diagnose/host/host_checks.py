@@ -396,7 +396,7 @@ def _space_evidence(host: HostFacts, disk: Disk) -> tuple[str, ...]:
         if each.mount == disk.mount
     ]
     # Another file system below this one would be named with its own disk.
-    below = [d.mount for d in host.disks if d.mount != disk.mount and d.mount.startswith(disk.mount)]
+    below = [d.mount for d in (*host.disks, host.run) if d and d.mount != disk.mount and d.mount.startswith(disk.mount)]
     big = [e for e in host.large_files if e.path.startswith(disk.mount) and not e.path.startswith(tuple(below))]
     lines += [f"{human(e.size)} in {e.path}" for e in big[:8]]
     return tuple(lines)

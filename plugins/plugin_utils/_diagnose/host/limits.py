@@ -5,13 +5,15 @@ from __future__ import annotations
 from collections.abc import Iterator
 from typing import NamedTuple
 
+from ..._inspect.host.kernel import KernelFacts
 from ..._inspect.host.units import Unit
 from ..edits.components import COMPONENTS, RUNTIME, unit_of
 from ..edits.failure_rules import search
+from ..node_gates import lacks_inodes
 from ..sizes import human
 from .symptoms import PODS, Symptoms, Testimony, logged, quoted
 
-__all__ = ["CONNTRACK", "amount", "limits"]
+__all__ = ["CONNTRACK", "amount", "limits", "unmet_demands"]
 
 CONNTRACK = "net.netfilter.nf_conntrack_max"
 _RAISE = 4  # times the present limit
@@ -19,6 +21,7 @@ _MIB = 1024**2
 _TOO_LITTLE = 128 * _MIB  # for any component: its program alone has about this size
 _FEW_TASKS = 32  # what the start of one Go program, or of one pod, may need
 _ENOUGH_TASKS = 8192
+_RUN_RESERVE = 16 * _MIB  # with less, systemd loads no unit
 _FEW_FILES = 1024
 _RESERVED_PIDS = 300  # are only given out once after a boot
 _MOST_PIDS = 4194304
@@ -34,7 +37,7 @@ _DEMANDED = {
 
 
 class _Quota(NamedTuple):
-    """A limit whose use the kernel does not tell, so that only the error of a program shows that it is reached."""
+    """A limit whose use the kernel does not tell, so that only an error shows that it is reached."""
 
     what: str
     row: str
@@ -75,7 +78,7 @@ _TABLES = (
 
 def limits(seen: Symptoms) -> Iterator[Testimony]:
     """Yield each limit that is reached. After its settings were made, the same facts no longer yield it."""
-    for find in (_demanded, _quotas, _tables, _tasks, _files, _of_units):
+    for find in (_demanded, _quotas, _tables, _tasks, _files, _run, _of_units):
         yield from find(seen)
 
 
@@ -84,10 +87,15 @@ def amount(key: str, value: int) -> str:
     return human(value) if key.startswith("Memory") else str(value)
 
 
+def unmet_demands(kernel: KernelFacts) -> dict[str, int]:
+    """Return the values without which the kubelet does not start, and which the kernel does not have."""
+    demanded = _DEMANDED if kernel.protects_defaults else {}
+    return {key: value for key, value in demanded.items() if kernel.values.get(key, value) != value}
+
+
 def _demanded(seen: Symptoms) -> Iterator[Testimony]:
     values, said = seen.kernel.values, seen.saying("kernel_value_rejected")
-    wrong = {key: value for key, value in _DEMANDED.items() if values.get(key, value) != value}
-    if wrong and seen.kernel.protects_defaults:
+    if wrong := unmet_demands(seen.kernel):
         is_down = "kubelet" in seen.down
         how = "does not start" if is_down else "would not start again"
         which = ", ".join(f"{key} = {value}, not {values[key]}" for key, value in wrong.items())
@@ -95,7 +103,7 @@ def _demanded(seen: Symptoms) -> Iterator[Testimony]:
             "host.kernel_value",
             "critical" if is_down else "warning",
             f"the kubelet {how}: with protectKernelDefaults it demands {which}",
-            quoted((), said.items()),
+            quoted((), said.items()) or ("its configuration has protectKernelDefaults: true",),
             frozenset(said),
             is_general=is_down,
             settings=tuple(wrong.items()),
@@ -109,12 +117,18 @@ def _quotas(seen: Symptoms) -> Iterator[Testimony]:
     for quota in _QUOTAS:
         low = {key: value for key, value in quota.enough.items() if values.get(key, value) < value}
         said = {who: text for who, text in seen.saying(quota.row).items() if who not in cramped}
-        if low and said:
-            now = ", ".join(f"{key} is {values[key]}" for key in low)
-            summary = f"root has no {quota.what} left: {now}"
-            evidence = quoted((), said.items())
+        if quota.what in seen.kernel.exhausted:
+            low = {key: max(value, _RAISE * values.get(key, 0)) for key, value in quota.enough.items()}
+        elif not said:
+            continue
+        if low:
             yield Testimony(
-                "host.kernel_limit", "critical", summary, evidence, frozenset(said), settings=tuple(low.items())
+                "host.kernel_limit",
+                "critical" if said else "warning",
+                f"root has no {quota.what} left: {', '.join(f'{key} is {values.get(key)}' for key in low)}",
+                quoted((), said.items()) or ("the kubelet, the runtime and kube-proxy would not start again",),
+                frozenset(said),
+                settings=tuple(low.items()),
             )
 
 
@@ -167,6 +181,37 @@ def _files(seen: Symptoms) -> Iterator[Testimony]:
             frozenset((PODS, *said)),
             is_general=True,
             settings=(("fs.file-max", max(1048576, _RAISE * used, _RAISE * limit)),),
+        )
+
+
+def _run(seen: Symptoms) -> Iterator[Testimony]:
+    """Yield a full /run, where systemd and the runtime keep the state of each container."""
+    run, host = seen.host.run, seen.host
+    if run is not None and (lacks_inodes(run) or run.free < min(_RUN_RESERVE, run.size / 10)):
+        state = (
+            f"{run.inodes_free} of {run.inodes} inodes"
+            if lacks_inodes(run)
+            else f"{human(run.free)} of {human(run.size)}"
+        )
+        evidence = (
+            f"{state} are free",
+            *[f"{human(file.size)} in {file.path}" for file in host.large_files if file.path.startswith("/run/")][:5],
+            *(
+                f"{place.files} files in {place.path}"
+                for place in host.crowded_directories
+                if place.path.startswith("/run")
+            ),
+        )
+        victims = frozenset((PODS, *seen.saying("pod_node_space")))
+        advice = "delete what does not belong into /run, or reboot", "du -xh -d 2 /run | sort -h | tail"
+        yield Testimony(
+            "host.run_full",
+            "critical",
+            "/run is full, so no container can start",
+            evidence,
+            victims,
+            True,
+            advice=advice,
         )
 
 

@@ -50,7 +50,7 @@ class Symptoms:
 
     def saying(self, *rows: str) -> dict[str, str]:
         """Map each failing party whose log has one of these rows of the table to its last such message."""
-        return {each.of: cleaned(each.text) for each in self.complaints if search(each.text, *rows)}
+        return {complaint.of: cleaned(complaint.text) for complaint in self.complaints if search(complaint.text, *rows)}
 
 
 @dataclass(frozen=True)
@@ -68,7 +68,9 @@ class Testimony:
     # The sysctls, or the properties of `unit`, with the values that remove it.
     settings: tuple[tuple[str, int], ...] = ()
     unit: str = ""
-    # Without settings: what the operator can do, and a command to begin with.
+    # The kernel modules that are lacking.
+    modules: tuple[str, ...] = ()
+    # Without a repair: what the operator can do, and a command to begin with.
     advice: tuple[str, str] = ("", "")
 
 
@@ -93,7 +95,7 @@ def _of_pods(cluster: Cluster, node: Node) -> Iterator[Complaint]:
     """Yield the errors that keep the node's pods from starting, and the last words of its failing add-ons."""
     if node.kubelet is None:
         return
-    yield from (Complaint(PODS, error.said) for each in obstacles(node, cluster) for error in each.errors)
+    yield from (Complaint(PODS, error.said) for obstacle in obstacles(node, cluster) for error in obstacle.errors)
     failing = {pod.name for pod in faltering(node)}
     for run in reversed(node.addons.words if node.addons else ()):
         yield from (Complaint(PODS, line.text) for line in run.lines if run.pod in failing)

@@ -61,7 +61,9 @@ def testimonies(cluster: Cluster, host: str) -> tuple[Testimony, ...]:
     if node.host is None:
         return ()
     seen = symptoms_of(cluster, node)
-    return tuple(each for find in (_modules, _denials, limits, _disks, _mounts, _memory) for each in find(seen))
+    return tuple(
+        testimony for find in (_modules, _denials, limits, _disks, _mounts, _memory) for testimony in find(seen)
+    )
 
 
 def cause_in_kernel(
@@ -73,20 +75,20 @@ def cause_in_kernel(
     """
     parties = {*components, *(party for party, codes in _PARTIES.items() if finding.code.startswith(codes))}
     if finding.code == "host.service_disabled" and finding.severity == "critical":
-        units = (each.unit for each in unit_problems(cluster.node(finding.host)))
+        units = (problem.unit for problem in unit_problems(cluster.node(finding.host)))
         parties = {component_of(unit.name) for unit in units if unit.given_up}
     may_follow = not is_proven and (bool(parties) or finding.code in _OF_THE_NODE)
     if parties or may_follow or finding.code == _UNFILTERED:
-        for each in testimonies(cluster, finding.host):
-            if {finding.code, *parties} & each.victims or (may_follow and each.is_general):
-                yield each.code
+        for testimony in testimonies(cluster, finding.host):
+            if {finding.code, *parties} & testimony.victims or (may_follow and testimony.is_general):
+                yield testimony.code
 
 
 def module_obstacle(kernel: KernelFacts, module: str) -> tuple[str, str]:
     """Return why the boot would not load the module, and what the operator can do; both are "" if nothing is known."""
     if home := kernel.absent.get(module):
         return f"{home} does not have it", "install the modules of the running kernel, or boot a kernel that has them"
-    if bans := [each.place for each in kernel.bans if each.module == module]:
+    if bans := [ban.place for ban in kernel.bans if ban.module == module]:
         return f"{' and '.join(bans)} forbids it", f"remove {' and '.join(bans)} if your site allows this module"
     if module in kernel.unloaded and kernel.values.get("kernel.modules_disabled"):
         return "kernel.modules_disabled is 1", "add the module to /etc/modules-load.d, and reboot"
@@ -98,9 +100,6 @@ def _modules(seen: Symptoms) -> Iterator[Testimony]:
     for row, modules in _MODULES.items():
         for module in modules if (said := seen.saying(row)) else ():
             needed.setdefault(module, {}).update(said)
-    # containerd runs without its snapshotter, and only a node without any container can lack this module.
-    if RUNTIME in seen.down or any(each.of == PODS for each in seen.complaints):
-        needed.setdefault("overlay", {})
     blocked = grouped((found, module) for module in needed if (found := module_obstacle(seen.kernel, module))[0])
     for (why, advice), names in blocked.items():
         said = {who: text for module in names for who, text in needed[module].items()}
@@ -108,9 +107,9 @@ def _modules(seen: Symptoms) -> Iterator[Testimony]:
             "host.module_missing",
             "critical" if said else "warning",
             f"the kernel module {briefly(names)} is not loaded: {why}",
-            quoted((), said.items()),
+            quoted((), said.items()) or (f"/sys/module/{names[0]} does not exist",),
             frozenset((*said, *([_UNFILTERED] if "br_netfilter" in names else ()))),
-            is_general="overlay" in names,
+            modules=tuple(names),
             advice=(advice, f"modprobe -av {' '.join(names)}"),
         )
 
@@ -157,7 +156,7 @@ def _denial(line: str, program: str, fields: dict[str, str], said: dict[str, str
 def _disks(seen: Symptoms) -> Iterator[Testimony]:
     advice = "check the disk, its cable or its storage server", _KERNEL_LOG
     said = seen.saying("io_error")
-    for disk in (each for each in seen.host.disks if not each.read_only):
+    for disk in (disk for disk in seen.host.disks if not disk.read_only):
         if lines := disk_lines(seen.kernel, disk, "kernel_io_error", within=LATELY):
             summary = f"the disk of {disk.mount} ({', '.join(disk.devices)}) has I/O errors"
             evidence = (f"{disk.mount} contains {', '.join(disk.holds)}", *quoted(lines, said.items()))
@@ -191,13 +190,13 @@ def _mounts(seen: Symptoms) -> Iterator[Testimony]:
     ).items():
         held = [path for path in seen.host.cut_off if any(f"{path}/".startswith(f"{m.mount}/") for m in mounts)]
         lines = [line for line in logged(seen.kernel, "kernel_server_silent") if server and f" {server} " in line]
-        of_pods = any("/pods/" in each.mount or "/plugins/" in each.mount for each in mounts)
+        of_pods = any("/pods/" in mount.mount or "/plugins/" in mount.mount for mount in mounts)
         how = "was shut down after an error" if fstype == "xfs" else f"fails: {error}" if error else "hangs"
         whose = f" of the server {server}" if server else ""
         yield Testimony(
             "host.mount_hangs",
             "critical" if held else "warning",
-            f"the {fstype} mount {briefly([each.mount for each in mounts])}{whose} {how}",
+            f"the {fstype} mount {briefly([mount.mount for mount in mounts])}{whose} {how}",
             (*([f"it contains {', '.join(held)}, so the node is not changed"] if held else ()), *quoted(lines)),
             frozenset((*seen.down, PODS) if held else ()),
             is_general=bool(held) or (of_pods and is_waiting and not error),
@@ -229,12 +228,13 @@ def _memory(seen: Symptoms) -> Iterator[Testimony]:
         kill = (own or lasting)[-1]
         where = f"the cgroup {kill['limited']} has reached its limit of" if kill["limited"] else "the node is out of"
         state = f"{human(kernel.memory_available)} of {human(kernel.memory)} are available"
+        state += f"; {kernel.most_memory} uses the most" if kernel.most_memory else ""
         yield Testimony(
             "host.out_of_memory",
             "critical",
             f"{where} memory, and the kernel has killed {kill['task']}",
-            (state + f"; {kernel.most_memory} uses the most" * bool(kernel.most_memory), *quoted([kill.string])),
-            frozenset(component_of(each["task"]) for each in own),
+            (state, *quoted([kill.string])),
+            frozenset(component_of(kill["task"]) for kill in own),
             is_general=True,
             advice=("stop or limit what uses the memory, or add memory", "ps -eo rss,pid,comm --sort=-rss | head"),
         )

@@ -29,6 +29,7 @@ __all__ = [
 
 # Nothing can be written to these, or they are not of the node's own disks.
 _OTHER_TYPES = ("tmpfs", "ramfs", "devtmpfs", "squashfs", "erofs", "iso9660", "nfs", "nfs4", "cifs", "ceph", "fuse")
+_RUN = "/run"
 # A read-only file system of any other type is an operating system image: read-only by design, and always full.
 _DEVICE_TYPES = ("ext2", "ext3", "ext4", "xfs", "btrfs", "f2fs", "jfs", "reiserfs", "bcachefs", "zfs")
 
@@ -141,6 +142,8 @@ class HostFacts:
     # unique to this machine and this boot
     machine: str = ""
     disks: tuple[Disk, ...] = ()
+    # /run, which is in memory and much smaller than a disk
+    run: Disk | None = None
     # only looked for if a disk is nearly full
     large_files: tuple[LargeFile, ...] = ()
     # names in /proc/swaps
@@ -204,12 +207,14 @@ def parse(section: Section) -> HostFacts:
     swaps = tuple(_swap(line) for line in section.all("swap"))
     units = read_units(section.outputs.get("units"))
     node_time = _seconds(section.value("node_time"))
+    disks = _disks(section)
     return HostFacts(
         node_time=node_time,
         hostname=section.value("hostname"),
         machine=machine if len((machine := section.value("machine")).split()) == 3 else "",
         hardware=section.value("hardware").lower(),
-        disks=_disks(section),
+        disks=tuple(disk for disk in disks if disk.mount != _RUN),
+        run=next((disk for disk in disks if disk.mount == _RUN), None),
         large_files=tuple(LargeFile(name, size) for size, name in _counted(section.all("eater"))),
         swaps=tuple(s.name for s in swaps),
         fstab_swaps=_fstab_swaps(section),
@@ -252,12 +257,13 @@ def _disks(section: Section) -> tuple[Disk, ...]:
     disks: dict[str, Disk] = {}  # by device: bind mounts and subvolumes share their room
     for number, (path, (source, size, free, mount)) in enumerate(zip(paths, space, strict=True)):
         __, device, fstype, mode = mounts.get(mount, [mount, source, source, "rw"])
+        device = mount if mount == _RUN else device  # each tmpfs has the same name
         known = disks.get(device)
         if known is not None:
             disks[device] = replace(known, holds=(*known.holds, path), read_only=known.read_only or mode == "ro")
             continue
         image = mode == "ro" and fstype not in _DEVICE_TYPES
-        if image or fstype.startswith(_OTHER_TYPES) or not size:
+        if image or (fstype.startswith(_OTHER_TYPES) and mount != _RUN) or not size:
             continue
         nodes = inodes[number] if len(inodes) == len(paths) else ("", 0, 0, "")
         disks[device] = Disk(mount, device, fstype, size * 1024, free * 1024, nodes[1], nodes[2], mode == "ro", (path,))

@@ -14,7 +14,7 @@ kr_host_paths() {
   esac
   kr_pick "$ETCD_TEXT" data-dir /var/lib/etcd
   KR_PATHS=
-  for kr_p in / /etc/kubernetes /var /var/log /var/log/pods /var/lib /var/tmp /tmp "$KUBELET_ROOT" \
+  for kr_p in / /etc/kubernetes /var /var/log /var/log/pods /var/lib /var/tmp /tmp /run "$KUBELET_ROOT" \
     "$KR_PICK" "${kr_docker_root:-/var/lib/docker}" "${kr_containerd_root:-/var/lib/containerd}" /var/lib/containers; do
     if kr_mounts_hide "$kr_p"; then kr_val cut_off "$kr_p"
     elif [ -d "$kr_p" ]; then KR_PATHS="$KR_PATHS $kr_p"; fi

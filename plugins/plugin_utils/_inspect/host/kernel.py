@@ -10,6 +10,7 @@ from ..records import Section, to_int
 __all__ = ["KernelFacts", "KernelLine", "ModuleBan", "SilentMount", "devices_of", "parse", "silent_mounts"]
 
 _STAMPED = re.compile(r"\[ *(\d+)\.\d+\](?:\[ *\w+\])? (.*)")
+_BAN = re.compile(r"(\S+) (.+) (\S+)")
 _AUDITED = re.compile(r"audit\((\d+)\.")
 # The clock of the log is never corrected, so it falls behind the uptime by up to this share.
 _DRIFT = 1e-4
@@ -31,6 +32,8 @@ class ModuleBan:
     module: str
     # FILE:LINE
     place: str
+    # "install" forbids the module. "blacklist" keeps the boot and the kernel from loading it, but not modprobe.
+    how: str
 
 
 @dataclass(frozen=True)
@@ -53,6 +56,8 @@ class KernelFacts:
     values: dict[str, int] = field(default_factory=dict)
     # tasks, files, connections, ipv4_neighbours, ipv6_neighbours
     used: dict[str, int] = field(default_factory=dict)
+    # What root has just failed to get: "inotify instances", "inotify watches".
+    exhausted: tuple[str, ...] = field(default=(), kw_only=True)
     # The newest comes last. A task that is reported as blocked is still blocked.
     log: tuple[KernelLine, ...] = ()
     # Bytes; 0 if unknown.
@@ -83,12 +88,13 @@ def parse(section: Section, node_time: float) -> KernelFacts:
         log=tuple(
             filter(None, (_line(raw, section.number("kernel_time"), node_time) for raw in section.all("kernel_line")))
         ),
+        exhausted=section.all("exhausted"),
         memory=to_int(total) * 1024,
         memory_available=to_int(available) * 1024,
         most_threads=f"{program} ({threads})" if program else "",
         most_memory=section.value("most_pages").partition(" ")[2],
         unloaded=tuple(section.value("unloaded").split()),
-        bans=tuple(ModuleBan(*words) for line in section.all("module_ban") if len(words := line.split(" ", 1)) == 2),
+        bans=tuple(ModuleBan(*ban.groups()) for ban in map(_BAN.fullmatch, section.all("module_ban")) if ban),
         absent={module: home for module, __, home in (line.partition(" ") for line in section.all("module_absent"))},
         protects_defaults={"true": True, "false": False}.get(section.value("protects_kernel")),
         is_container=section.value("container") == "yes" or None,

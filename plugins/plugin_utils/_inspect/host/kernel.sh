@@ -1,6 +1,6 @@
 # shellcheck shell=sh
 # Part of section host: the kernel's limits, how much of them is used, and the lines of its log that can explain a
-# failure. A healthy node starts dmesg and one awk. A shell would only get the first digit of a value in /proc/sys.
+# failure. A healthy node starts dmesg, tail and awk. A shell would only get the first digit of a value in /proc/sys.
 
 KR_KERNEL_VALUES='kernel/pid_max kernel/threads-max fs/file-max fs/inotify/max_user_instances
 fs/inotify/max_user_watches net/netfilter/nf_conntrack_max net/ipv4/neigh/default/gc_thresh2
@@ -57,6 +57,8 @@ KR_KERNEL_LOG='
       !/permissive=1|profile="crio-default|^type=(EXECVE|USER_CMD)/) keep($0)
     next
   }
+  /^tail: inotify cannot be used.*: Too many open files$/ { printf "val\texhausted\tinotify instances\n" }
+  /^tail: inotify resources exhausted/ { printf "val\texhausted\tinotify watches\n" }
   !/^\[/ { next }
   /\] memory: usage / { limit = $0; sub(/.*, limit /, "", limit); sub(/,.*/, "", limit) }
   /\] oom-kill:/ {
@@ -85,7 +87,7 @@ KR_KERNEL_LOG='
 KR_KERNEL_BAN='
   FILENAME ~ /\.conf$/ && ($1 == "blacklist" || $1 == "install" && $3 ~ /(^|\/)(true|false)$/) {
     module = $2; gsub(/-/, "_", module)
-    if (index(unloaded " ", " " module " ")) val("module_ban", module " " FILENAME ":" FNR)
+    if (index(unloaded " ", " " module " ")) val("module_ban", module " " FILENAME ":" FNR " " $1)
   }'
 
 # Report the modules that the running kernel lacks. Only a node without an essential module reads the list of all.
@@ -105,6 +107,8 @@ KR_KERNEL_ABSENT='
 # kr_kernel_said: print the kernel's log, and the end of auditd's, which takes the denials away from the kernel's.
 kr_kernel_said() {
   dmesg
+  # The kernel does not count inotify's use. tail complains if it gets none, and ends: no process has this ID.
+  kr_limit 2 tail -n 0 -f -s 0.01 --pid=4194304 /etc/passwd 2>&1
   kr_audited=/var/log/audit/audit.log
   kr_mounts_hide "$kr_audited" || [ ! -f "$kr_audited" ] || kr_limit 2 tail -c 262144 "$kr_audited"
 }
@@ -150,7 +154,10 @@ kr_kernel() {
     return
   fi
   kr_unloaded=''
-  for kr_key in $KR_KERNEL_MODULES; do [ -d "/sys/module/$kr_key" ] || kr_unloaded="$kr_unloaded $kr_key"; done
+  for kr_key in $KR_KERNEL_MODULES; do
+    [ "$kr_key" != br_netfilter ] || [ ! -d /proc/sys/net/bridge ] || continue # if it is built in, sysfs lacks it
+    [ -d "/sys/module/$kr_key" ] || kr_unloaded="$kr_unloaded $kr_key"
+  done
   kr_val unloaded "${kr_unloaded# }"
   set -- -
   for kr_f in /etc/modprobe.d/*.conf /run/modprobe.d/*.conf /usr/lib/modprobe.d/*.conf; do

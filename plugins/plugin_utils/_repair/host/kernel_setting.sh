@@ -19,11 +19,11 @@ kr_lasting() {
   kr_did "wrote $1"
 }
 
-# kr_rivals KEY VALUE: print FILE VALUE for each line of another file that gives the key another value.
+# kr_rivals KEY VALUE: print FILE VALUE for each line of a file that gives the key another value.
 kr_rivals() {
   grep -sE "^[ 	]*-?$(printf %s "$1" | sed 's#\.#[./]#g')[ 	]*=" /dev/null /etc/sysctl.conf /etc/sysctl.d/*.conf \
     /run/sysctl.d/*.conf /usr/local/lib/sysctl.d/*.conf /usr/lib/sysctl.d/*.conf |
-    awk -F '[:=]' -v own="$2" '{ gsub(/[ \t\r]/, "", $3) } $1 !~ /kuberevive\.conf$/ && $3 != own { print $1, $3 }'
+    awk -F '[:=]' -v own="$2" '{ gsub(/[ \t\r]/, "", $3) } $3 != own { print $1, $3 }'
 }
 
 # kr_set "KEY VALUE"
@@ -46,9 +46,10 @@ kr_set() {
   # The boot reads the files of all directories in the order of their names, and the last value stays.
   kr_others=$(kr_rivals "$kr_key" "$kr_to")
   kr_last=$(printf '%s\n' "$kr_others" zz-kuberevive.conf | sed 's, [^ ]*$,,; s,.*/,,' | sort | tail -n 1)
-  [ "$kr_last" = zz-kuberevive.conf ] || kr_last=${kr_last%.conf}_kuberevive.conf
+  case $kr_last in *kuberevive.conf) ;; *) kr_last=${kr_last%.conf}_kuberevive.conf ;; esac
   kr_lasting "/etc/sysctl.d/$kr_last" "$kr_key = $kr_to"
-  [ -z "$kr_others" ] || printf '%s\n' "$kr_others" | while read -r kr_other; do
+  printf '%s\n' "$kr_others" | while read -r kr_other; do
+    case $kr_other in '' | *'kuberevive.conf '*) continue ;; esac
     kr_note "${kr_other% *} sets $kr_key to ${kr_other##* }: change it there, or 'sysctl -p' may set that again"
   done
 }

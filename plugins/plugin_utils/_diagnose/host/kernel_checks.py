@@ -1,0 +1,113 @@
+"""Checks of what the kernel shows: its limits, its log, its modules and its mounts (witness.py)."""
+
+from __future__ import annotations
+
+from ...model import Cluster, Node, Severity
+from ..engine import Found, Ok, Verdict, check
+from .witness import testimonies
+
+__all__: list[str] = []
+
+
+def _verdict(code: str, node: Node, cluster: Cluster, mildest: Severity = "critical") -> Verdict:
+    """Join the testimonies with this code to the one finding of the node."""
+    own = [testimony for testimony in testimonies(cluster, node.name) if testimony.code == code]
+    if not own:
+        return Ok()
+    return Found(
+        "critical" if any(testimony.severity == "critical" for testimony in own) else mildest,
+        "; ".join(testimony.summary for testimony in own),
+        tuple(dict.fromkeys(line for testimony in own for line in testimony.evidence)),
+    )
+
+
+@check("host.kernel_limit", on="machines", needs=("host",))
+def _kernel_limit(node: Node, cluster: Cluster) -> Verdict:
+    """The node has run out of PIDs, threads, open files, keys, or inotify instances or watches. For inotify, a warning
+    while nothing fails.
+
+    Repair: `kernel_setting`, with consent.
+    """
+    return _verdict("host.kernel_limit", node, cluster, "warning")
+
+
+@check("host.table_full", on="machines", needs=("host",), breaks=("pod_to_pod", "service", "dns", "logs"))
+def _table_full(node: Node, cluster: Cluster) -> Verdict:
+    """The kernel drops packets, because its conntrack table or its neighbour table is full.
+
+    Repair: `kernel_setting`, with consent.
+    """
+    return _verdict("host.table_full", node, cluster)
+
+
+@check("host.kernel_value", on="kubelets", needs=("host",))
+def _kernel_value(node: Node, cluster: Cluster) -> Verdict:
+    """The kubelet has `protectKernelDefaults`, and the kernel lacks a value that it demands. A warning while it runs.
+
+    Repair: `kernel_setting`, with consent.
+    """
+    return _verdict("host.kernel_value", node, cluster, "warning")
+
+
+@check("host.unit_limit", on="machines", needs=("host",))
+def _unit_limit(node: Node, cluster: Cluster) -> Verdict:
+    """The unit of a component fails at its limit of memory or tasks, such as `MemoryMax` or `TasksMax`.
+
+    Repair: `unit_limit`, with consent.
+    """
+    return _verdict("host.unit_limit", node, cluster)
+
+
+@check("host.run_full", on="machines", needs=("host",))
+def _run_full(node: Node, cluster: Cluster) -> Verdict:
+    """/run, which is in memory, has no space or inodes left for the state of containers.
+
+    Repair: `run_enlarge`, with consent.
+    """
+    return _verdict("host.run_full", node, cluster)
+
+
+@check("host.out_of_memory", on="machines", needs=("host",))
+def _out_of_memory(node: Node, cluster: Cluster) -> Verdict:
+    """A component fails, and the kernel kills processes because the node or a slice is out of memory.
+
+    Repair: reported only, with the program that uses the most.
+    """
+    return _verdict("host.out_of_memory", node, cluster)
+
+
+@check("host.module_missing", on="machines", needs=("host",))
+def _module_missing(node: Node, cluster: Cluster) -> Verdict:
+    """The runtime or the pod network needs a kernel module that modprobe.d forbids, or that the running kernel lacks.
+
+    Repair: `module_load`, with consent, if it is only on a blacklist; otherwise reported with the line that forbids it.
+    """
+    return _verdict("host.module_missing", node, cluster, "warning")
+
+
+@check("host.access_denied", on="machines", needs=("host",))
+def _access_denied(node: Node, cluster: Cluster) -> Verdict:
+    """A component or the start of pods fails, because AppArmor or SELinux denies an access.
+
+    Repair: reported only, with the profile or the context.
+    """
+    return _verdict("host.access_denied", node, cluster)
+
+
+@check("host.disk_failing", on="machines", needs=("host",))
+def _disk_failing(node: Node, cluster: Cluster) -> Verdict:
+    """A disk that Kubernetes uses has had I/O errors in the last ten minutes, or has blocked a component for minutes.
+
+    Repair: reported only.
+    """
+    return _verdict("host.disk_failing", node, cluster, "warning")
+
+
+@check("host.mount_hangs", on="machines", needs=("host",))
+def _mount_hangs(node: Node, cluster: Cluster) -> Verdict:
+    """A mount of a file server or of FUSE does not answer, or XFS was shut down. A warning unless it has files of
+    Kubernetes.
+
+    Repair: reported only.
+    """
+    return _verdict("host.mount_hangs", node, cluster, "warning")
