@@ -103,6 +103,10 @@
 - reason: This symptom follows from its cause in packets-lost and forward-dropped.
   codes:
     - node.pod_network_broken
+- reason: These symptoms follow from their causes in large-packets.
+  codes:
+    - node.large_packets_lost
+    - node.node_port_closed
 - reason: The scenario vip-pod finds and repairs it as a consequence. Unit tests have it as the root cause.
   codes:
     - pki.virtual_ip_lost

@@ -106,10 +106,17 @@ _ADVICE = {
     "node.pod": Advice("remove the cause of the warnings about its pods", _EVENTS),
     "node.pods_killed": Advice("find what kills its containers, and stop that", "journalctl --since -10min --no-pager"),
     "node.pod_network_broken": Advice("check kube-proxy, DNS and the network plugin", _PODS),
+    "node.large_packets_lost": Advice(
+        "raise the MTU of the network between these nodes, or lower that of the pods to the size that passes", "ip link"
+    ),
+    "node.node_port_closed": Advice("open that port in the firewall, unless it is closed on purpose", "iptables-save"),
     "node.logs_unavailable": Advice("let the API server reach this kubelet and log in to it", "ss -ltnp sport 10250"),
     "node.canary_failed": Advice("remove the cause of the warnings about its pods", _EVENTS),
     "addon.change_unfinished": Advice("finish the change on all nodes", "ls /var/lib/kuberevive/*/unfinished-*"),
     "addon.": Advice("remove the cause of the error that is quoted above, or of the warnings about its pods", _EVENTS),
+    "addon.dns_forwarders_failing": Advice(
+        "start that server or correct the Corefile", "kubectl -n kube-system get configmap coredns -o yaml"
+    ),
     "addon.missing": Advice("create it again with the command above", "kubeadm init phase addon --help"),
     "addon.proxy_server_": Advice("correct its server", "kubectl -n kube-system edit configmap kube-proxy"),
     "node.daemon_pod_down": Advice("remove the cause of the warnings about that pod", _EVENTS),
