@@ -10,7 +10,7 @@ from ..edits.failure_rules import cleaned
 from ..object_edits import ObjectEdit
 from ..rbac.rbac import reporting_master
 
-__all__ = ["failed_calls", "hooks", "orphan_edits", "ready_again", "unanswered", "why_unknown"]
+__all__ = ["failed_calls", "hooks", "orphan_edits", "ready_again", "stopped_canaries", "unanswered", "why_unknown"]
 
 _WARMING = 15  # seconds in which kube-proxy follows a change of the endpoints
 _WHAT = {
@@ -45,14 +45,20 @@ def unanswered(cluster: Cluster) -> tuple[Webhook, ...]:
     )
 
 
+def stopped_canaries(cluster: Cluster) -> dict[str, str]:
+    """Map each webhook whose failed call has stopped a canary to that error."""
+    refusals = (*cluster.canary_messages.values(), *(each.not_started for each in cluster.pod_canaries.values()))
+    return {name: cleaned(each) for each in refusals if (name := webhook_in(each))}
+
+
 @once
 def failed_calls(cluster: Cluster) -> dict[str, str]:
     """Map each webhook to its error, if that has stopped a canary, or has repeated since the webhook's pods changed."""
-    refusals = (*cluster.canary_messages.values(), *(each.not_started for each in cluster.pod_canaries.values()))
-    found = {name: cleaned(each) for each in refusals if (name := webhook_in(each))}
+    found = stopped_canaries(cluster)
     stable_for = {each.name: (cluster.now - each.since).total_seconds() for each in hooks(cluster) if each.since}
     has_started = any(not each.untried and not each.not_started for each in cluster.pod_canaries.values())
-    for each in (each for each in complaints(cluster) if each.webhook and not each.pod and not has_started):
+    has_answered = has_started or any(kind == "webhook_restore" for kind, __ in cluster.attempts)
+    for each in (each for each in complaints(cluster) if each.webhook and not each.pod and not has_answered):
         if each.age + _WARMING < stable_for.get(each.webhook, float("inf")):
             found.setdefault(each.webhook, each.said)
     return found

@@ -9,7 +9,7 @@ from ...model import Cluster, Node, facts_of
 from ..engine import CouldNotTell, Found, Ok, Verdict, check
 from ..pki.certificates import age
 from ..rbac.rbac import SHOWN, reporting_master, short_list
-from .webhooks import failed_calls, hooks, ready_again, unanswered, why_unknown
+from .webhooks import failed_calls, hooks, ready_again, stopped_canaries, unanswered, why_unknown
 
 __all__: list[str] = []
 
@@ -42,7 +42,7 @@ _IGNORE = {
 def _unavailable(node: Node, cluster: Cluster) -> Verdict:
     """An admission webhook does not answer, and the API server rejects every object that it should check
     (failurePolicy: Fail). Critical if these are pods or other objects that the cluster needs to recover, for example
-    those of Kyverno or Gatekeeper.
+    those of Kyverno or Gatekeeper. A warning if its pod is ready, and only a log shows that calls fail.
 
     Repair: `webhook_ignore`, with consent: sets the policy to Ignore until the webhook answers again.
     """
@@ -56,8 +56,12 @@ def _unavailable(node: Node, cluster: Cluster) -> Verdict:
     began = [*expired, *(each.since for each in dead if each.ready is False and each.since)]
     waiting = tuple(each.workload for each in _blocked(node) if each.name in {hook.name for hook in dead})
     services = tuple(dict.fromkeys(each.service for each in dead))
+    # A log shows the calls that have failed, but not whether others were answered.
+    logged = failed_calls(cluster).keys() - stopped_canaries(cluster).keys()
+    certain = [each for each in dead if each.ready is False or each.ca_expires in expired or each.name not in logged]
+    is_needed = any(_NEEDED & set(each.resources) and not each.only for each in certain)
     return Found(
-        "critical" if waiting or any(_NEEDED & set(each.resources) and not each.only for each in dead) else "warning",
+        "critical" if waiting or is_needed else "warning",
         f"no {short_list(blocked)} can be created or changed, "
         f"because the admission webhook of {short_list(services)} does not answer"
         + (f", at least since {age(min(began), cluster.now)}" if began else ""),

@@ -13,7 +13,10 @@ from .errors import Forbidden, Refused, Undecryptable, Unreachable
 __all__ = ["advice_on", "with_error_causes", "with_headlines"]
 
 _OF_KEYS = ("key_differs", "config_not_loaded", "mixed_keys", "records_unreadable")
-_OF_PATH = ("network.address_taken", "network.packets_lost", "network.service_rules_missing")
+_OF_PATH = ("network.address_taken@any", "network.packets_lost@any", "network.service_rules_missing@any")
+# The other findings about an add-on can be the causes of those about a path.
+_OF_A_CLIENT = ("addon.not_ready", "node.pod_network_broken")
+_OF_TOKENS = ("pki.account_key_differs@master", "pki.account_key_lost@any", "pki.tokens_rejected@any")
 _CLOCKS = ("host.clock_wrong", "host.clock_wrong@master")
 _OF_REFUSAL = {
     "dates": (
@@ -23,12 +26,15 @@ _OF_REFUSAL = {
     "names": ("pki.certs_copied@master", "pki.names_missing@master", "pki.served_cert_stale@master"),
     "authority": (
         *("pki.ca_differs@master", "pki.cert_untrusted@master", "pki.keys_not_loaded@master"),
-        *("pki.ca_copy_differs", "addon.change_unfinished@any"),
+        "pki.ca_copy_differs",
     ),
-    "credential": (
-        *("pki.account_key_differs@master", "pki.account_key_lost@any", "pki.tokens_rejected@any"),
-        *("pki.ca_differs@master", "pki.keys_not_loaded@master", "addon.change_unfinished@any", *_CLOCKS),
-    ),
+    "credential": ("pki.ca_differs@master", "pki.keys_not_loaded@master", *_CLOCKS),
+}
+# A pod has a token, keeps the CA that it had at its start, and may run on another node than that of the finding.
+_OF_POD_REFUSAL = {
+    "dates": ("host.clock_wrong@any",),
+    "authority": ("addon.change_unfinished@any",),
+    "credential": (*_OF_TOKENS, "addon.change_unfinished@any"),
 }
 _ADVICE_ON_REFUSAL = {
     "dates": "compare the clocks of both ends, and renew the certificate of that server",
@@ -46,17 +52,18 @@ def with_error_causes(finding: Finding, cluster: Cluster, causes: tuple[str, ...
     canary = cluster.pod_canaries.get(finding.host) if finding.code == "node.canary_failed" else None
     if canary is not None and PodNeeds(errors=(canary.not_started,)).missing_images:
         return ("runtime.image_missing", *causes)
-    complaint = complaint_behind(finding, cluster)
-    error = complaint.error if complaint is not None else None
+    if (complaint := complaint_behind(finding, cluster)) is None:
+        return causes
+    error = complaint.error
     if isinstance(error, Forbidden) and (code := lost_default(error, cluster)):
         return (f"{code}@any", *causes)
     if isinstance(error, Undecryptable) and not error.is_of_plugin:
         own = [f"apiserver.encryption_{each}" for each in _OF_KEYS]
         return (*own, *(f"{each}@master" for each in own), *causes)
     if isinstance(error, Refused) and not error.is_relayed:
-        return (*causes, *_OF_REFUSAL[error.why])
-    if isinstance(error, Unreachable) and complaint is not None and complaint.pod:
-        return (*causes, *(f"{each}@any" for each in _OF_PATH))
+        return (*causes, *_OF_REFUSAL[error.why], *(_OF_POD_REFUSAL.get(error.why, ()) if complaint.pod else ()))
+    if isinstance(error, Unreachable) and finding.code in _OF_A_CLIENT:
+        return (*causes, *_OF_PATH)
     return causes
 
 

@@ -12,7 +12,7 @@ from ..._inspect.functions.questions import Question
 from ..._inspect.network.connections import KUBELET_PORT
 from ..._inspect.network.traces import Connection
 from ...model import Cluster, Node, once
-from ..addons.roles import PROXY, role_of, workload_of
+from ..addons.roles import DNS, NETWORK, PROXY, Role, role_of, workload_of
 from ..addons.workloads import listing
 from ..apiserver.webhooks import hooks
 from ..apiserver.working_apiservers import is_serving, serving
@@ -42,6 +42,8 @@ __all__ = [
 _MOST = 40  # clients' nodes per judgement; the rest get their turn once these are repaired
 _RETRY = 30  # seconds within which every client tries again
 _RENEWAL = 20  # seconds: a kubelet renews its lease every 10
+# The function by which a repair of an add-on's path is proven.
+_PROVEN_BY: dict[Role | None, str] = {DNS: "dns", PROXY: "service", NETWORK: "pod_to_pod"}
 _URL = re.compile(r"https://\[?((?<=\[)[0-9a-fA-F:.]+|[\w.-]+)\]?(?::(\d+))?")
 
 
@@ -68,7 +70,7 @@ def works(cluster: Cluster, host: str, client: str, server: str) -> bool:
     node = cluster.node(host)
     if client == "kubelet":
         return _reports(cluster, node)
-    if client == "pod" and server in ("apiserver", "kubelet"):  # only add-ons have such connections
+    if client == "pod" and server == "apiserver":  # only add-ons have such a connection
         waiting = node.kubelet.needs.pods.waiting if node.kubelet is not None else None
         has_failures = any(each.host == host for each in failed_questions(cluster))
         return waiting is not None and not has_failures and not any(role_of(workload_of(pod)) for pod in waiting)
@@ -182,8 +184,9 @@ def _of_kubelet(cluster: Cluster, node: Node) -> Iterator[Connection]:
         return
     said = kubelet.needs.api_error or (node.controllers.kubelet_error if node.controllers is not None else "")
     error = said or next((to.how for to in kubelet.unreached), "") or log_error
-    # "Unauthorized" is an answer of the server. "Forbidden" may be that of a proxy.
-    if error != "Unauthorized" and (error or (beats is not None and _has_served(cluster))):
+    # "Unauthorized" and a denial are answers of the server. "Forbidden" may be that of a proxy.
+    is_answered = error == "Unauthorized" or error.startswith("is forbidden")
+    if not is_answered and (error or (beats is not None and _has_served(cluster))):
         error = error or "its lease is not renewed"
         yield from _to_url(cluster, node, "kubelet", "apiserver", kubelet.kubeconfig_server, error)
 
@@ -191,7 +194,7 @@ def _of_kubelet(cluster: Cluster, node: Node) -> Iterator[Connection]:
 def _of_logs(cluster: Cluster, node: Node) -> Iterator[Connection]:
     """Yield the connections to working servers that the control plane or an add-on logs as failed."""
     found = [each for each in logged(cluster, node.name) if each.component != "kubelet"]
-    for answer in (each.log for each in cluster.asked.values() if is_serving(node, cluster)):
+    for answer in (each.log for each in cluster.asked.values()) if is_serving(node, cluster) else ():
         # The API server has passed on why it could not read a log.
         found += [Complaint(node.name, API, error, answer, 1, 0)] if (error := read_error(answer)) else []
     for each in found:
@@ -213,10 +216,10 @@ def _wanted(cluster: Cluster, complaint: Complaint, error: Unreachable) -> str:
     members = (_URL.search(url.replace("http:", "https:")) for url in (api.etcd_servers if api else ()))
     if any(url and (url[1], int(url[2] or 0)) == (error.host, error.port) for url in members):
         return "etcd"
+    if complaint.pod:  # a pod writes its own log, so only the way to the API is followed
+        return "apiserver" if error.host == cluster.services.api or error.port in _api_ports(cluster) else ""
     if error.port == KUBELET_PORT:
         return "kubelet"
-    if complaint.pod:  # a pod writes its own log, so only an address of the cluster is tried
-        return "apiserver" if error.host == cluster.services.api or error.port in _api_ports(cluster) else ""
     return "apiserver" if complaint.component != API and error.path.startswith("/api") else ""
 
 
@@ -249,8 +252,9 @@ def _from_addon(cluster: Cluster, complaint: Complaint, connection: Connection) 
     pod = next((each for objects in read for each in objects), None)
     is_of_node = dig(pod, "spec", "hostNetwork") if pod else role_of(complaint.component) is PROXY
     source = "" if is_of_node else dig(pod, "status", "podIP")
-    if source is not None and connection.address and complaint.count > 1 and _has_served(cluster):
-        yield replace(connection, source=source, error=f"{complaint.name}: {connection.error}")
+    function = _PROVEN_BY.get(role_of(complaint.component))
+    if function and source is not None and connection.address and complaint.count > 1 and _has_served(cluster):
+        yield replace(connection, source=source, function=function, error=f"{complaint.name}: {connection.error}")
 
 
 def _between_nodes(cluster: Cluster) -> Iterator[Connection]:

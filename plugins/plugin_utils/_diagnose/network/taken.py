@@ -90,13 +90,13 @@ def _taken(cluster: Cluster, host: str, services: list[ApiObject], connection: C
     is_held = any((each.device, each.address) == (_IPVS, connection.address) for each in held)
     what = f"port {connection.port} of {connection.address}, where clients expect {_SERVERS[connection.server]}"
     for service in (each for each in services if not _leads_to_apiservers(each)):
-        if claim := _claim(service, connection, is_held):
+        if claim := _claim(cluster, service, connection, is_held):
             about = service["metadata"]
             says = f"the Service {about['namespace']}/{about['name']} has taken {what}, with its {claim[0]}"
             path = f"{listing(about['namespace'], 'services')}/{about['name']}"
             return Taken(connection, host, says, edited(says, path, service, *claim[1]), rule)
     name = "".join(_COMMENT.findall(rule[0].rules[rule[1]].text)) if rule else ""
-    if name and not any(_claim(each, connection, is_held) for each in services):
+    if name and not any(_claim(cluster, each, connection, is_held) for each in services):
         return Taken(connection, host, f"kube-proxy still gives {what}, to the Service {name}", None, rule)
     return None
 
@@ -107,7 +107,9 @@ def _leads_to_apiservers(service: ApiObject) -> bool:
     return not selector or "kube-apiserver" in selector.values()
 
 
-def _claim(service: ApiObject, connection: Connection, is_held: bool) -> tuple[str, list[Field]] | None:
+def _claim(
+    cluster: Cluster, service: ApiObject, connection: Connection, is_held: bool
+) -> tuple[str, list[Field]] | None:
     """Return the field by which the Service gets the connection, and the change that ends this, if one is known."""
     spec, address = service["spec"], connection.address
     ports = [
@@ -115,7 +117,9 @@ def _claim(service: ApiObject, connection: Connection, is_held: bool) -> tuple[s
     ]
     if is_held or any(each["port"] == connection.port for __, each in ports):
         if address in (old := spec.get("externalIPs") or []):
-            return "externalIPs", [Field("/spec/externalIPs", old, [each for each in old if each != address] or None)]
+            # One edit takes off all such addresses: a Service may have those of several masters.
+            taken = {each.address for each in doubted_connections(cluster) if is_held or each.port == connection.port}
+            return "externalIPs", [Field("/spec/externalIPs", old, [each for each in old if each not in taken] or None)]
         if any(each.get("ip") == address for each in dig(service, "status", "loadBalancer", "ingress") or ()):
             return "load balancer's address", []  # its controller would assign the address again
     for at, each in ports if connection.to_host and connection.server in _OF_NODES else ():

@@ -93,10 +93,10 @@ def test_a_refused_name_of_the_service_leads_to_the_certificate(name, is_missed)
     assert outcome(cluster)[0]["addon.not_ready@m1"].cause == "pki.names_missing@m1" * is_missed
 
 
-@pytest.mark.parametrize(("server", "followed"), [("10.9.9.9:6443", [("10.244.3.2", "10.9.9.9")]), ("10.9.9.9:22", [])])
+@pytest.mark.parametrize(("server", "followed"), [("10.9.9.9:6443", [("10.244.3.2", "dns")]), ("10.9.9.9:22", [])])
 def test_an_add_on_is_followed_from_its_own_address_to_servers_of_the_cluster(server, followed):
     cluster = dns_logs(LISTING(server, f"dial tcp {server}: i/o timeout"))
-    assert [(each.source, each.address) for each in failed_connections(cluster)] == followed
+    assert [(each.source, each.function) for each in failed_connections(cluster)] == followed
 
 
 @pytest.mark.parametrize(
@@ -124,7 +124,10 @@ def test_a_ready_webhook_whose_calls_fail_may_be_ignored_and_is_no_api_server():
     assert (
         "calls fail although a pod of team/injector is ready" in found["apiserver.webhook_unavailable@m1"].evidence[0]
     )
-    assert refusal.consent == "apiserver.webhook_ignore"
+    assert (found["apiserver.webhook_unavailable@m1"].severity, refusal.consent) == (
+        "warning",
+        "apiserver.webhook_ignore",
+    )
     assert [(each.client, each.server) for each in failed_connections(cluster)] == [("kube-apiserver", "webhook")]
 
 
@@ -136,6 +139,7 @@ def test_a_canary_that_a_ready_webhook_stops_is_its_consequence():
     canary = PodCanary(not_started=f"it could not be created: {CALL}", lacks="start_pod")
     found = outcome(replace(with_webhook(600), pod_canaries={"w1": canary}))[0]
     assert found["node.canary_failed@w1"].cause == "apiserver.webhook_unavailable@m1"
+    assert found["apiserver.webhook_unavailable@m1"].severity == "critical"
 
 
 def test_the_pause_image_that_a_canary_lacks_is_copied():

@@ -56,6 +56,13 @@ def test_the_service_and_its_rule_are_named_and_its_other_addresses_stay():
     assert step.args["bypasses"] == {"w1": {"tool": "iptables", "address": API, "port": "6443"}}
 
 
+def test_the_addresses_of_two_masters_are_taken_off_in_one_request():
+    facts = {"kubeconfig_server": "https://10.77.1.12:6443", "unreached": (Unreached("10.77.1.12", 6443, "refused"),)}
+    cluster = changed(refused(service(externalIPs=[API, "10.77.1.12"])), "m2", "kubelet", **facts)
+    (step,) = outcome(cluster, CONSENT)[1]
+    assert [json.loads(each["forth"][1])[-1]["op"] for each in step.args["requests"]] == ["remove"]
+
+
 @pytest.mark.parametrize(
     ("cluster", "is_found", "is_offered"),
     [
