@@ -241,8 +241,8 @@ CONSENTS: dict[str, str] = {
         "check first whether these users should still have them"
     ),
     "runtime.cgroup_driver": (
-        "let containerd use the cgroup driver systemd, and start all pods of the worker again, one worker at a time "
-        "and without regard to disruption budgets"
+        "give containerd and the kubelet the same cgroup driver, and start all pods of the node again, one node at a "
+        "time and without regard to disruption budgets. With one or two members of etcd, the API is down meanwhile"
     ),
     "runtime.database_corrupted": (
         "start containerd or Docker without a corrupted database, although its images must then come from a registry, "
