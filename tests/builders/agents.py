@@ -37,7 +37,7 @@ COMMIT
 -I INPUT -j cali-INPUT
 -I FORWARD -j cali-FORWARD
 -A cali-INPUT -p udp -m multiport --dports 4789 -m set --match-set peers src -j ACCEPT
--A cali-INPUT -p udp -m multiport --dports 4789 -m comment --comment "Drop VXLAN packets from non-allowed hosts" -j DROP
+-A cali-INPUT -p udp --dport 4789 -m comment --comment "Drop IPv4 VXLAN packets from non-allowed hosts" -j DROP
 -A cali-INPUT -m comment --comment "Host endpoint policy accepted packet." -m mark --mark 0x10000/0x10000 -j ACCEPT
 -A cali-FORWARD -o cali+ -j cali-to-wl-dispatch
 -A cali-to-wl-dispatch -o cali2 -g cali-tw-any

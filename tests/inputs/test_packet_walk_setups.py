@@ -161,13 +161,20 @@ def test_a_port_of_bgp_that_one_node_can_reach_is_not_blamed(network, closed):
     assert (lost.kind, "TCP port 179" in lost.command) == ("route", True)
 
 
-def test_a_closed_port_of_typha_explains_an_unknown_interface(network):
+@pytest.mark.parametrize("fault", ["iptables -D cali-to-wl-dispatch 1", "ip neigh del 10.244.2.0 dev vxlan.calico"])
+def test_a_closed_port_of_typha_explains_what_calico_has_not_learnt(network, fault):
     closed = "iptables -A INPUT -p tcp --dport 5473 -j DROP"
-    world = prepared(network, CALICO_VXLAN, a="iptables -D cali-to-wl-dispatch 1", b=closed)
+    world = prepared(network, CALICO_VXLAN, a=fault, b=closed)
     assert lost_by(network, world, TO_POD).owner == PLUGIN
     network.run_as("b", "calico-typha")
     lost = lost_by(network, network.world(), TO_POD)
     assert (lost.host, "--dport 5473" in lost.culprit, "Typha" in lost.says) == ("b", True, True)
+
+
+def test_the_way_to_typha_may_be_lost_by_the_plugin_itself(network):
+    network.run_as("b", "calico-typha")
+    world = prepared(network, CALICO_VXLAN, a="ip route add blackhole 10.0.0.2 proto 80")
+    assert lost_by(network, world, FROM_POD).culprit.startswith("blackhole 10.0.0.2")
 
 
 def test_a_drop_behind_a_map_of_backends_is_named(network):

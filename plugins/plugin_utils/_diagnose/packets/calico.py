@@ -2,7 +2,6 @@
 
 from __future__ import annotations
 
-import re
 from dataclasses import dataclass
 
 from ..._inspect.network.traces import Connection
@@ -49,7 +48,7 @@ def session_behind(world: World, lost: Lost | None, unlearnt: tuple[str, str] | 
             f"{host} learns no route to the pods of {other} by BGP",
             f"check that {host} and its BGP peers reach each other on TCP port {_BGP}: calicoctl node status",
         )
-    if lost and lost.owner == PLUGIN and re.search(r'"Unknown interface"|packets from non-', lost.culprit):
+    if lost and lost.owner == PLUGIN and any(it.name.startswith("cali-") for it in world.kernels[lost.host].chains):
         servers = (name for name, kernel in world.kernels.items() if "calico-typha" in kernel.agents)
         return Session(
             *(lost.host, _TYPHA),

@@ -53,18 +53,22 @@ def walk(world: World, connection: Connection) -> Outcome:
 
     Each backend of a Service is tried. A rule that cannot be evaluated is tried both ways, which must end alike.
     """
-    outcome = _explore(_converse, world, connection, {}, iter(range(_WALKS, 0, -1)))
+    outcome = _followed(_converse, world, connection)
     if outcome.lost and connection.server == "node_port":
         return replace(outcome, lost=for_all_clients(world, outcome.lost, connection.port))
     if not outcome.lost and not outcome.is_open and connection.server == "pod":
-        outcome = replace(outcome, lost=_explore(_try_overlays, world, connection, {}, iter(range(_WALKS, 0, -1))).lost)
+        outcome = replace(outcome, lost=_followed(_try_overlays, world, connection).lost)
     session = session_behind(world, outcome.lost, outcome.unlearnt)
     return _without(session, world, outcome) if session else outcome
 
 
+def _followed(send: Callable[[Trip, Connection], None], world: World, connection: Connection) -> Outcome:
+    return _explore(send, world, connection, {}, iter(range(_WALKS, 0, -1)))
+
+
 def _without(session: Session, world: World, outcome: Outcome) -> Outcome:
     """Blame what loses the session's connections, if all are lost. Otherwise tell the operator about the session."""
-    losses = [walk(world, each).lost for each in session.connections]
+    losses = [_followed(_converse, world, each).lost for each in session.connections]
     if losses and all(losses) and (first := losses[0]):
         return replace(outcome, lost=replace(first, says=f"{first.says}, so {session.effect}"))
     if outcome.lost:
