@@ -62,10 +62,12 @@ def in_service(addon: Addon, cluster: Cluster) -> Iterator[Cause]:
     own = [each for each in services if each["metadata"]["name"] in names]
     if not own and len(asked) == 1 and not any(each["spec"].get("clusterIP") in asked for each in services):
         edit = ObjectEdit(f"{path}/kube-dns", creates=_dns_service(addon, min(asked)))
-        yield Cause(f"Service {addon.space}/kube-dns does not exist", edit)
+        who = f"{cache.addon.title} asks" if cache else "pods ask"
+        evidence = f"{who} {min(asked)}, and no Service in {addon.space} has that address"
+        yield Cause(f"Service {addon.space}/kube-dns does not exist", edit, (evidence,))
     if cache and cache.service and all(each["metadata"]["name"] != cache.service for each in services):
         text = f"Service {addon.space}/{cache.service}, which {cache.addon.title} asks, does not exist"
-        yield Cause(text, ObjectEdit(f"{path}/{cache.service}"))
+        yield Cause(text, ObjectEdit(f"{path}/{cache.service}"), ("the cache's argument -upstreamsvc names it",))
     if cache and own:
         yield from _misdirected(cache, own[0], services, cluster)
     for service in own:

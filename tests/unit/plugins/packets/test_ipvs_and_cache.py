@@ -120,6 +120,7 @@ def test_the_table_of_ipvs_may_have_ipv6_and_direct_routing():
 def test_a_deleted_service_is_created_at_the_address_that_the_cache_asks():
     cluster = kubespray(services=())
     assert edits_for(dns_fault(cluster), cluster)[0].creates["spec"]["clusterIP"] == DNS
+    assert f"DaemonSet kube-system/nodelocaldns asks {DNS}" in dns_fault(cluster).evidence[0]
 
 
 def test_the_port_that_only_the_cache_needs_is_added():
