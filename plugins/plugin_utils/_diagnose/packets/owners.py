@@ -29,7 +29,7 @@ _OWNERS = {
     "libvirt": r"LIBVIRT_|libvirt",
 }
 # Calico's drops that no policy asks for: of interfaces and tunnel peers that it does not know, and of forged sources.
-_OF_CALICO_ITSELF = re.compile(r'"Unknown interface"|"Drop \w+ packets from non-|-m rpfilter|fib saddr')
+_OF_CALICO_ITSELF = re.compile(r'Unknown interface"|packets from non-|-m rpfilter|fib saddr')
 # How a comment or the name of a chain says that somebody wants a rule: in words, or with the number of a ticket.
 _DELIBERATE = re.compile(
     r"(?i:(do.?n.{0,2}t|never|must.not)[ _-](be.)?(remov|delet|touch|chang|edit|modif|open|disabl)|quarantin|isolat"
