@@ -39,14 +39,30 @@ def answers_of(cluster: Cluster, host: str) -> tuple[Answers, ...]:
 
 def answers_to(questions: Collection[Question]) -> tuple[Answers, ...]:
     """Return what these questions of one host prove, in the order of ASKED."""
-    return tuple(each for name in ASKED for each in _of_function([q for q in questions if q.function == name]))
+    counted = _with_one_service(questions)
+    return tuple(each for name in ASKED for each in _of_function([q for q in counted if q.function == name]))
+
+
+def _with_one_service(questions: Collection[Question]) -> list[Question]:
+    """Return the questions without those to the Service of DNS over TCP, or with them in place of the other Service's.
+
+    They only count if they alone fail. A refusal does not count: that Service may have no TCP port.
+    """
+    second = [each for each in questions if (each.function, each.port) == ("service", 53)]
+    others = [each for each in questions if each not in second]
+    working = {each.function for each in others if not each.has_failed}
+    is_lost = all(q.outcome in ("timeout", "unreachable") and not (q.policy or q.policies_unread) for q in second)
+    if second and is_lost and working >= {"service", "dns"}:
+        return [each for each in others if each.function != "service"] + second
+    return others
 
 
 def attempted(question: Question) -> str:
     """Say what the question tried, such as "resolve NAME at SERVER"."""
+    service = "of DNS" if question.port == 53 else "kubernetes"
     return {
         "pod_to_pod": f"reach the pod at {question.destination} on {question.destination_host}",
-        "service": f"connect to the Service kubernetes at {question.destination}",
+        "service": f"connect to the Service {service} at {question.destination}",
         "dns": f"resolve {question.name} at {question.destination}",
     }[question.function]
 

@@ -126,6 +126,9 @@ def _questions(node: Node, here: Place, services: Services, other: str, there: P
             yield Due(max(turn, rank), pod, "pod_to_pod", target.address, str(CLOSED), other, target.name)
         if services.api:
             yield Due(turn, pod, "service", services.api, "443")
+        # With IPVS, Services pass the node's firewall, which may allow single ports.
+        if services.api and node.kubelet is not None and node.kubelet.has_ipvs:
+            yield from (Due(turn, pod, "service", address, "53") for address in services.dns[:1])
         yield name_question(node, here, pod, turn)
 
 

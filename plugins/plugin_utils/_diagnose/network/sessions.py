@@ -6,7 +6,6 @@ from collections.abc import Iterator
 
 from ..._inspect.network.traces import Connection
 from ...model import Cluster
-from ..controllers.leases import heartbeats
 from .client_side import facts_on, trial_of
 
 __all__ = ["closed_session", "sessions_behind"]
@@ -17,12 +16,15 @@ _PORTS = (179, 5473)  # BGP and Typha
 
 def sessions_behind(cluster: Cluster, connection: Connection) -> Iterator[Connection]:
     """Yield the sessions between the nodes of a pod's connection. A node without Calico tries none of them."""
-    beats, ends = heartbeats(cluster), (connection.host, connection.to_host)
-    if beats is None or (connection.client, connection.server) != ("pod", "pod") or ends[1] in ("", ends[0]):
+    ends = connection.host, connection.to_host
+    if (connection.client, connection.server) != ("pod", "pod") or ends[1] in ("", ends[0]):
         return
     for host, other in (ends, ends[::-1]):
-        there = beats.object(cluster.node(other))
-        for address in there.addresses[:1] if there is not None else ():
+        kubelet = cluster.node(other).kubelet
+        own = (
+            [at for device, at in kubelet.addresses if device != "lo" and at not in kubelet.floating] if kubelet else []
+        )
+        for address in own[:1]:  # by default, Calico takes the first one, too
             yield from (Connection(host, _CLIENT, "node", address, port, to_host=other) for port in _PORTS)
 
 

@@ -16,6 +16,7 @@ from ..addons.suspects import reader
 from ..network.connections import blocked, kubelets_tried
 from ..network.failed import failed_connections, working_peer
 from ..network.hops import Hop
+from ..network.sessions import closed_session
 from .mending import at_boot, by_hand
 from .trip import LOST, Lost, World
 from .walk import walk
@@ -81,10 +82,10 @@ def _failing(cluster: Cluster, connection: Connection, lost: Lost) -> Hop:
     kernels, facts = world_of(cluster).kernels, cluster.node(lost.host).host
     if lost.code == "host.bridge_unfiltered" and not (facts and facts.unfiltered_bridge):
         lost = replace(lost, code=LOST)
-    for host, failures in blocked(cluster).items():  # as by a security group, which no dump shows
-        if any(each.to.port == lost.learns_on and lost.host in (host, each.by) for each in failures):
-            says = f"{lost.says}, and port {lost.learns_on} of {host} is closed"
-            return Hop(lost.kind, host, "fails", says, "network.blocked")
+    if session := closed_session(cluster, lost.host, lost.learns_on):  # as by a security group, which no dump shows
+        says = f"{lost.says}, and {session.host} cannot connect to port {session.port} of {session.to_host}"
+        command = f"allow TCP port {session.port} in the firewalls or security groups between the nodes"
+        lost = replace(lost, says=says, changes=(), command=command, owner="")
     if lost.kind == "filter" and connection.client == "pod":  # one firewall is one finding
         if lost.host in blocked(cluster):
             lost = replace(lost, code="network.blocked")

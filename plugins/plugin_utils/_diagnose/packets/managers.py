@@ -199,7 +199,8 @@ def _examples(kernel: Kernel, need: Need) -> Iterator[Packet]:
         source, to = (_address(each, need.version, end) for each in (need.source, need.destination))
         iif, oif = (route.device if (route := best_route(kernel.own, each)) else "" for each in (source, to))
         if need.hook == "input":
-            to, oif = to if need.destination else source_for(kernel, iif, source) or to, ""
+            own = [each.address for each in kernel.own.addresses if is_within(each.address, need.destination)]
+            to, oif = own[end] if own else to if need.destination else source_for(kernel, iif, source) or to, ""
         elif need.hook == "output":
             source, iif = source_for(kernel, oif, to) or source, ""
         port = int(need.port.split("-")[end]) if need.port else _ANY_PORTS[end]

@@ -145,6 +145,8 @@ class KubeletFacts:
     addresses: tuple[tuple[str, str], ...] = ()
     # Whether the list of addresses is incomplete.
     addresses_cut: bool = False
+    # kube-proxy has given the node the addresses of the Services.
+    has_ipvs: bool = False
     # The addresses that look like virtual IPs, which may move to another node.
     floating: tuple[str, ...] = ()
     hostname: str = ""
@@ -258,6 +260,7 @@ def _running(section: Section) -> KubeletFacts:
         addresses=tuple((parts[0], parts[1]) for parts in addresses),
         floating=tuple(parts[1] for parts in addresses if "floating" in parts[2:] and parts[1] not in bound),
         addresses_cut=bool(section.value("addresses_cut")),
+        has_ipvs=bool(section.value("ipvs")),
         hostname=section.value("hostname").strip().lower(),
         unreached=unreached(section),
         cloud_provider=section.value("cloud_provider"),

@@ -49,6 +49,7 @@ kr_kubelet_addresses() {
   kr_have ip || return 0
   { kr_limit 2 ip -o addr show 2>/dev/null || echo cut; } | awk -v most=400 '
     $1 == "cut" { cut = 1 }
+    $2 == "kube-ipvs0" && !ipvs++ { print "val\tipvs\tyes" }
     !/ scope global / || $2 ~ /^(kube-|nodelocaldns)/ { next }
     n == most { cut = 1; next }
     {

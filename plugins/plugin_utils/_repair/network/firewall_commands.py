@@ -32,7 +32,7 @@ class Commands:
 def commands_for(kernel: Kernel, gate: Gate, needs: Collection[Need]) -> Commands:
     """Return the commands that accept the needs at the gate, now and after a reboot."""
     if gate.manager == "nftables":
-        note = "for the next boot, the rules go into kuberevive.nft, which the file of nftables.service then includes"
+        note = "if the file of nftables.service makes that chain, it gets an include of these rules, for the next boot"
         return Commands(tuple(_nft("insert" if gate.goes_first else "add", gate.chain[1:], needs)), (note,))
     if gate.manager == "ufw":
         return _ufw(needs)

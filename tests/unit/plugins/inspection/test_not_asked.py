@@ -59,6 +59,7 @@ YES_OR_NO = {
     "HostFacts.units_known": "says itself that nobody answered",
     "Kubeconfig.context": _FILE,
     "KubeletFacts.addresses_cut": "only with addresses; where none are told, nobody could compare",
+    "KubeletFacts.has_ipvs": "only a yes is acted on",
     "KubeletFacts.running": f"/proc needs no tool, and {_REPORTED}",
     "KubeletFacts.config_kind_ok": _FILE,
     "KubeletFacts.fail_swap_on": "kubelet's own default",

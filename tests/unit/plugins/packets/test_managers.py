@@ -79,6 +79,15 @@ def test_ufw_gets_what_the_cluster_needs_and_no_more():
 
 
 @pytest.mark.parametrize("manager", ["firewalld", "ufw"])
+def test_with_ipvs_pods_get_the_whole_network_of_the_services(manager):
+    """ufw drops packets for addresses that the node does not have, as most of that network."""
+    held = ("addresses", "\n2: ", "\n9: kube-ipvs0    inet 10.96.0.1/32 scope global kube-ipvs0\n2: ")
+    (step,), __ = planned(firewalled(manager, IPVS, held), FIREWALL)
+    rules = (f"allow from {PODS} to 10.96.0.0/12 comment", f"address={PODS} destination address=10.96.0.0/12 accept")
+    assert rules[manager == "firewalld"] in " ".join(step.args["commands"]).replace("\x1f", " ")
+
+
+@pytest.mark.parametrize("manager", ["firewalld", "ufw"])
 def test_the_older_consents_open_only_the_ports_of_the_node(manager):
     steps, refusals = planned(firewalled(manager), PORTS, PATH)
     assert [(each.kind, each.args["ports"]) for each in steps] == [("firewall_open", [10250])]

@@ -111,7 +111,7 @@ class Policies:
         """Return the name, the end and the port of each receiver that the question may have been sent to."""
         if target is not None:
             return [(target.name, self._end(target), question.port)]
-        if question.function == "service":
+        if question.function == "service" and question.destination not in self._listing.services.dns:
             return [("", End("apiserver", address), port) for address, port in self._known.apiservers or [("", 0)]]
         if question.destination not in self._listing.services.dns:
             return [("", End("other", question.destination), question.port)]
