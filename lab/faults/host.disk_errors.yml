@@ -1,7 +1,7 @@
 ---
 says: |
   The disk of /etc/kubernetes fails for some seconds, as a lost path to a storage server does. The kernel aborts the journal of ext4, and
-  makes the file system read-only. Needs a virtual machine.
+  makes the file system read-only, although the table of mounts still says "rw". Needs a virtual machine.
 nodes: [w1]
 steps:
   - sh: |
@@ -17,4 +17,4 @@ steps:
       table error
       for _ in 1 2 3; do touch /etc/kubernetes && sync -f /etc/kubernetes || :; done
       table "linear $loop 0"
-      grep -q ' /etc/kubernetes ext4 ro,' /proc/mounts
+      ! touch /etc/kubernetes/written

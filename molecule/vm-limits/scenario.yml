@@ -15,7 +15,7 @@ finds:
   host.unit_limit: [w1]
 evidence:
   host.unit_limit: fork rejected by pids controller
-follows: [runtime.cri_not_loaded, kubelet.down, node.not_ready]
+follows: [runtime.cri_not_loaded, kubelet.down, "node.*"]
 steps:
   kernel_setting: [w1]
   unit_limit: [w1]

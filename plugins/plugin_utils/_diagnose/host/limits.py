@@ -106,7 +106,8 @@ def _demanded(seen: Symptoms) -> Iterator[Testimony]:
             quoted((), said.items()) or ("its configuration has protectKernelDefaults: true",),
             frozenset(said),
             is_general=is_down,
-            settings=tuple(wrong.items()),
+            # An earlier kubelet may have set the others itself, which only lasts until the next boot.
+            settings=tuple((key, value) for key, value in _DEMANDED.items() if key in values),
         )
 
 

@@ -273,7 +273,7 @@ def _disks(section: Section) -> tuple[Disk, ...]:
 def _with_errors(disk: Disk, section: Section) -> Disk:
     """Add the file system's error count, the time of its last error, and its devices to the disk.
 
-    Some kernels before 6.15 refuse all writes to ext4 after an error, and only say so in their log.
+    Some kernels before 6.15, such as Debian's 6.1, refuse all writes to ext4 after an error and only log that.
     """
     devices = kernel.devices_of(section, disk.holds[0], disk.device)
     disk = replace(disk, devices=devices, read_only=disk.read_only or devices[0] in section.all("stopped"))

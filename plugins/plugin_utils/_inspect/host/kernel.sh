@@ -42,7 +42,7 @@ KR_KERNEL_STATE='
 # shellcheck disable=SC2016 # fields of awk
 KR_KERNEL_LOG='
   function keep(line,   kind) {
-    kind = line; sub(/^\[[^]]*\] /, "", kind); gsub(/audit\([0-9.:]*\)|[0-9][0-9][0-9]+/, "", kind)
+    kind = line; sub(/^\[[^]]*\] /, "", kind); gsub(/ name="[^"]*"|audit\([0-9.:]*\)|[0-9][0-9][0-9]+/, "", kind)
     said[++lines] = substr(line, 1, 700); kinds[lines] = kind
   }
   function waits(line,   path, state) {

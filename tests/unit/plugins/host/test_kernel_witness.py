@@ -155,7 +155,7 @@ FAULTS = {
     "demanded": (
         lambda: exiting(worker(protects_defaults=True), "invalid kernel flag: kernel/panic, expected value: 10"),
         "host.kernel_value",
-        "['kernel.panic 10']",
+        "['kernel.panic 10', 'kernel.keys.root_maxkeys 1000000']",
     ),
     "tasks of the kubelet": (
         lambda: exiting(limited(worker(), "kubelet", TasksMax=4), NO_THREAD),
