@@ -9,6 +9,7 @@ import pytest
 from builders.captured import captured, changed
 from builders.judged import judge
 
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._diagnose.edits.failure import failure_of
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._diagnose.start_needs import lacks
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._inspect.edits.ending import Ending, Run
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._inspect.host.host import LargeFile
@@ -273,6 +274,16 @@ def test_a_kubelet_that_would_reject_the_kernel_is_not_restarted() -> None:
     whole = worker(protects_defaults=True)
     assert [(finding.code, finding.severity) for finding in judge(whole)[0]] == [("host.kernel_value", "warning")]
     assert [lack.repairs for lack in lacks(whole.node("w1"), whole, "kubelet")] == [("kernel_setting",)]
+
+
+@pytest.mark.parametrize(("home", "rule"), [(f"/kubepods/pod{'a' * 32}", "out_of_memory"), (TEAM, "probe_fails")])
+def test_the_kernel_tells_of_a_static_pod_s_kill_that_the_runtime_has_missed(home: str, rule: str) -> None:
+    whole = captured("current", "healthy")
+    now = whole.node("m1").apiserver.now
+    ending = Ending((Run(began=now - 9, ended=now, code=137, reason="Error"),) * 2, now=now)
+    whole = changed(whole, "m1", "apiserver", listening=False, started=0, ending=ending)
+    whole = changed(whole, "m1", "host", kernel=KernelFacts(log=(KernelLine(2, killed("kube-apiserver", home, 90)),)))
+    assert failure_of(whole, whole.node("m1"), "kube-apiserver").rule.name == rule
 
 
 def test_the_kernel_of_a_container_is_never_changed() -> None:

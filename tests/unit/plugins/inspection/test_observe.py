@@ -62,6 +62,7 @@ def test_a_node_whose_files_could_not_be_found_was_not_looked_at() -> None:
     node = seen("@stuck 15")
     assert not node.reachable
     assert "a file system does not answer" in node.why
+    assert seen("@stuck 15 /var/lib/kubelet").why.endswith("15 s: the mount /var/lib/kubelet hangs")
 
 
 def test_the_time_of_an_older_look_does_not_stand_in_for_one_that_failed() -> None:
