@@ -9,5 +9,5 @@ finds:
   node.pods_killed: [w1]
 evidence:
   node.pods_killed: /etc/systemd/system/tidy.service
-follows: ["node.*", kubelet.pods_stuck]
+follows: ["node.*", "addon.*", kubelet.pods_stuck]
 ends: refused

@@ -11,7 +11,7 @@ breaks:
 allow: [runtime.cgroup_driver]
 finds:
   runtime.cgroup_driver: [w1]
-follows: ["node.*", kubelet.pods_stuck]
+follows: ["node.*", "addon.*", kubelet.pods_stuck]
 steps:
   runtime_cgroup: [w1]
 undo: false

@@ -91,6 +91,7 @@ NO_STATIC_PODS = (
     "kubelet.cgroup_driver",
     "runtime.cgroup_driver",
     "kubelet.resolver_missing",
+    "node.pods_killed",
 )
 
 
@@ -129,7 +130,7 @@ _CIRCUMSTANCES = frozenset(
     (
         *COMPONENTS_OF.keys() - {"kubelet.endpoint_unreachable"},
         *("apiserver.crash_loop_backoff", "controllers.crash_loop_backoff", "etcd.start_overdue"),
-        *("host.service_disabled", "host.swap_on", "host.disk_full", "host.inodes_exhausted"),
+        *("host.service_disabled", "host.swap_on", "host.disk_full", "host.inodes_exhausted", "node.pods_killed"),
     )
 )
 

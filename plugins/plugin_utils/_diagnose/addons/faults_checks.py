@@ -13,7 +13,10 @@ from .roles import CODES, NETWORK, OF_FILES, STORAGE, role_of, workload_of
 
 __all__: list[str] = []
 
-_OF_HOST = ("host.bridge_unfiltered", "host.disk_full", "host.inodes_exhausted", "host.readonly_root")
+_OF_HOST = (
+    *("host.bridge_unfiltered", "host.disk_full", "host.inodes_exhausted", "host.readonly_root"),
+    *("runtime.cgroup_driver", "node.pods_killed"),
+)
 
 
 @check(

@@ -108,7 +108,7 @@ def _verdict_without_fault(node: Node, cluster: Cluster) -> Verdict:
     return NotApplicable("the node could not ask an API server for its pods")
 
 
-@check("node.essential_pod_down", layer="kubelet", needs=("kubelet",), explained_by=_NO_SANDBOX)
+@check("node.essential_pod_down", layer="kubelet", needs=("kubelet",), explained_by=(*_NO_SANDBOX, "node.pods_killed"))
 def _essential(node: Node, cluster: Cluster) -> Iterator[Verdict]:
     """The pod of kube-proxy, the network plugin or the DNS cache does not run on a node. A warning if it runs and is
     not ready.

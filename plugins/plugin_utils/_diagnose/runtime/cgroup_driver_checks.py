@@ -6,6 +6,8 @@ and ignores its own.
 
 from __future__ import annotations
 
+import re
+
 from ..._inspect.excerpt import excerpt
 from ..._inspect.kubelet.kubelet import KubeletFacts
 from ...model import Cluster, Node, facts_of
@@ -19,6 +21,7 @@ from .runtime import runc_table
 __all__: list[str] = []
 
 _OF_ITS_PODS = ("start_pod@here", "pod_to_pod@here", "service@here", "dns@here")
+_IMPORTS = re.compile(r"""^\s*imports\s*=\s*\[\s*["']""", re.MULTILINE)
 
 
 @check("kubelet.cgroup_driver", needs=("kubelet",), explained_by=("kubelet.node_reset", "runtime.config_empty"))
@@ -58,7 +61,8 @@ def _remedy(node: Node, cluster: Cluster, of_kubelet: str) -> tuple[str, str]:
         return f"the kubelet needs cgroupDriver: {other} in {path} (and no --cgroup-driver)", by_hand
     path, text = (runtime.config.path, runtime.config.content) if runtime.config else ("its configuration", "")
     setting = f"SystemdCgroup = {str(right == SYSTEMD).lower()}"
-    return f"containerd needs {setting} below [{runc_table(text)}.options] in {path}", by_hand
+    imports = ", and in the files that it imports" * bool(_IMPORTS.search(text))
+    return f"containerd needs {setting} below [{runc_table(text)}.options] in {path}{imports}", by_hand
 
 
 @check("runtime.cgroup_driver", needs=("kubelet", "runtime"), breaks=_OF_ITS_PODS)

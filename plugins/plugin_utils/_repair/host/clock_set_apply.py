@@ -16,7 +16,8 @@ __all__ = ["apply"]
 def apply(work: Work, step: Step[ClockArgs]) -> Iterator[Part]:
     """Ask the witness if one is needed, and then set the controller's time, which is taken as late as possible."""
     if step.args["skew"]:
-        part = work.outcome(work.pipe("clock_witness.sh", step.args, at=step.args["asked"]), step.title)
+        answer = work.pipe("clock_witness.sh", {**step.args, "now": round(time.time())}, at=step.args["asked"])
+        part = work.outcome(answer, step.title)
         yield part
         if part.failed:
             return

@@ -1,8 +1,9 @@
 # shellcheck shell=sh
 # Refuse unless a time server of this node's configuration confirms the controller's clock. Only reads.
 # KR_ARG_SKEW: the seconds by which this node's clock is ahead of the controller's; empty if no witness is needed.
+# KR_ARG_NOW: the controller's time. It overrides the skew, which another step may end by setting this node's clock.
 # Requires: tolerance
-# Optional: skew
+# Optional: now skew
 
 # kr_time_servers: print HOST PORT of the first servers that chrony, ntpd or systemd-timesyncd is configured to use.
 kr_time_servers() {
@@ -34,13 +35,16 @@ kr_server_time() {
 }
 
 kr_clock_witness() {
+  kr_tick
+  kr_at_boot=$((${KR_ARG_NOW:-$(($(date +%s) - KR_ARG_SKEW))} - KR_TICK)) # by the controller's clock
   kr_have bash || kr_refuse no_witness "$KR_NO_WITNESS, and a time server cannot be asked without bash"
   kr_said="no time server that this node is configured to use answers"
   # shellcheck disable=SC2046 # names and numbers
   set -- $(kr_time_servers)
   while [ $# -gt 1 ]; do
     if kr_time=$(kr_server_time "$1" "$2"); then
-      kr_off=$((kr_time - $(date +%s) + KR_ARG_SKEW))
+      kr_tick
+      kr_off=$((kr_time - kr_at_boot - KR_TICK))
       if [ "${kr_off#-}" -le "$KR_ARG_TOLERANCE" ]; then
         kr_note "the time server $1 confirms the controller's clock"
         return

@@ -61,7 +61,8 @@ def test_without_a_right_node_a_time_server_is_the_witness(is_synchronized, skew
         (b"\x24\x02", -600, "# server 127.0.0.1 port PORT", "no time server"),
     ],
 )
-def test_a_time_server_must_be_synchronized_and_agree_with_the_controller(shell, tmp_path, head, ahead, line, words):
+@pytest.mark.parametrize("is_precheck", [True, False])
+def test_a_time_server_must_be_synchronized_and_agree(shell, tmp_path, head, ahead, line, words, is_precheck):
     with socket.socket(socket.AF_INET, socket.SOCK_DGRAM) as server:
         server.bind(("127.0.0.1", 0))
 
@@ -74,7 +75,8 @@ def test_a_time_server_must_be_synchronized_and_agree_with_the_controller(shell,
         (tmp_path / "chrony.conf").write_text(line.replace("PORT", str(server.getsockname()[1])) + "\n")
         places = ("/etc/chrony", "/etc/ntp", "/etc/systemd/timesyncd", "/run/chrony", "/run/systemd/netif")
         machine = Machine(tmp_path, shell, places={place: tmp_path / place.split("/")[-1] for place in places})
-        answer = machine.run("clock_witness.sh", skew=600, tolerance=30)
+        known = {"skew": 600} if is_precheck else {"skew": 9999, "now": int(time.time()) - 600}
+        answer = machine.run("clock_witness.sh", tolerance=30, **known)
     assert words in " ".join((*answer.lines, *(answer.refused or ())))
     assert answer.done == words.startswith("confirms")
 

@@ -10,6 +10,8 @@ import pytest
 from builders.captured import captured, changed
 from builders.probe_functions import probe_output, probe_section
 
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._diagnose.causes import link
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._diagnose.engine import causes
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._diagnose.runtime.churn import spell_of
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._inspect.runtime.churn import (
     Churn,
@@ -21,6 +23,7 @@ from ansible_collections.kuberevive.cluster.plugins.plugin_utils._inspect.runtim
 )
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._run.judgement import judged
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._run.proving import awaited
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils.model import Finding
 
 NOW = 10_000
 WEB, OTHER_WEB, PROXY = "shop/web-df64f8ffc-r97vj", "shop/web-df64f8ffc-sk5z2", "kube-system/kube-proxy-wb59p"
@@ -126,6 +129,12 @@ def test_without_a_known_cause_it_is_the_finding():
 def test_a_known_cause_explains_it():
     found = findings(lost([90, 30]), stray_pods=("a.slice",))
     assert [each.cause for each in found] == ["", "runtime.cgroup_driver@w1"]
+
+
+@pytest.mark.parametrize("code", ["addon.proxy_broken", "node.essential_pod_down", "etcd.member_unreachable"])
+def test_it_explains_the_failure_of_its_victims(code):
+    found = (Finding(code, "m1", "critical", "fails"), Finding("node.pods_killed", "m1", "critical", "killed"))
+    assert [each.cause for each in link(found, captured("current", "healthy"), causes())] == ["", "node.pods_killed@m1"]
 
 
 def test_after_a_repair_the_run_waits_for_the_proof():
