@@ -21,6 +21,7 @@ from ansible.utils.display import Display
 
 from ..plugin_utils._actions.functions.asking import ask_if_due
 from ..plugin_utils._actions.functions.counting import count_workloads
+from ..plugin_utils._actions.motion import measure_motion, note_stillness
 from ..plugin_utils._actions.precheck import obstacles, with_obstacles, without_unshown_pods
 from ..plugin_utils._actions.second_look import second_look
 from ..plugin_utils._actions.site_look import run_site_checks
@@ -167,7 +168,16 @@ class ActionModule(ActionBase):
         if self._looks_closer(variables, cluster, judgement):
             judgement, cluster = evaluate()
         with self._work(variables) as work:
+            if self._needs_motion(cluster, phases) and measure_motion(work, work.store, judgement, cluster):
+                judgement, cluster = evaluate()
+            note_stillness(work.store, judgement, cluster)
             return without_unshown_pods(work, judgement, cluster)
+
+    def _needs_motion(self, cluster: Cluster, phases: list[str]) -> bool:
+        """Tell whether progress decides what follows: the advice to wait, or the wait of a run without repairs."""
+        show = _shown(self._task.args)
+        may_wait = show == "nothing" and not set(phases) - {proving.LAST_PHASE} and not settling.has_repaired(cluster)
+        return not cluster.predicted and (show in ("diagnosis", "end") or may_wait)
 
     def _settled(self, variables: dict[str, Any], judged: _Evaluate) -> tuple[Judgement, Cluster]:
         """Judge, and with the option `wait` judge again while a failed function may come back."""

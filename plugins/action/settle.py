@@ -3,11 +3,13 @@
 
 from __future__ import annotations
 
+import time
 from datetime import datetime, timezone
 from typing import Any
 
 from ansible.errors import AnsibleConnectionFailure, AnsibleError
 
+from ..plugin_utils._actions.motion import has_changed, has_stalled
 from ..plugin_utils._actions.step_base import StepBase
 from ..plugin_utils._diagnose.controllers.leases import names_of
 from ..plugin_utils._inspect.text.scalars import boolean
@@ -22,6 +24,7 @@ __all__ = ["ActionModule"]
 
 _MARGIN = 2  # the last request may take longer, because of curl's own time limits
 _PROGRESS = 20  # seconds after which the run reports what it still waits for
+_UNREPAIRED = 12  # seconds after which a run that has repaired nothing looks whether anything still advances
 _PROOF = 600  # seconds for the canaries afterwards, and for reading all encrypted resources
 
 
@@ -69,26 +72,32 @@ class ActionModule(StepBase):
     def _wait(self, args: dict[str, Any], seconds: int, shows_progress: bool) -> dict[str, Any]:
         """Wait in short intervals. With `shows_progress`, print after each interval what is still awaited."""
         left = max(0, seconds - _MARGIN)
+        has_repaired = has_changed(self.store)
+        is_stalled, told = False, left
         while True:
-            part = min(_PROGRESS, left)
+            part = 0 if is_stalled else min(_PROGRESS if has_repaired else _UNREPAIRED, left)
             answer = self.pipe(
                 "api.sh list.sh rows.sh settle.sh",
-                {**args, "seconds": part, "more": "yes" if part < left else ""},
+                {**args, "seconds": part, "more": "yes" if part < left and not is_stalled else ""},
                 part + _PROOF,
             )
             took, waits = int(answer.values.get("took", part)), answer.values.get("waits", "")
             left -= max(took, 1)
-            if not answer.done or not waits or left <= 0 or "no_progress" in answer.values:
-                return self._result(answer, max(0, seconds - _MARGIN) - left)
-            if shows_progress:
-                self.say("wait", f"waiting for {waits}, {left} s left")
+            if not answer.done or not waits or left <= 0 or "no_progress" in answer.values or is_stalled:
+                return self._result(answer, max(0, seconds - _MARGIN) - left, is_stalled=is_stalled)
+            if shows_progress and (has_repaired or told - left >= _PROGRESS):
+                self.say("wait", f"waiting for {waits}, {(told := left)} s left")
+            if not has_repaired:
+                began = time.monotonic()
+                is_stalled = has_stalled(self, self.store)
+                left = max(1, left - int(time.monotonic() - began))
 
     def _wants(self, option: str, default: bool) -> bool:
         """Return the value of a boolean option of the task."""
         wanted = self._task.args.get(option, default)
         return bool(boolean(str(wanted).lower()))
 
-    def _result(self, answer: Answer, took: int) -> dict[str, Any]:
+    def _result(self, answer: Answer, took: int, *, is_stalled: bool = False) -> dict[str, Any]:
         """Store the canary's result, print what is still awaited, and return the task's result."""
         waits = answer.values.get("waits", "")
         canary = answer.values.get("canary", "")
@@ -96,8 +105,8 @@ class ActionModule(StepBase):
             waits = " / ".join(answer.rest[-3:]) or f"the answer of the node was incomplete (rc {answer.rc})"
         self.store.put_proof(self.host, answer.values.get("canary_state", ""), canary)
         msg = f"still waiting for {waits} after {took} s" if waits else f"healthy after {took} s"
-        no_progress = answer.values.get("no_progress", "")
-        if no_progress:
+        no_progress = answer.values.get("no_progress", "nothing was repaired, and nothing advances" * is_stalled)
+        if no_progress and waits:
             msg = f"stopped waiting for {waits} after {took} s: {no_progress}"
         if waits:
             self.say("wait", msg)

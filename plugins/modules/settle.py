@@ -13,6 +13,7 @@ description:
     ready (at its own address, with its certificate verified), until the leases of kube-controller-manager,
     kube-scheduler and of every reachable node are renewed, and until those nodes are Ready.
   - A control plane node without an admin kubeconfig can only wait for its kubelet and its kube-apiserver.
+  - If the run has repaired nothing, the nodes are inspected during the wait, which ends once nothing advances.
   - On timeout, the result lists what is still pending. The task does not fail, because the final inspection evaluates
     the end state.
 options:

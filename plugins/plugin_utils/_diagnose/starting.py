@@ -2,32 +2,40 @@
 
 from __future__ import annotations
 
+import re
 from datetime import datetime
 from itertools import takewhile
 
 from .._inspect.host.units import Unit
 from ..model import Cluster, Finding, Node, once
 from .addons.addons import STARTING, unserved
+from .addons.roles import role_of, workload_of
 from .apiserver.webhooks import unanswered
 from .causes import COMPONENTS_OF
+from .complaints.complaints import complaint_behind
 from .edits.components import failed_component
 from .edits.failure import COMPONENTS, RUNTIME, Failure, broken, failure_of
-from .pods.pods import obstacles
+from .pods.pods import obstacles, pods_of
 from .runtime.runtime_programs import broken_program
 
 __all__ = [
     "exits",
     "has_failed",
+    "has_just_started",
     "has_recurred_since",
     "is_restarted_in_vain",
     "is_restarting",
     "is_starting",
     "makes_progress",
+    "repeats",
+    "sign_of_progress",
 ]
 
 _API = "kube-apiserver"
+_PAUSED = re.compile("CrashLoopBackOff|Error$|Unknown|Completed")  # the statuses of a pod between two containers
 _BETWEEN = 60  # seconds for which a component that has stopped may be between two containers
-_LATELY = 120  # seconds in which a start shows its effect, also on a slow machine
+_JUST = 60  # seconds for which a start or a sign of progress counts: clients try again within that time
+_LATELY = 120  # the same for a start on a node that was not measured, and may be slow
 
 
 def exits(cluster: Cluster, node: Node, component: str) -> Failure | None:
@@ -66,7 +74,7 @@ def makes_progress(finding: Finding, cluster: Cluster) -> bool:
         node = cluster.node(finding.host)
     except KeyError:  # outside --limit
         return _control_plane_has_started(cluster)
-    return is_starting(cluster, node) and not _repeats(finding, node, cluster)
+    return is_starting(cluster, node) and not repeats(finding, cluster)
 
 
 def has_recurred_since(finding: Finding, cluster: Cluster, moment: datetime) -> bool:
@@ -80,8 +88,11 @@ def has_recurred_since(finding: Finding, cluster: Cluster, moment: datetime) -> 
     return False
 
 
-def _repeats(finding: Finding, node: Node, cluster: Cluster) -> bool:
+def repeats(finding: Finding, cluster: Cluster) -> bool:
     """Tell whether the error behind the finding has come again, although nothing that is starting can cause it."""
+    node = cluster.node(finding.host)
+    if (complaint := complaint_behind(finding, cluster)) and not complaint.may_pass:
+        return True
     if finding.code == "kubelet.pods_stuck" and node.kubelet is not None:
         return any(broken_program(each.said) for each in obstacles(node, cluster))
     if finding.code in ("node.not_ready", "kubelet.endpoint_unreachable") and _stays_cut_off(cluster, node):
@@ -104,19 +115,47 @@ def _fails_again(cluster: Cluster, node: Node, component: str) -> bool:
 def is_starting(cluster: Cluster, node: Node) -> bool:
     """Tell whether something makes progress on this node or on the control plane.
 
-    That is so if a component has just started. While a component or a pod of the node waits for its next attempt, a
-    start counts for as long as the kubelet's longest back-off. The restarts of a crash loop do not count.
+    That is so if a component has just started, or a measurement has shown progress. While something waits for the
+    kubelet's next attempt, a start counts for as long as the longest back-off. A crash loop does not count.
     """
-    has_waiting_pods = node.kubelet is not None and bool(node.kubelet.needs.pods.waiting)
-    within = STARTING if has_waiting_pods or _may_be_backing_off(cluster) else _LATELY
+    if sign_of_progress(cluster, node.name):
+        return True
+    if node.name in cluster.motions:
+        within = STARTING if _is_backing_off(cluster) else _JUST
+    else:
+        is_waiting = bool(pods_of(node).waiting if node.kubelet else ()) or unserved(cluster) or unanswered(cluster)
+        within = STARTING if is_waiting or _is_backing_off(cluster) else _LATELY
     return _has_started(cluster, node, within) or _control_plane_has_started(cluster, within)
 
 
+def has_just_started(cluster: Cluster, node: Node) -> bool:
+    """Tell whether the facts alone show progress on this node or on the control plane."""
+    return _has_started(cluster, node, _JUST) or _control_plane_has_started(cluster, _JUST)
+
+
+def sign_of_progress(cluster: Cluster, host: str) -> str:
+    """Say what was just seen to advance on this host or on the control plane, or return ""."""
+    # The pod of an add-on serves other nodes, too.
+    others = cluster.motions if unserved(cluster) else (each.name for each in cluster.control_plane)
+    for name in (host, *others):
+        motion = cluster.motions.get(name)
+        if motion and motion.sign_at and (cluster.now - motion.sign_at).total_seconds() < _JUST:
+            return f"{motion.sign} on {name}"
+    return ""
+
+
 @once
-def _may_be_backing_off(cluster: Cluster) -> bool:
-    """Tell whether a component of the control plane, an add-on or a webhook is down, and may work at its next start."""
+def _is_backing_off(cluster: Cluster) -> bool:
+    """Tell whether a component, an add-on or a webhook does not run, and may work at the kubelet's next attempt."""
     down = ((node, name) for node in cluster.control_plane for name in broken(cluster, node))
-    return bool(unserved(cluster) or unanswered(cluster)) or any(not _fails_again(cluster, *each) for each in down)
+    if any(_age(node, name) is None and not _fails_again(cluster, node, name) for node, name in down):
+        return True
+    for pods in (pods_of(node) for node in cluster.nodes if node.kubelet is not None):
+        unmounted = {each.pod for each in pods.errors if each.step == "volume"}
+        paused = (pod for pod in pods.waiting if _PAUSED.search(pod.status) or pod.name in unmounted)
+        if any(unanswered(cluster) or role_of(workload_of(pod)) for pod in paused):
+            return True
+    return False
 
 
 @once

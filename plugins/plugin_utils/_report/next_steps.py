@@ -11,7 +11,7 @@ from .._diagnose.nodes.backups import last_backup
 from .._diagnose.pki.certificates import age
 from .._diagnose.site.site_findings import SiteFinding
 from .._diagnose.sizes import grouped
-from .._diagnose.starting import makes_progress
+from .._diagnose.starting import makes_progress, sign_of_progress
 from .._repair.consents import names_in
 from .._repair.step_report import StepReport
 from .._run import rerun
@@ -210,7 +210,8 @@ def _for_problem(
     no = stopped.get((root.code, root.host))
     advice = advice_for(root, cluster)
     if root.settling and (no is None or no.later) and not advice.is_exact and makes_progress(root, cluster):
-        return NextStep(f"{_WAIT} ({what}). Wait two minutes, then run:", tuple(again))
+        sign = sign_of_progress(cluster, root.host)
+        return NextStep(f"{_WAIT} ({what}){sign and f': {sign}'}. Wait two minutes, then run:", tuple(again))
     text = tidy(no.reason) if no is not None and not advice.is_exact else advice.text
     return NextStep(
         f"Solve this by hand: {what}: {text}. Then run again. Begin on {root.host} with:", (advice.command,)

@@ -139,7 +139,7 @@ def patience(judgement: Judgement, cluster: Cluster, seconds: int) -> int:
     """
     findings = settling.expected(judgement.findings, cluster)
     # The pods are asked after the inspection, so an add-on may answer although the facts still call it not ready.
-    may_be_starting = bool(judgement.unproven) or settling.has_repaired(cluster)
+    may_be_starting = settling.is_unproven_yet(judgement, cluster) or settling.has_repaired(cluster)
     is_behind = may_be_starting and bool(unserved(cluster)) and _has_answers(cluster)
     if not is_behind and not awaited(findings):
         return 0

@@ -8,10 +8,11 @@ from datetime import datetime
 from typing import Any
 
 from .._diagnose.addons.addons import awaited, unserved
-from .._diagnose.causes import causes_of
+from .._diagnose.addons.roles import role_of, workload_of
+from .._diagnose.causes import COMPONENTS_OF, causes_of
 from .._diagnose.controllers.leases import names_of, unelected
 from .._diagnose.edits.failure import RUNTIME
-from .._diagnose.starting import exits, has_recurred_since, is_starting, makes_progress
+from .._diagnose.starting import exits, has_just_started, has_recurred_since, is_starting, makes_progress, repeats
 from .._inspect.apiserver.apiserver import ApiserverFacts
 from .._inspect.text.manifests import ManifestUnreadable, component_of, pod_of
 from .._repair.apiserver.apiserver_plan import asking_args, peer_url
@@ -23,17 +24,29 @@ __all__ = [
     "NO_OBSTACLE",
     "awaits_api",
     "awaits_restore",
+    "count_down",
     "expected",
     "has_repaired",
+    "is_still",
     "is_unproven_yet",
     "repaired",
     "stuck",
+    "to_watch",
     "wait_args",
 ]
 
 # Critical findings that are no reason to stop waiting: the others may recover without that node, and pods start after a
 # repair.
 NO_OBSTACLE = ("host.unreachable", "addon.not_ready")
+_WATCHED = 10  # nodes besides the control plane
+# The findings of a component or a node that is down, with the programs that have to come up.
+_PROGRAMS = {
+    **COMPONENTS_OF,
+    "runtime.down": ("containerd", "dockerd", "crio"),
+    "etcd.quorum_lost": ("etcd",),
+    "controllers.lease_stale": ("kube-controller-manager", "kube-scheduler"),
+    "node.not_ready": ("kubelet",),
+}
 
 
 def expected(findings: Iterable[Finding], cluster: Cluster, done: Iterable[StepReport] = ()) -> tuple[Finding, ...]:
@@ -56,7 +69,45 @@ def expected(findings: Iterable[Finding], cluster: Cluster, done: Iterable[StepR
 
 def is_unproven_yet(judgement: Judgement, cluster: Cluster) -> bool:
     """Tell whether a vital check lacks its result while the add-ons are on their way, so that waiting can prove it."""
-    return bool(judgement.unproven and unserved(cluster)) and any(is_starting(cluster, n) for n in cluster.nodes)
+    return bool(judgement.unproven and unserved(cluster)) and any(is_starting(cluster, n) for n in _telling(cluster))
+
+
+def _telling(cluster: Cluster) -> list[Node]:
+    """Return the nodes that were measured, or all if none was. The others have no problem and no waiting add-on."""
+    return [node for node in cluster.nodes if node.name in cluster.motions or not cluster.motions]
+
+
+def is_still(judgement: Judgement, cluster: Cluster) -> bool:
+    """Tell whether the run has repaired nothing, and neither a finding nor a node is on its way."""
+    if has_repaired(cluster) or any(each.settling for each in expected(judgement.findings, cluster)):
+        return False
+    return not is_unproven_yet(judgement, cluster) and not any(has_just_started(cluster, n) for n in cluster.nodes)
+
+
+def to_watch(judgement: Judgement, cluster: Cluster) -> dict[str, list[str]]:
+    """Map the hosts that have to be measured to their programs that do not work yet.
+
+    Nothing is measured unless a problem may pass by itself, and no start of the last moments says that it will.
+    """
+    nodes = {node.name: node for node in cluster.hosts if node.reachable and not node.distribution}
+    hopeful = [f for f in judgement.findings if f.settling and f.host in nodes and not repeats(f, cluster)]
+    hosts = [each.host for each in hopeful if each.severity == "critical"]
+    if unserved(cluster) and (hosts or judgement.unproven):
+        waiting = ((name, node.kubelet.needs.pods.waiting) for name, node in nodes.items() if node.kubelet is not None)
+        hosts += [name for name, pods in waiting if any(role_of(workload_of(pod)) for pod in pods)]
+        hosts += [each.host for each in judgement.unproven if each.host in nodes]
+    if all(has_just_started(cluster, nodes[host]) for host in hosts):
+        return {}
+    central = (node.name for node in cluster.control_plane if node.name in nodes)
+    return {
+        host: sorted({name for each in hopeful if each.host == host for name in _PROGRAMS.get(each.code, ())})
+        for host in (*central, *list(dict.fromkeys(hosts))[:_WATCHED])
+    }
+
+
+def count_down(judgement: Judgement) -> int:
+    """Count the findings of components and nodes that are down."""
+    return sum(each.code in _PROGRAMS for each in judgement.findings)
 
 
 def has_repaired(cluster: Cluster) -> bool:

@@ -11,7 +11,8 @@
 KR_NO_JOURNAL=1 # a diagnosis writes nothing on a node
 KR_SPACE=namespaces/kube-system
 KR_PODS=/api/v1/$KR_SPACE/pods
-KR_BRIEFLY=12 # seconds
+# In a still cluster: the seconds for a pod that keeps failing, and for a server's error or the garbage collector.
+KR_BRIEFLY=12 KR_AT_MOST=20
 
 # kr_cells PATH?QUERY: the rows of that table as JSON lists, into KR_CELLS; into KR_CODE 200 only if these are all.
 kr_cells() {
@@ -90,7 +91,7 @@ kr_canary_create() {
     *) kr_spec=$KR_ARG_POD ;;
   esac
   kr_for_errors=$KR_ARG_SECONDS
-  [ -z "${KR_ARG_IS_STILL:-}" ] || [ "$kr_for_errors" -le "$KR_BRIEFLY" ] || kr_for_errors=$KR_BRIEFLY
+  [ -z "${KR_ARG_IS_STILL:-}" ] || [ "$kr_for_errors" -le "$KR_AT_MOST" ] || kr_for_errors=$KR_AT_MOST
   kr_wait "$kr_for_errors" "the canary pod to be accepted" kr_canary_posted
   case $KR_CODE in
     201 | 409) ;;

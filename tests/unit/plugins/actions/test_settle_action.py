@@ -11,8 +11,10 @@ import pytest
 from ansible.playbook.task import Task
 from builders.parsed import parsed_apiserver, parsed_etcd, parsed_kubelet
 
+from ansible_collections.kuberevive.cluster.plugins.action import settle
 from ansible_collections.kuberevive.cluster.plugins.action.settle import ActionModule
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._inspect.encryption.encryption import EncryptionFacts
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._repair.step_report import StepReport
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._run.settling import wait_args
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._run.store import RunStore
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._transport.answer import Answer
@@ -81,6 +83,7 @@ def test_what_it_waits_for_is_said_with_the_time_left(
 ) -> None:
     store = RunStore(tmp_path)
     store.put_node(Node("m1", ("masters",)))
+    store.add_step(StepReport("swap_off", "m1", "disable swap", (), "done"))
     waits = "@value took 20\n@value waits these nodes to be Ready: w1\n@done"
     answers = iter([waits, waits, "@value took 5\n@value canary_state ok\n@value canary ok\n@done"])
     asked: list[tuple[int, str]] = []
@@ -104,3 +107,23 @@ def test_what_it_waits_for_is_said_with_the_time_left(
         "wait         m1: waiting for these nodes to be Ready: w1, 10 s left",
     ]
     assert [wait.text for wait in store.waits()] == [result["msg"]]
+
+
+def test_a_run_without_repairs_stops_waiting_once_nothing_advances_and_still_tests_a_write(tmp_path, monkeypatch):
+    store, stalls, asked = RunStore(tmp_path), iter([False, True]), []
+    store.put_node(Node("m1", ("masters",)))
+
+    def pipe(self, script, args, limit):
+        asked.append((args["seconds"], args["more"]))
+        return Answer(0, f"@value took {args['seconds']}\n@value waits its kube-apiserver\n@done", "")
+
+    monkeypatch.setattr(RunStore, "of_this_run", classmethod(lambda cls: store))
+    monkeypatch.setattr(ActionModule, "pipe", pipe)
+    monkeypatch.setattr(settle, "has_stalled", lambda *args: next(stalls))
+    task = Task()
+    task.args, task.check_mode = {"seconds": 240}, False
+    action = ActionModule(task, SimpleNamespace(), SimpleNamespace(), None, None, None)
+    result = action.run(task_vars={"inventory_hostname": "m1", "groups": {"masters": ["m1"]}})
+    assert asked == [(12, "yes"), (12, "yes"), (0, "")]
+    assert not result["settled"]
+    assert result["msg"].endswith("nothing was repaired, and nothing advances")

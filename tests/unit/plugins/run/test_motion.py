@@ -1,0 +1,160 @@
+"""A run that has repaired nothing waits only while something measurably advances."""
+
+from __future__ import annotations
+
+import os
+import subprocess
+import sys
+import time
+from dataclasses import replace
+from datetime import timedelta
+
+import pytest
+from builders.captured import captured, changed
+from builders.small_steps import Machine
+from builders.work import Work
+
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._actions import motion
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._inspect.controllers.controllers import Workload
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._inspect.host.motion import Motion
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._inspect.pods.pods import Pods, WaitingPod
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._report.next_steps import next_steps
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._run.settling import expected, is_still, to_watch
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._run.store import RunStore
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils.model import Finding, Judgement
+
+NOT_READY = Finding("node.not_ready", "w1", "critical", "no lease", settling=True)
+LOADING = "etcd is loading its data"
+
+
+def started(ago):
+    """Return a cluster whose newest start, that of the kubelet on m1, was so many seconds ago."""
+    cluster = captured("current", "healthy")
+    for node in cluster.nodes:
+        cluster = changed(cluster, node.name, "kubelet", active_for=ago if node.name == "m1" else 9000)
+        if node.is_master:
+            cluster = changed(cluster, node.name, "apiserver", now=node.apiserver.now + 9000)
+    return cluster
+
+
+def measured(cluster, sign="", ago=0, on="m1"):
+    still = {host: Motion(cluster.now) for host in ("m1", "w1")}
+    seen = {on: Motion(cluster.now, sign, cluster.now - timedelta(seconds=ago))} if sign else {}
+    return replace(cluster, motions=still | seen)
+
+
+def judgement(*findings):
+    return Judgement(findings, (), (), ())
+
+
+def is_awaited(cluster, finding=NOT_READY):
+    is_told = next_steps(judgement(finding), cluster)[0].text.startswith("The cluster is still starting")
+    assert is_told == expected([finding], cluster)[0].settling == (not is_still(judgement(finding), cluster))
+    return is_told
+
+
+def test_a_start_counts_for_a_minute_where_nothing_is_seen_to_advance():
+    assert is_awaited(measured(started(40)))
+    assert not is_awaited(measured(started(70)))
+    assert is_awaited(started(70))  # unmeasured is not still
+
+
+def test_a_slow_start_is_waited_for_as_long_as_it_advances():
+    slow = measured(started(3000), LOADING, ago=30)
+    assert is_awaited(slow)
+    assert f"{LOADING} on m1" in next_steps(judgement(NOT_READY), slow)[0].text
+    assert not is_awaited(measured(started(3000), LOADING, ago=70))
+
+
+@pytest.mark.parametrize(
+    ("pod", "status", "is_waited_for"),
+    [
+        ("kube-system/coredns", "CrashLoopBackOff", True),
+        ("kube-system/coredns", "Running", False),
+        ("kube-system/coredns", "ImagePullBackOff", False),
+        ("shop/web", "CrashLoopBackOff", False),
+    ],
+)
+def test_only_the_back_off_of_an_add_on_makes_an_older_start_count(pod, status, is_waited_for):
+    waiting = WaitingPod(f"{pod}-5d-x", status, 200, f"ReplicaSet/{pod.partition('/')[2]}-5d")
+    cluster = changed(started(200), "m1", "controllers", workloads=(Workload("Deployment", "coredns", 0, 2),))
+    needs = replace(cluster.node("w1").kubelet.needs, pods=Pods(is_listed=True, waiting=(waiting,)))
+    assert is_awaited(measured(changed(cluster, "w1", "kubelet", needs=needs))) is is_waited_for
+
+
+def test_an_error_that_repeats_is_never_a_start():
+    cluster = measured(started(10), LOADING)
+    said = 'unable to transform key "/registry/secrets/a/b": identity transformer tried to read encrypted data'
+    tail = tuple(f"E0104 10:00:0{n}.000000 1 cacher.go:478] failed to list *core.Secret: {said}" for n in (1, 2, 3))
+    failing = changed(cluster, "m1", "apiserver", log_tail=tail, log_written=cluster.node("m1").apiserver.now)
+    finding = Finding("apiserver.not_ready", "m1", "critical", "informer-sync", settling=True)
+    assert expected([finding], cluster)[0].settling
+    assert not expected([finding], failing)[0].settling
+
+
+def test_nodes_are_only_measured_if_that_decides():
+    assert not to_watch(judgement(), started(70))
+    assert not to_watch(judgement(NOT_READY), started(40))
+    assert not to_watch(judgement(replace(NOT_READY, settling=False)), started(70))
+    assert to_watch(judgement(NOT_READY), started(70)) == {"m1": [], "m2": [], "m3": [], "w1": ["kubelet"]}
+
+
+def test_what_comes_back_is_progress_and_a_failed_measurement_is_none(tmp_path, monkeypatch):
+    monkeypatch.setattr(motion, "in_parallel", lambda hosts, do: [do(host) for host in hosts])
+    store, work = RunStore(tmp_path), Work(lambda name, args, host: "cut off" if host == "m2" else "")
+
+    def signs(*findings):
+        assert motion.measure_motion(work, store, judgement(*findings), started(70))
+        return {host: bool(each.sign) for host, each in store.note("motions").items()}
+
+    both = (NOT_READY, replace(NOT_READY, host="m3"))
+    assert signs(*both) == {"m1": False, "m3": False, "w1": False}
+    assert signs(NOT_READY)["w1"]
+    signs(*both)
+    assert not signs(NOT_READY)["w1"]  # a node that comes and goes is no progress
+
+
+def sign_of(tmp_path, shell, program="pass", name="etcd", jobs="", links=()):
+    """Watch a real process that stands for the program of that name."""
+    machine = Machine(tmp_path, shell, places={"/var/log/containers": tmp_path / "containers"})
+    machine.program(
+        "systemctl", f"case $1 in show) echo \"U=$(cut -d . -f 1 /proc/uptime)000000\" ;; *) echo '{jobs}' ;; esac"
+    )
+    for folder in ("containers", "ingest"):
+        (tmp_path / folder).mkdir()
+    for number, (link, ago) in enumerate(links):
+        (path := tmp_path / "containers" / f"{link}-{number:064x}.log").touch()
+        os.utime(path, (time.time() - ago,) * 2)
+    code = f"import time\nkept, layer = [], open('ingest/data', 'wb', 0)\nprint(flush=True)\n{program}\ntime.sleep(60)"
+    with subprocess.Popen([sys.executable, "-c", code], stdout=subprocess.PIPE, cwd=tmp_path) as process:
+        try:
+            process.stdout.readline()
+            found = (
+                f'kr_find_own() {{ KR_PIDS=" {process.pid}"; [ "$1" = {name} ]; }}; kr_between_polls() {{ sleep 0.1; }}'
+            )
+            return machine.run("motion.sh", found, programs="etcd").values["sign"]
+        finally:
+            process.kill()
+
+
+LOOP = "for _ in range(300):\n  time.sleep(0.05)\n  "
+DNS = "coredns-5d-x_kube-system_coredns"
+
+
+@pytest.mark.parametrize(
+    ("given", "sign"),
+    [
+        ({"links": [(DNS, 200), (DNS, 5), ("web_shop_web", 5), ("etcd-m1_kube-system_etcd", 5)]}, ""),
+        ({"links": [(DNS, 2000), (DNS, 5)]}, "the pod coredns-5d-x has just started"),
+        ({"jobs": "91 kubelet.service start waiting"}, "the machine is booting"),
+        ({"program": f"{LOOP}kept.append(b'x' * 2**20)"}, LOADING),
+        ({"program": "while True: pass"}, "etcd is busy with its start"),
+        ({"name": "containerd"}, ""),
+        (
+            {"name": "containerd", "program": f"{LOOP}layer.write(b'x')"},
+            "an image is being pulled",
+        ),
+    ],
+)
+def test_the_node_names_what_advances(tmp_path, shell, given, sign):
+    assert sign_of(tmp_path, shell, **given) == sign
