@@ -62,7 +62,7 @@ def pods_in(text: str, workloads: Sequence[Counted]) -> Iterator[list[PodRow] | 
     """Parse the answer to the pods_path of each workload. Yield its pods, or None if they were not read."""
     for workload, listed in zip(workloads, read_lists(text, len(workloads)), strict=False):
         own = (row["cells"] for row in _rows(listed) if workload.owns(row.get("generateName", "")))
-        yield None if listed.why else [_pod(*cells[1:3], cells[6]) for cells in own]
+        yield None if listed.why else [_pod(cells[1], cells[2], cells[6]) for cells in own]
 
 
 def _rows(listed: Listed) -> Iterable[dict[str, Any]]:
