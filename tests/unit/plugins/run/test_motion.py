@@ -158,3 +158,18 @@ DNS = "coredns-5d-x_kube-system_coredns"
 )
 def test_the_node_names_what_advances(tmp_path, shell, given, sign):
     assert sign_of(tmp_path, shell, **given) == sign
+
+
+@pytest.mark.parametrize("sign", ["", LOADING])
+def test_hosts_that_wait_share_one_look_and_stall_without_a_sign(tmp_path, monkeypatch, sign):
+    monkeypatch.setattr(motion, "in_parallel", lambda hosts, do: [do(host) for host in hosts])
+    monkeypatch.setattr(motion, "judged", lambda cluster: judgement(NOT_READY))
+    store, work, looks = RunStore(tmp_path), Work(lambda *asked: f"@value sign {sign}\n@done\n"), []
+
+    def cluster_known():
+        now, motions = started(70).now, store.note("motions") or {}
+        return replace(started(70), motions={h: replace(m, sign_at=m.sign_at and now) for h, m in motions.items()})
+
+    work.cluster_known, work.look_again = cluster_known, lambda hosts: looks.append(list(hosts))
+    assert [motion.has_stalled(work, store), motion.has_stalled(work, store)] == [not sign] * 2
+    assert (looks, motion.was_still(store)) == ([["w1"]], not sign)
