@@ -98,7 +98,7 @@ def parse_churn(section: Section) -> Churn | None:
             for r in _rows(section, "churn_kills")
             if len(r) >= 7 and r[3].isdecimal()
         ),
-        tuple(at for at, row in events if row == ["daemon"]),
+        tuple(at for at, row in events if row == ["containerd"]),
         tuple(step for step in _steps(section) if since <= step.ended <= now + 60),
         tuple(line for line in section.text("churn_jobs").splitlines() if line.startswith("/")),
     )

@@ -38,7 +38,7 @@ kr_churn_journal() { kr_log_end 5 containerd.service 20000 "$kr_from" | kr_churn
 # kr_churn_events <LOG: print the last events of containerd's journal, each after its time:
 #   sandbox NAMESPACE/POD UID ATTEMPT     a sandbox was made
 #   ended UID CONTAINER asked|unasked     a container ended, with or without a request of the kubelet
-#   daemon                                containerd started
+#   containerd                            containerd started
 # guard:            sed 's/^/T w1 containerd[1]: level=info msg=/' FILE | kr_churn_events
 # leaves the node:  "starting containerd"
 # stays:            "Exec for hunter2 with command [hunter2]"
@@ -66,7 +66,7 @@ kr_churn_events() {
     /msg="shim disconnected"/ && (id = id_after(" id=")) in runs {
       note("ended " runs[id] " " ((id in asked) ? "asked" : "unasked")); delete runs[id]
     }
-    /msg="starting containerd"/ { note("daemon") }
+    /msg="starting containerd"/ { note("containerd") }
     END { for (i = (count > 2000 ? count - 1999 : 1); i <= count; i++) print said[i] }'
 }
 
