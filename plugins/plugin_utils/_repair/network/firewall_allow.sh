@@ -42,10 +42,13 @@ kr_new_policy() {
   kr_firewalld --permanent "--new-policy=$1"
 }
 
-kr_direct_rule() {
+# kr_add_one OPTION…: add a direct rule or a source. A reload gives a permanent source to the running zone, too.
+kr_add_one() {
   kr_firewalld "$@"
-  case $kr_said in *ALREADY_ENABLED*) return 0 ;; esac
-  kr_on_close firewall-cmd "$(printf '%s\037' "$@" | sed 's/--add-rule/--remove-rule/; s/.$//')"
+  case $kr_said in *ALREADY_*) return 0 ;; esac
+  kr_removal=$(printf '%s\037' "$@" | sed 's/--add-/--remove-/; s/.$//')
+  case $* in --permanent*--add-source=*) kr_on_close firewall-cmd "${kr_removal#*"$KR_GAP"}" ;; esac
+  kr_on_close firewall-cmd "$kr_removal"
 }
 
 kr_allow_one() {
@@ -62,7 +65,7 @@ kr_allow_one() {
     'firewall-cmd '*--add-rich-rule=*) kr_rich_rules '' "$@" ;;
     'firewall-cmd --permanent --new-policy='*) kr_new_policy "${2#*=}" ;;
     'firewall-cmd --permanent --policy='*) kr_firewalld "$@" ;;
-    'firewall-cmd '*--direct*) kr_direct_rule "$@" ;;
+    'firewall-cmd '*--direct* | 'firewall-cmd '*--add-source=*) kr_add_one "$@" ;;
     'firewall-cmd --reload') kr_reload ;;
     'ufw '*) kr_ufw_rule last "$@" ;;
     'nft '*) kr_nft_add "$@" ;;

@@ -32,7 +32,7 @@ kr_close_nft() {
 kr_close_by() {
   kr_said=$(kr_limit 120 env LC_ALL=C "$@" 2>&1)
   case $?:$kr_said in
-    *NOT_ENABLED* | *INVALID_POLICY* | *non-existent*) ;;
+    *NOT_ENABLED* | *INVALID_POLICY* | *UNKNOWN_SOURCE* | *non-existent*) ;;
     0:*) kr_has_closed=yes ;;
     *) return 1 ;;
   esac

@@ -2,12 +2,14 @@
 
 from __future__ import annotations
 
+import re
 import zlib
 from collections.abc import Collection, Iterable, Iterator
 from dataclasses import dataclass
 
 from ..._diagnose.packets.managers import Gate
 from ..._diagnose.packets.needs import Need
+from ..._inspect.packets.ip_text import is_within
 from ..._inspect.packets.packets import Kernel
 
 __all__ = ["Commands", "commands_for"]
@@ -60,12 +62,28 @@ def _policy(kernel: Kernel, gate: Gate, needs: Collection[Need]) -> Commands:
     settings = (f"--set-priority={priority}", "--add-ingress-zone=ANY", "--add-egress-zone=ANY")
     lasting = ((*_PERMANENT, f"--new-policy={_POLICY}"), *((*_PERMANENT, own, each) for each in settings))
     lasting += ((*_PERMANENT, own, *rules),)
+    sources = list(_sources(kernel, needs))
+    lasting += tuple((*_PERMANENT, *each) for each in sources)
+    notes = ("if the default zone has forwarding, its other machines then reach the pods, too",) * bool(sources)
     if any(each.name == f"filter_FWD_policy_{_POLICY}" for each in kernel.chains):
-        return Commands((*lasting, ("firewall-cmd", own, *rules)))
+        return Commands((*lasting, *(("firewall-cmd", *each) for each in (*sources, (own, *rules)))), notes)
     if gate.place.endswith("POLICIES"):
-        return Commands((*lasting, ("firewall-cmd", "--reload")))
+        return Commands((*lasting, ("firewall-cmd", "--reload")), notes)
     note = "the rules of nft stand in for the policy until firewalld is reloaded, which would empty iptables now"
     return Commands((*lasting, *_nft("add", (*gate.chain[1:3], gate.place), needs)), (note,))
+
+
+def _sources(kernel: Kernel, needs: Collection[Need]) -> Iterator[_Command]:
+    """Yield the options that name the networks of the pods in the default zone, to which they belong already.
+
+    firewalld 2 applies no policy between two interfaces that no zone names, such as those of pods and tunnels.
+    """
+    texts = [rule.text for each in kernel.chains if each.name == "filter_FORWARD_POLICIES" for rule in each.rules]
+    zones = [found[1] for text in texts if (found := re.fullmatch(r"jump filter_FWD_(?!policy_)(\S+)", text))]
+    named = re.findall(r"saddr (\S+)", " ".join(texts))
+    for network in dict.fromkeys(each.destination for each in needs if each.destination and not each.protocol):
+        if zones and not is_within(network, *named):
+            yield f"--zone={zones[-1]}", f"--add-source={network}"
 
 
 def _rich_rule(need: Need) -> str:
