@@ -66,6 +66,7 @@ def advice(owner: str, packet: Packet, chain: Chain) -> str:
         listing = "ufw status numbered" if owner == "ufw" else "firewall-cmd --list-all-zones"
         return f"change that rule so that it spares {packet}: {listing}"
     known = {
+        **dict.fromkeys(FIREWALLS, f"allow such packets in the configuration of {owner}"),
         POLICY: "kubectl get networkpolicies -A",
         "fail2ban": f"fail2ban-client unban {packet.saddr}",
         "CrowdSec": f"cscli decisions list --ip {packet.saddr}",

@@ -33,6 +33,7 @@ YES_OR_NO = {
     "ApiserverFacts.asked": "says itself that nobody asked",
     "Chain.is_nat": "the type of a chain that was read",
     "Listing.has_cilium": "read with the policies; if their lists are unread, policies_unread says so",
+    "Match.is_hidden": "a condition is in its rule's text unless a second listing shows more",
     "Match.is_negated": "the syntax of a rule that was read",
     "Checkpoint.assigns": "of a file that can be read",
     "Checkpoint.claims": "of a file that can be read; of an empty one nothing is left to name a claim",
