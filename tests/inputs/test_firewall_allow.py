@@ -85,6 +85,12 @@ def test_a_rule_of_the_site_holds_and_is_named(nodes, name):
     assert OF_THE_SITE not in nodes.reached(OF_THE_SITE, awaited=NEEDED if name == "policies" else set())
 
 
+def test_a_rule_for_an_interface_before_those_that_accept_is_no_default(nodes):
+    close(nodes, "b", DEFAULTS["policies"], 'iifname "cni0" drop\nct state established accept')
+    assert nodes.allow("b").changed
+    assert not [each for each in nodes.reached(awaited=set()) if each.source == "10.244.2.2"]
+
+
 def test_with_ipvs_and_calico_all_services_the_node_ports_the_cache_and_bgp_pass(nodes):
     """Listeners stand in for IPVS and the others: their packets pass the same hook."""
     more = {TO_SERVICE, TO_CACHE, TO_NODE_PORT, TO_BGP}

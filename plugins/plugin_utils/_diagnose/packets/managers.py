@@ -77,8 +77,9 @@ def _manager(kernel: Kernel, base: Chain, has_nftables: bool) -> str:
         return ""
     if base.tool == "nft":
         owner = owner_of(base)
-        is_filter = not base.name.startswith(("mangle", "raw"))
-        return owner * is_filter if owner == "firewalld" else "nftables" * (has_nftables and not owner)
+        if owner == "firewalld":
+            return owner if base.name.startswith("filter_") else ""
+        return "nftables" if has_nftables and not owner else ""
     called = {act.value for rule in base.rules for act in rule.steps if isinstance(act, Act) and act.kind == "jump"}
     # A stopped ufw leaves empty chains behind.
     own = (each for each in kernel.chains if each.key[:3] == base.key[:3] and each.name in called and each.rules)
@@ -106,7 +107,7 @@ def _judge(gates: Gates, kernel: Kernel, manager: str, base: Chain, need: Need) 
         if manager == "nftables":
             gate = Gate(manager, base.key, "", goes_first=bool(defaults[0].rules))
             chains = _reachable(kernel, base)
-            skipped = chains * gate.goes_first
+            skipped = chains if gate.goes_first else []
         else:
             place, at = _place(manager, need, calls)
             if at is None:  # somebody's rule refuses the packet before the manager's own chains
@@ -126,20 +127,21 @@ def _is_default(manager: str, met: Met) -> bool:
         return False
     if manager == "nftables":
         # A rate limit only spares the rule some answers.
-        return met.fields <= {*_OF_A_DEFAULT, *("limit", "expression") * ("limit" in met.fields)}
+        harmless = {*_OF_A_DEFAULT, "limit", "expression"} if "limit" in met.fields else _OF_A_DEFAULT
+        later = (step for rule in met.chain.rules[met.way[-1][1] + 1 :] for step in rule.steps)
+        return met.fields <= harmless and Act("accept") not in later
     if any(_OF_THE_SITE.match(chain.name) for chain, __ in met.way) or not met.is_certain:
         return False
     if manager == "ufw":
         return met.fields <= _OF_A_DEFAULT
-    # To put an address into one of these zones is firewalld's way to shut it out.
-    is_shut_out = "saddr" in met.fields and (met.act.kind == "drop" or "_block" in _names(met))
-    return not is_shut_out and met.fields <= {*_OF_A_DEFAULT, "saddr", "daddr"}
+    return not _is_shut_out(met) and met.fields <= {*_OF_A_DEFAULT, "saddr", "daddr"}
 
 
-def _names(met: Met) -> str:
-    """Return the name of the rule's chain, and the rule before it, which in firewalld 2 calls the zone."""
-    chain, at = met.way[-1]
-    return " ".join((chain.name, *(each.text for each in chain.rules[max(at - 1, 0) : at])))
+def _is_shut_out(met: Met) -> bool:
+    """Tell whether the source is in firewalld's zone drop or block. In firewalld 2, another rule calls the zone."""
+    sources = re.findall(r"saddr \S+ ", met.rules[-1].text) if met.rules else []
+    calls = (rule.text for rule in met.chain.rules if sources and sources[0] in rule.text)
+    return "saddr" in met.fields and any(each.endswith(("_drop", "_block")) for each in (met.chain.name, *calls))
 
 
 def _place(manager: str, need: Need, calls: list[Met]) -> tuple[str, int | None]:
@@ -180,7 +182,7 @@ def _reachable(kernel: Kernel, base: Chain) -> list[Chain]:
 def _refusing(kernel: Kernel, chains: Iterable[Chain], need: Need) -> Iterator[str]:
     """Yield the rules in these chains that may refuse a packet of the need. All firewalls drop invalid packets."""
     values = {"saddr": need.source, "daddr": need.destination, "protocol": need.protocol}
-    values["dport"] = need.port * need.port.isdigit()
+    values["dport"] = need.port if need.port.isdigit() else ""
     scope: dict[str, tuple[str, ...]] = {name: (value,) for name, value in values.items() if value}
     if need.hook == "input" and not need.destination:
         scope["daddr"] = tuple(each.address for each in kernel.own.addresses if each.device != "lo")
@@ -200,12 +202,13 @@ def _examples(kernel: Kernel, need: Need) -> Iterator[Packet]:
         iif, oif = (route.device if (route := best_route(kernel.own, each)) else "" for each in (source, to))
         if need.hook == "input":
             own = [each.address for each in kernel.own.addresses if is_within(each.address, need.destination)]
-            to, oif = own[end] if own else to if need.destination else source_for(kernel, iif, source) or to, ""
+            own = own or [source_for(kernel, iif, source) or to]
+            to, oif = own[end], ""
         elif need.hook == "output":
             source, iif = source_for(kernel, oif, to) or source, ""
         port = int(need.port.split("-")[end]) if need.port else _ANY_PORTS[end]
         is_of_pods = need.hook != "output" and "/" in need.source and not is_within(need.source, *near)
-        for device in dict.fromkeys((iif, *[kernel.bridge or "cali0"] * is_of_pods)):
+        for device in dict.fromkeys((iif, kernel.bridge or "cali0") if is_of_pods else (iif,)):
             yield Packet(need.protocol or "tcp", source, 0, to, port, iif=device, oif=oif, state=state)
 
 

@@ -21,6 +21,7 @@ __all__ = ["Need", "addresses_of", "caveats", "needs_of", "node_ports", "plugin_
 Port = tuple[str, str]
 _DNS: tuple[Port, ...] = (("tcp", "53"), ("udp", "53"))
 _BGP, _TYPHA = ("tcp", "179"), ("tcp", "5473")
+_NONE: Port = ("none", "")
 _ALL: tuple[Port, ...] = (("", ""),)
 # What shows that a component runs: its workload in kube-system, its process or its interface -> its ports.
 _PLUGINS: dict[str, tuple[Port, ...]] = {
@@ -138,10 +139,10 @@ def _between_nodes(cluster: Cluster, node: Node) -> Iterator[Need]:
             clients.setdefault(("112", ""), set()).update(addresses_of(other))
     addresses, port = _endpoint(node)
     servers.setdefault(port, set()).update(addresses)
-    for port, found in sorted(clients.items()):
-        yield from _each("input", found - own, [""], [port] * any(port))
-    for port, found in sorted(servers.items()):
-        yield from _each("output", [""], found - own, [port] * any(port))
+    for port in sorted(clients.keys() - {_NONE}):
+        yield from _each("input", clients[port] - own, [""], [port])
+    for port in sorted(servers.keys() - {_NONE}):
+        yield from _each("output", [""], servers[port] - own, [port])
 
 
 def _of_pods(cluster: Cluster, node: Node, pods: list[str]) -> Iterator[Need]:
@@ -160,7 +161,8 @@ def _of_pods(cluster: Cluster, node: Node, pods: list[str]) -> Iterator[Need]:
         servers["tcp", str(KUBELET_PORT)] = nodes
     for port, addresses in servers.items():
         yield from _each("forward", pods, set(addresses) - set(addresses_of(node)), [port])
-        yield from _each("input", pods, [""], [port] * bool(set(addresses) & set(addresses_of(node))))
+        if set(addresses) & set(addresses_of(node)):
+            yield from _each("input", pods, [""], [port])
 
 
 def _of_services(cluster: Cluster, node: Node, pods: list[str]) -> Iterator[Need]:
@@ -172,8 +174,8 @@ def _of_services(cluster: Cluster, node: Node, pods: list[str]) -> Iterator[Need
     if _OF_IPVS in kernel.own.links:
         services = [each for each in world.service_networks if not _has_nodes(cluster, each)]
         yield from _each("input", pods, services, _ALL)
-        ports = _node_port_range(cluster)
-        yield from _each("input", [""], [""], [("tcp", ports), ("udp", ports)] * bool(ports))
+        if ports := _node_port_range(cluster):
+            yield from _each("input", [""], [""], [("tcp", ports), ("udp", ports)])
 
 
 def _each(hook: str, sources: Iterable[str], destinations: Iterable[str], ports: Iterable[Port]) -> Iterator[Need]:
@@ -187,7 +189,7 @@ def _each(hook: str, sources: Iterable[str], destinations: Iterable[str], ports:
 def _merged(places: Iterable[str]) -> list[str]:
     """Return the same addresses as few networks: a firewall gets a rule for each."""
     networks = [network_of(each) for each in places]
-    found = [""] * (None in networks)
+    found = [""] if None in networks else []
     found += map(str, ipaddress.collapse_addresses(each for each in networks if each and each.version == 4))
     found += map(str, ipaddress.collapse_addresses(each for each in networks if each and each.version == 6))
     return [each.removesuffix("/128" if ":" in each else "/32") for each in found]
@@ -249,7 +251,7 @@ def _endpoint(node: Node) -> tuple[list[str], Port]:
     kubelet = node.kubelet
     name, __, port = (kubelet.kubeconfig_server if kubelet else "").partition("//")[2].rstrip("/").rpartition(":")
     addresses = _routable(kubelet.endpoint.address if kubelet and kubelet.endpoint else name.strip("[]"))
-    return addresses, ("tcp", port) if addresses and port.isdigit() else ("", "")
+    return addresses, ("tcp", port) if addresses and port.isdigit() else _NONE
 
 
 def _routable(*texts: str) -> list[str]:

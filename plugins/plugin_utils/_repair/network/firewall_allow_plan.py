@@ -75,9 +75,12 @@ def _is_due(finding: Finding, node: Node, cluster: Cluster) -> bool:
     """Tell whether the defaults of a manager cause the finding. An older consent that is given alone still decides."""
     managers = {each.manager for each in _gates(cluster, node.name).due}
     is_of_ports = finding.code in _OF_PORTS
-    older = "network.open_ports" if is_of_ports else "network.open_path" * (managers == {"nftables"})
+    if is_of_ports:
+        has_older = "network.open_ports" in cluster.allow
+    else:  # packet_path leaves firewalld and ufw alone
+        has_older = "network.open_path" in cluster.allow and managers == {"nftables"}
     is_caused = bool(_stopped(cluster, node.name, finding.code)) or (is_of_ports and _has_ports(cluster, node.name))
-    return is_caused and (_CONSENT in cluster.allow or older not in cluster.allow)
+    return is_caused and (_CONSENT in cluster.allow or not has_older)
 
 
 def _plan(node: Node, cluster: Cluster, findings: tuple[Finding, ...]) -> Planned[FirewallAllowArgs]:
@@ -115,7 +118,8 @@ def _plan(node: Node, cluster: Cluster, findings: tuple[Finding, ...]) -> Planne
 
 def _diff(head: str, commands: Commands) -> Iterator[str]:
     """Yield the commands as a shell takes them, with a line for each rich rule."""
-    yield from [head] * bool(commands.lines)
+    if commands.lines:
+        yield head
     for words in commands.lines:
         rules = [f"  {shlex.quote(each)}" for each in words if each.startswith("--add-rich-rule=")]
         lines = [shlex.join(words[: len(words) - len(rules)]), *rules]

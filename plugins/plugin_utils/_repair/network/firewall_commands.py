@@ -64,7 +64,7 @@ def _policy(kernel: Kernel, gate: Gate, needs: Collection[Need]) -> Commands:
     lasting += ((*_PERMANENT, own, *rules),)
     sources = list(_sources(kernel, needs))
     lasting += tuple((*_PERMANENT, *each) for each in sources)
-    notes = ("if the default zone has forwarding, its other machines then reach the pods, too",) * bool(sources)
+    notes = ("if the default zone has forwarding, its other machines then reach the pods, too",) if sources else ()
     if any(each.name == f"filter_FWD_policy_{_POLICY}" for each in kernel.chains):
         return Commands((*lasting, *(("firewall-cmd", *each) for each in (*sources, (own, *rules)))), notes)
     if gate.place.endswith("POLICIES"):
@@ -126,7 +126,7 @@ def _nft(verb: str, chain: tuple[str, ...], needs: Iterable[Need]) -> Iterator[_
         ip = "ip" if need.version == 4 else "ip6"
         tests = {f"{ip} saddr": ", ".join(sources), f"{ip} daddr": need.destination}
         tests |= {f"{need.protocol} dport": need.port} if need.port else {"meta l4proto": need.protocol}
-        tests["ct state"] = "established, related" * need.is_reply
+        tests["ct state"] = "established, related" if need.is_reply else ""
         text = " ".join(f"{name} {{ {values} }}" for name, values in tests.items() if values)
         comment = f"{_COMMENT} {zlib.crc32(f'{need.version} {text}'.encode())}"
         yield "nft", verb, "rule", *chain, f'{text} accept comment "{comment}"'
@@ -137,5 +137,5 @@ def _joined(needs: Iterable[Need], name: str) -> dict[Need, list[str]]:
     found: dict[Need, list[str]] = {}
     for need in needs:
         value: str = getattr(need, name)
-        found.setdefault(Need(**{**need._asdict(), name: "*" * bool(value)}), []).append(value)
+        found.setdefault(Need(**{**need._asdict(), name: "*" if value else ""}), []).append(value)
     return found
