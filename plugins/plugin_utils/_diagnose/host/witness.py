@@ -27,22 +27,17 @@ __all__ = ["cause_in_kernel", "module_obstacle", "testimonies"]
 _KERNEL_LOG = "journalctl -k -p warning -n 40 --no-pager"
 # Who fails, by the start of a finding's code.
 _PARTIES = {
-    RUNTIME: ("runtime.cri_not_loaded",),
+    RUNTIME: ("runtime.cri_not_loaded", "node.not_ready"),
+    "kubelet": ("node.not_ready",),
     PODS: (
-        *(
-            "kubelet.pods_",
-            "node.essential_pod_down",
-            "node.daemon_pod_down",
-            "node.canary_failed",
-            "node.takes_no_pods",
-        ),
-        "node.pods_killed",
+        *("kubelet.pods_", "node.essential_pod_down", "node.daemon_pod_down"),
+        *("node.canary_failed", "node.takes_no_pods", "node.pods_killed"),
         *("addon.failing", "addon.dns_broken", "addon.proxy_broken", "addon.network_broken", "addon.storage_broken"),
     ),
 }
 _CONFINED = re.compile(r"(?<![\w-])(?:runc|crun|containerd|dockerd|crio|conmon|kubelet|etcd)$")
 _UNFILTERED = "host.bridge_unfiltered"
-_OF_THE_NODE = ("node.not_ready", "node.logs_unavailable", "node.pod_network_broken")
+_OF_THE_NODE = ("node.logs_unavailable", "node.pod_network_broken")
 # A row of the table -> the modules for lack of which a program says so.
 _MODULES = {
     "lacks_overlay": ("overlay",),

@@ -9,6 +9,8 @@ import pytest
 from builders.captured import captured, changed
 from builders.judged import judge
 
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._diagnose import engine
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._diagnose.causes import link
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._diagnose.edits.failure import failure_of
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._diagnose.start_needs import lacks
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._inspect.edits.ending import Ending, Run
@@ -23,7 +25,7 @@ from ansible_collections.kuberevive.cluster.plugins.plugin_utils._inspect.pods.p
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._repair.plan import plan
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._repair.registry import with_repairs
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._report.advice import advice_for
-from ansible_collections.kuberevive.cluster.plugins.plugin_utils.model import Cluster
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils.model import Cluster, Finding
 
 MIB = 1024**2
 VALUES = {
@@ -284,6 +286,13 @@ def test_the_kernel_tells_of_a_static_pod_s_kill_that_the_runtime_has_missed(hom
     whole = changed(whole, "m1", "apiserver", listening=False, started=0, ending=ending)
     whole = changed(whole, "m1", "host", kernel=KernelFacts(log=(KernelLine(2, killed("kube-apiserver", home, 90)),)))
     assert failure_of(whole, whole.node("m1"), "kube-apiserver").rule.name == rule
+
+
+def test_the_limit_itself_explains_a_node_that_is_not_ready_so_that_no_edit_is_suspected() -> None:
+    whole = exiting(limited(worker(), "kubelet", TasksMax=4), NO_THREAD)
+    findings = (*judge(whole)[0], Finding("node.not_ready", "w1", "critical", "w1 is not Ready"))
+    causes = {finding.code: finding.cause for finding in link(findings, whole, engine.causes())}
+    assert causes["node.not_ready"] == "host.unit_limit@w1"
 
 
 def test_the_kernel_of_a_container_is_never_changed() -> None:
