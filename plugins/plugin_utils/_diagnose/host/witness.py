@@ -187,12 +187,14 @@ def _mounts(seen: Symptoms) -> Iterator[Testimony]:
         lines = [line for line in logged(seen.kernel, "kernel_server_silent") if server and f" {server} " in line]
         of_pods = any("/pods/" in mount.mount or "/plugins/" in mount.mount for mount in mounts)
         how = "was shut down after an error" if fstype == "xfs" else f"fails: {error}" if error else "hangs"
+        harm = "each process that uses it fails" if error else "each process that uses it waits"
+        harm = f"it contains {', '.join(held)}, so the node is not changed" if held else harm
         whose = f" of the server {server}" if server else ""
         yield Testimony(
             "host.mount_hangs",
             "critical" if held else "warning",
             f"the {fstype} mount {briefly([mount.mount for mount in mounts])}{whose} {how}",
-            (*([f"it contains {', '.join(held)}, so the node is not changed"] if held else ()), *quoted(lines)),
+            (harm, *quoted(lines)),
             frozenset((*seen.down, PODS) if held else ()),
             is_general=bool(held) or (of_pods and is_waiting and not error),
             advice=_remedy(mounts[0]),
