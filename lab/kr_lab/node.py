@@ -107,7 +107,8 @@ def is_on(lab: Lab, node: Node) -> bool:
 def wait_booted(lab: Lab, node: Node) -> None:
     """Wait until the node's sshd answers."""
     seconds = _EMULATED if node in lab.virtual_nodes else 60
-    for _ in range(4 * seconds):
+    deadline = time.monotonic() + seconds
+    while time.monotonic() < deadline:
         if _greeted(node.ip):
             return
         time.sleep(0.25)
