@@ -16,7 +16,10 @@ if ! kr_clock_is_right; then
   { date -u -s "@$KR_ARG_NOW" >/dev/null && kr_clock_is_right; } || kr_fail "the clock could not be set"
   kr_journal "set the clock, which showed $kr_was UTC"
   kr_did "set the clock, which showed $kr_was UTC"
-  if kr_have hwclock && kr_limit 20 hwclock --systohc 2>/dev/null; then
+  # hwclock must not rewrite /etc/adjtime: on a full disk, it would empty that file.
+  kr_zone=--utc
+  ! grep -qsx LOCAL /etc/adjtime || kr_zone=--localtime
+  if kr_have hwclock && kr_limit 20 hwclock --systohc --noadjfile "$kr_zone" 2>/dev/null; then
     kr_did "set the hardware clock"
   else
     kr_note "the hardware clock could not be set, so the clock may be wrong again after a reboot"

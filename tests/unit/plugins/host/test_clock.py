@@ -126,3 +126,16 @@ def test_the_script(shell, tmp_path, shown, in_container, has_hardware, afterwar
     said = " ".join((*answer.lines, *(answer.refused or ())))
     assert clock.read_text() == afterwards
     assert words in said if words else not said
+
+
+@pytest.mark.parametrize(("adjtime", "zone"), [("0 0 0\n0\nLOCAL\n", "--localtime"), ("0 0 0\n0\nUTC\n", "--utc")])
+def test_the_hardware_clock_keeps_its_zone_and_needs_no_room_on_the_disk(shell, tmp_path, adjtime, zone):
+    machine, clock = Machine(tmp_path, shell), tmp_path / "clock"
+    clock.write_text("1000")
+    (tmp_path / "adjtime").write_text(adjtime)
+    machine.program("systemd-detect-virt", "exit 1")
+    machine.program("hwclock", f'[ "$*" = "--systohc --noadjfile {zone}" ]')
+    date = f'date() {{ case $* in *" -s @"*) printf %s "${{3#@}}" >{clock} ;; *) cat {clock} ;; esac; }}'
+    grep = f'grep() {{ [ "${{3:-}}" != /etc/adjtime ] || set -- "$1" "$2" {tmp_path}/adjtime; command grep "$@"; }}'
+    answer = machine.run("clock_set.sh", f"{date}\n{grep}", now=5000, tolerance=30)
+    assert "set the hardware clock" in " ".join(answer.lines)
