@@ -105,7 +105,8 @@ class ActionModule(StepBase):
             waits = " / ".join(answer.rest[-3:]) or f"the answer of the node was incomplete (rc {answer.rc})"
         self.store.put_proof(self.host, answer.values.get("canary_state", ""), canary)
         msg = f"still waiting for {waits} after {took} s" if waits else f"healthy after {took} s"
-        no_progress = answer.values.get("no_progress", "nothing was repaired, and nothing advances" * is_stalled)
+        stalled = "nothing was repaired, and nothing advances" if is_stalled else ""
+        no_progress = answer.values.get("no_progress", stalled)
         if no_progress and waits:
             msg = f"stopped waiting for {waits} after {took} s: {no_progress}"
         if waits:

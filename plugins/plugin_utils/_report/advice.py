@@ -173,7 +173,8 @@ def _for_complaint(finding: Finding, cluster: Cluster) -> Advice | None:
         return None
     else:
         command = _log(node, complaint.component)
-        text += f" (its log is on {complaint.host})" * (complaint.host != finding.host)
+        if complaint.host != finding.host:
+            text += f" (its log is on {complaint.host})"
     return Advice(text, command, is_exact=not complaint.may_pass)
 
 

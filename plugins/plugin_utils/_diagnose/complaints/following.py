@@ -76,7 +76,7 @@ def _with_headline(finding: Finding, cluster: Cluster) -> Finding:
     complaint = _unexplained(finding, cluster)
     if complaint is None or complaint.said in finding.summary:
         return finding
-    who = complaint.name + f" on {complaint.host}" * (complaint.host != finding.host)
+    who = complaint.name if complaint.host == finding.host else f"{complaint.name} on {complaint.host}"
     return replace(finding, summary=f"{finding.summary}; {who} keeps failing with: {complaint.said}")
 
 

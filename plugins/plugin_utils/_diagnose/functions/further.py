@@ -37,7 +37,7 @@ class Errand:
             "questions": [each.line(n) for n, each in enumerate(self.due)],
             "sized": [f"{n} {CLOSED}" for n, each in enumerate(self.due) if each.function == "pod_to_pod"],
             "ports": [f"{each.address} {each.to.port}" for each in self.ports],
-            "patient": "yes" * self.is_patient,
+            "patient": "yes" if self.is_patient else "",
             "dns_pods": [each.uid for each in self.dns_pods],
         }
 

@@ -204,7 +204,7 @@ def _of_logs(cluster: Cluster, node: Node) -> Iterator[Connection]:
             if each.pod:
                 yield from _from_addon(cluster, each, connection)
             elif _should_work(cluster, each, connection):
-                yield replace(connection, function="logs" * (server == "kubelet"))
+                yield replace(connection, function="logs" if server == "kubelet" else "")
 
 
 def _wanted(cluster: Cluster, complaint: Complaint, error: Unreachable) -> str:

@@ -61,7 +61,7 @@ def _remedy(node: Node, cluster: Cluster, of_kubelet: str) -> tuple[str, str]:
         return f"the kubelet needs cgroupDriver: {other} in {path} (and no --cgroup-driver)", by_hand
     path, text = (runtime.config.path, runtime.config.content) if runtime.config else ("its configuration", "")
     setting = f"SystemdCgroup = {str(right == SYSTEMD).lower()}"
-    imports = ", and in the files that it imports" * bool(_IMPORTS.search(text))
+    imports = ", and in the files that it imports" if _IMPORTS.search(text) else ""
     return f"containerd needs {setting} below [{runc_table(text)}.options] in {path}{imports}", by_hand
 
 

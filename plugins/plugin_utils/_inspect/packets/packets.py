@@ -126,5 +126,6 @@ def _read_rules(dumps: Dumps) -> tuple[list[Chain], list[str]]:
         gaps.append("neither iptables nor nft has listed any rules")
     elif "kube-proxy" in texts.get("agents", "") and "nft_json" not in (*texts, *dumps.failed):
         is_seen = any(each.name in ("KUBE-SERVICES", "KUBE-FORWARD", "KUBE-PROXY-CANARY") for each in chains)
-        gaps += ["kube-proxy may use nftables, and the program nft is missing"] * (not is_seen)
+        if not is_seen:
+            gaps.append("kube-proxy may use nftables, and the program nft is missing")
     return chains, gaps

@@ -55,7 +55,7 @@ def _plan(node: Node, cluster: Cluster, findings: tuple[Finding, ...]) -> Planne
         raise Refuse(f"{manifest.path} cannot be changed: {error}") from None
     if path_on_node(pod_of(text), path) != path:
         raise Refuse(f"{manifest.path} has another volume with the name {FLAG}: {by_hand}")
-    copy = f"copy {proven.path} of {proven.host} to {path}, " * (not own)
+    copy = "" if own else f"copy {proven.path} of {proven.host} to {path}, "
     title = f"{copy}give kube-apiserver --{FLAG}={path}, and restart it"
     if _CONSENT not in cluster.allow:
         diff = (manifest.path, f"+ --{FLAG}={path}", *([] if is_mounted else [f"+ a volume with the file {path}"]))

@@ -43,7 +43,7 @@ def file(path, *lines):
 def failing(
     *lines, said=SAID, command="", active="failed", ago=5, reason="control", allow=True, unit="kubelet", **state
 ):
-    """That unit of w1 has a drop-in with these lines, which its peer lacks, and does not start."""
+    """Return a cluster in which the unit does not start on w1, and only w1 has a drop-in with these lines."""
     code = 1 if reason == "control" else None
     run = Run((said,) if said else (), NOW - ago, NOW - ago, code, reason=reason)
     ending = Ending((run, run), {"/": PathState(0, "drwxr-xr-x")}, NOW, failed_command=command)
