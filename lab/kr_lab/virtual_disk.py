@@ -77,5 +77,6 @@ def _install(lab: Lab, node: Node) -> None:
         network = _NETWORK.format(address=node.ip, gateway=lab.gateway)
         (root / "etc/systemd/network/10-lab.network").write_text(network, encoding="utf-8")
         run(["unshare", "--mount", "--pid", "--fork", "sh", "-ec", _CHROOT, "sh", root], timeout=1800)
+        run(["sync", "--file-system", root])  # the disk is copied next, even if something still holds its mount
     finally:
         detach(root)
