@@ -25,6 +25,7 @@ for host; do [ ! -f "${0%/*}/nodes/$host.txt" ] || break; done
 case $sent in
   *KR_LOCK=* | *"kr_prune() {"*) echo @done ;; # nobody else repairs these nodes, and they keep no backups
   *"kr_read_lists() {"*) echo @done ;; # no list of pods was captured
+  *"kr_is_booting() {"*) echo @done ;; # nothing advances on a captured node
   *"kr_step() {"*) REPAIR ;;
   *) sed -e 1d -e "s/\(val\tnode_time\t\).*/\1$(date +%s.%N)/" "${0%/*}/nodes/$host.txt" ;;
 esac

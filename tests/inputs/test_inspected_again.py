@@ -14,6 +14,7 @@ from ansible_collections.kuberevive.cluster.plugins.plugin_utils.model import LA
 ALL = " ".join(LAYERS)
 EVERYWHERE = dict.fromkeys(("m1", "m2", "m3", "w1"), ALL)
 LOOK = {"kuberevive.cluster.node_info": {"max_age": 3000}}
+ARGS = {"key_mode": {"rows": "644|600|/etc/kubernetes/pki/ca.key"}, "ip_forward": {"settings": "net.ipv4.ip_forward 1"}}
 LOGGED = (
     r"""echo "$host $(sed -n "/^KR_SECTIONS=/{s/^KR_SECTIONS=//;s/[:0-9']//g;p;q}" <<<"$sent")" >>"$0.log"; sed -e 1d"""
 )
@@ -36,8 +37,7 @@ def test_only_what_a_step_can_change_is_read_again_and_only_once(
     inventory = replayed(tmp_path, f"echo {answer}", "healthy")
     ssh, log = tmp_path / "ssh", tmp_path / "ssh.log"
     ssh.write_text(ssh.read_text(encoding="utf-8").replace("sed -e 1d", LOGGED), encoding="utf-8")
-    args = {"rows": "644|600|/etc/kubernetes/pki/ca.key"} if kind == "key_mode" else {}
-    step = {"kind": kind, "phase": "host", "host": host, "title": "try it", "codes": [], "args": args}
+    step = {"kind": kind, "phase": "host", "host": host, "title": "try it", "codes": [], "args": ARGS.get(kind, {})}
     repair = {
         "kuberevive.cluster.step": {"step": step},
         "when": f"inventory_hostname == '{host}'",

@@ -210,17 +210,15 @@ def test_a_kubelet_that_exits_because_of_dockers_cgroup_driver_gets_that(outlive
 
 
 def test_other_cgroup_drivers_that_differ_are_reported_with_the_setting() -> None:
-    """A healthy kubelet would start all pods of the node again."""
     words = "expected cgroupsPath to be of format"
-    subject = changed(needs=replace(facts_of(changed().node("w1"), KubeletFacts).needs, pods=without_sandbox(words)))
-    found = {f.code: f for f in judge(subject)[0]}
+    needs = replace(facts_of(changed().node("w1"), KubeletFacts).needs, pods=without_sandbox(words))
+    found = {f.code: f for f in judge(changed(needs=needs, has_cgroup_v2=True))[0]}
     assert found["kubelet.pods_stuck"].cause == "kubelet.cgroup_driver@w1"
-    assert (found["kubelet.cgroup_driver"].severity, found["kubelet.cgroup_driver"].repair) == ("critical", "")
-    assert any(
-        "cgroupDriver: systemd in /var/lib/kubelet/config.yaml" in x for x in found["kubelet.cgroup_driver"].evidence
-    )
+    driver = found["kubelet.cgroup_driver"]
+    assert (driver.severity, driver.repair) == ("critical", "runtime_cgroup")
+    assert any("cgroupDriver: systemd in /var/lib/kubelet/config.yaml" in line for line in driver.evidence)
 
-    (stray,) = judge(changed(stray_pods=("kubepods-pod1.slice",)))[0]
+    (stray,) = judge(changed(stray_pods=("kubepods-pod1.slice",), has_cgroup_v2=True))[0]
     assert (stray.code, stray.severity) == ("runtime.cgroup_driver", "critical")
     assert any("SystemdCgroup = true below [plugins." in line for line in stray.evidence)
 

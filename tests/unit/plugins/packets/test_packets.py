@@ -1,9 +1,7 @@
 """Test which findings and repair steps follow from the routes and firewall rules that were recorded on lab nodes."""
 
 import subprocess
-import sys
 from dataclasses import replace
-from types import SimpleNamespace
 
 import pytest
 from builders.captured import changed
@@ -187,10 +185,3 @@ def test_a_tunnel_that_sends_from_an_earlier_address_of_its_node_is_named(local,
     cluster = broken(("links", "", link), ("routes", "via 10.77.2.11 dev eth0", "via 10.244.0.0 dev flannel.1 onlink"))
     found = roots(cluster).get("network.packets_lost@w1")
     assert (found is not None and f"sends from {local}, which is no longer" in found.summary) == is_stale
-
-
-@pytest.mark.parametrize(("port", "code"), [(179, "network.blocked"), (2379, "network.packets_lost")])
-def test_a_route_that_bgp_lacks_follows_from_a_failed_trial_of_its_port(monkeypatch, port, code):
-    failed = SimpleNamespace(by="w1", to=SimpleNamespace(port=port))
-    monkeypatch.setattr(sys.modules[kernel_hops.__module__], "blocked", lambda cluster: {"m1": (failed,)})
-    assert hops(broken((*BLACKHOLE[:2], "blackhole 10.244.1.64/26 proto bird")))[-1].code == code

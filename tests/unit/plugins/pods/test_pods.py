@@ -28,8 +28,11 @@ def found(subject: Cluster) -> list[tuple[str, str]]:
 
 
 def failing(step: str, said: str, *owners: str) -> Pods:
-    """Each in a namespace of its own."""
-    waiting = tuple(WaitingPod(f"team{n}/pod", "Error", 900, owner) for n, owner in enumerate(owners))
+    """Return a failing pod of each owner: kube-proxy's in kube-system, and the others in namespaces of their own."""
+    spaces = ("kube-system" if owner == PROXY else f"team{n}" for n, owner in enumerate(owners))
+    waiting = tuple(
+        WaitingPod(f"{space}/pod", "Error", 900, owner) for space, owner in zip(spaces, owners, strict=True)
+    )
     errors = tuple(StartError(pod.name, step, said, 5, 100, 10) for pod in waiting)
     return Pods(is_listed=True, waiting=waiting, errors=errors)
 
