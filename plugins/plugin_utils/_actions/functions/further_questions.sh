@@ -70,6 +70,7 @@ kr_sizes() {
 # a firewall.
 kr_node_port() {
   kr_once node_port "$1" "$2"
+  # shellcheck disable=SC2154 # kr_once sets it
   case $kr_got in *refused*quiet) KR_OUTCOME=reset ;; esac
   echo "port $1 $2 ${KR_OUTCOME%% *}"
 }
@@ -135,6 +136,7 @@ kr_forwarder() {
 # that is silent for the node itself.
 kr_forwarders() {
   kr_pod_process "$1" || return 0
+  # shellcheck disable=SC2154 # kr_pod_process sets it
   for kr_process in $kr_groups; do # the sandbox has no Corefile
     kr_pid=$KR_POD_PID kr_corefile=${kr_process%/cgroup}/root/etc/coredns/Corefile
     [ ! -f "$kr_corefile" ] || break

@@ -37,6 +37,7 @@ kr_reload() {
 
 kr_new_policy() {
   kr_firewalld --permanent --get-policies
+  # shellcheck disable=SC2154 # kr_firewalld sets it
   case " $kr_said " in *" $1 "*) return 0 ;; esac
   kr_on_close firewall-cmd --permanent "--delete-policy=$1"
   kr_firewalld --permanent "--new-policy=$1"

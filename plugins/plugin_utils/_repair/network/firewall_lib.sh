@@ -3,6 +3,7 @@
 # Writes only: the rules that are read at boot.
 # Optional: notes
 kr_ignore_changes # these functions decide by the present content of the files
+# shellcheck disable=SC2034 # the scripts that follow use it
 KR_COMMENT='Kubernetes, by Kuberevive'
 # The commands of nft that have to be repeated at boot.
 KR_NFT_LINES=''
