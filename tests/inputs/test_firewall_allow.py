@@ -1,4 +1,4 @@
-"""In the real kernel, firewall_allow opens nftables for what the cluster needs and no more, and says if that lasts."""
+"""Test with real nftables that firewall_allow opens only what the cluster needs, and says whether the rules last."""
 
 import os
 import shutil

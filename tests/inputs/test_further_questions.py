@@ -1,4 +1,4 @@
-"""In the real kernel: the size of packets that passes is measured, and the walk names what loses larger ones."""
+"""Test in network namespaces that the largest passing packet is measured, and that the cause of a loss is named."""
 
 import os
 import shutil

@@ -48,7 +48,7 @@ def own_scope(world: World, host: str, packet: Packet) -> Scope:
     }
 
     def is_of_node(address: str) -> bool:
-        """With IPVS, a node has the address of each Service, and no port of such an address stands for the others."""
+        """Tell whether the address is a node's. Service addresses are not, although IPVS puts them on each node."""
         own = world.kernels[host].own.holder(address)
         return own.device != "kube-ipvs0" if own else not (world.is_pod(address) or world.is_service(address))
 

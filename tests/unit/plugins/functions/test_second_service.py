@@ -1,4 +1,4 @@
-"""With IPVS, pods also ask the Service of DNS over TCP, because a firewall may allow only the other two ports."""
+"""Test that with IPVS, pods also connect to the DNS Service over TCP: a firewall may allow only UDP 53 and TCP 443."""
 
 from dataclasses import replace
 

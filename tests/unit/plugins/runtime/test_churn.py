@@ -36,7 +36,7 @@ def uid(pod):
 
 
 def lost(ago, pods=(WEB, PROXY), node=OLD, **more):
-    """These pods got a new sandbox so many seconds ago."""
+    """Return the node's facts with a new sandbox for each pod at each of the times, in seconds before now."""
     boxes = (Sandbox(NOW - at, pod, uid(pod), number) for number, at in enumerate(ago, 1) for pod in pods)
     return replace(node, sandboxes=tuple(sorted((*node.sandboxes, *boxes), key=lambda box: box.at)), **more)
 
