@@ -12,13 +12,14 @@ from urllib.parse import quote
 from .._inspect.backup import Blob, Entry, Index
 from .errors import BackupError
 from .index import as_json, index_of
-from .streams import CHUNK, Reader, Writer, decrypting, encrypting
+from .streams import Reader, Writer, decrypting, encrypting
 
 __all__ = ["Contents", "Packer", "Unpacker", "blob_of", "packing", "unpacking"]
 
 Contents = Mapping[str, Mapping[str, bytes]]  # host -> path -> content
 _INDEX = "index.json"
 _LARGEST_INDEX = 1 << 28  # bytes
+_PIECE = 1 << 18  # bytes. tarfile copies each piece several times, which is slower with larger ones
 
 
 def blob_of(host: str, entry: Entry) -> Blob:
@@ -71,7 +72,7 @@ class Unpacker:
         self._plain, self._name = plain, name
         with self._as_tar():
             # The TarFile owns nothing that needs closing.
-            self._tar = tarfile.open(fileobj=cast(Any, plain), mode="r|", bufsize=CHUNK)  # noqa: SIM115
+            self._tar = tarfile.open(fileobj=cast(Any, plain), mode="r|", bufsize=_PIECE)  # noqa: SIM115
             first = self._tar.next()
         if first is None or first.name != _INDEX or not first.isreg() or first.size > _LARGEST_INDEX:
             raise BackupError(f"{name} is no backup of Kuberevive: it does not begin with {_INDEX}")
@@ -103,7 +104,7 @@ class Unpacker:
         """Read the rest of the archive, and check that all members are present and intact."""
         while (found := self._next()) is not None:
             _drain(found[1])
-        while self._plain.read(CHUNK):  # only its last block shows that an encrypted file is whole
+        while self._plain.read(_PIECE):  # only its last block shows that an encrypted file is whole
             pass
         if self._left:
             raise self._lacking(next(iter(self._left)))
@@ -130,7 +131,7 @@ class Unpacker:
     def _chunks(self, info: tarfile.TarInfo) -> Iterator[bytes]:
         with self._as_tar():
             file = self._tar.extractfile(info)
-            while file and (chunk := file.read(CHUNK)):
+            while file and (chunk := file.read(_PIECE)):
                 yield chunk
 
     @contextmanager
