@@ -14,7 +14,9 @@ age -d -i "$key" "$archive" | ssh -F "$config" m1 '
     --bump-revision 1000000000 --mark-compacted 2>/dev/null
   mv /var/lib/etcd/new/member /var/lib/etcd/
   ctr -n k8s.io images unmount --rm /var/tmp/image >/dev/null
-  cp -a nodes/m1/etc/kubernetes /etc/ && cp -a nodes/m1/var/lib/kubelet /var/lib/ && cp -a nodes/m1/root/.kube /root/
+  cp -a nodes/m1/etc/kubernetes nodes/m1/etc/containerd nodes/m1/etc/cni /etc/
+  cp -a nodes/m1/var/lib/kubelet /var/lib/ && cp -a nodes/m1/root/.kube /root/
   ln -s /var/lib/kubelet/pki/kubelet-client-2* /var/lib/kubelet/pki/kubelet-client-current.pem
+  systemctl restart containerd
   systemctl -q enable --now kubelet
   cd / && rm -rf /var/tmp/b /var/tmp/image /var/lib/etcd/new'
