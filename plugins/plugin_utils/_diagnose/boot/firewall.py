@@ -173,8 +173,7 @@ def _saved(machine: Machine) -> Iterator[tuple[str, str, Iterable[Chain]]]:
     files = {path: _RESTORE for path in boot.all("saved.restored") if path in named}
     files |= {path: manager for manager in units for path in boot.all(f"saved.{manager}")}
     for path, manager in files.items():
-        tables = re.findall(r"(?ms)^\*filter\s*$(.*?)^COMMIT", boot.text(path))
-        yield manager, path, _iptables("\n".join(tables).splitlines())
+        yield manager, path, _iptables(_filter_table(boot.text(path)))
     commands = [command for command in machine.systemd.run_at_boot("iptables") if "-t" not in command.words]
     for path in dict.fromkeys(command.row.path for command in commands if boot.is_newer(command.row.path)):
         lines = (
@@ -185,12 +184,16 @@ def _saved(machine: Machine) -> Iterator[tuple[str, str, Iterable[Chain]]]:
         yield "script", path, _iptables(line for line in lines if "$" not in line and "?" not in line)
 
 
+def _filter_table(text: str) -> list[str]:
+    """Return the lines of the table filter in a file for iptables-restore."""
+    return "\n".join(re.findall(r"(?ms)^\*filter\s*$(.*?)^COMMIT", text)).splitlines()
+
+
 def _ufw(machine: Machine) -> Iterator[str]:
     """Yield the rules of ufw's files, and those by which ufw joins them."""
     defaults = machine.boot.text("/etc/default/ufw")
     for name in ("before", "user", "after"):
-        tables = re.findall(r"(?ms)^\*filter\s*$(.*?)^COMMIT", machine.boot.text(f"/etc/ufw/{name}.rules"))
-        yield from "\n".join(tables).splitlines()
+        yield from _filter_table(machine.boot.text(f"/etc/ufw/{name}.rules"))
     for hook in ("input", "forward", "output"):
         policy = "".join(re.findall(rf"(?m)^DEFAULT_{hook.upper()}_POLICY=\W?(\w+)", defaults)[-1:])
         yield f"-P {hook.upper()} {'ACCEPT' if policy == 'ACCEPT' else 'DROP'}"

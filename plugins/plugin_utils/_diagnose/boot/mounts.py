@@ -271,7 +271,7 @@ def _of_units(machine: Machine) -> Iterator[Difference]:
     for unit in sorted(name for name in systemd.wanted if name.endswith(".mount") and systemd.is_started(name)):
         path, what, point = systemd.file(unit), systemd.value(unit, "What"), systemd.value(unit, "Where")
         is_made = point in by_point and _whole(by_point[point], by_point) != point
-        if point and what != point and not is_made and path.startswith("/etc/") and machine.boot.is_newer(path):
+        if point and what != point and not is_made and machine.boot.is_untried(path):
             for need in _needs_on(machine, point)[:1]:
                 summary = f"the unit {unit} mounts {what} on {point}, which hides {need.real} from {need.user}"
                 yield Difference(_LOST, summary, mends=(Mend("disable", unit),))

@@ -84,11 +84,6 @@ def _if_new(systemd: Systemd, unit: str, row: Row) -> tuple[Mend, ...]:
     return (comment_out(row),) if systemd.boot.is_newer(row.path, unit) else ()
 
 
-def _is_untried(systemd: Systemd, unit: str, row: Row) -> bool:
-    """Tell whether the site has changed the file since the unit started. A package's new file has worked elsewhere."""
-    return row.path.startswith("/etc/") and systemd.boot.is_newer(row.path, unit)
-
-
 def _commands(systemd: Systemd, unit: str) -> Iterator[Fault]:
     if not unit.endswith(".service"):
         return
@@ -127,7 +122,9 @@ def _for_program(systemd: Systemd, unit: str, setting: Setting, state: str) -> t
 def _command(systemd: Systemd, unit: str, setting: Setting) -> Fault | None:
     """Judge a command that must succeed. The last one of a shell's list gives its status."""
     where, mends = f"its {setting.key} in {setting.row.place}", _if_new(systemd, unit, setting.row)
-    is_new = _is_untried(systemd, unit, setting.row) and not (setting.key == "ExecStart" and systemd.is_active(unit))
+    is_new = systemd.boot.is_untried(setting.row.path, unit) and not (
+        setting.key == "ExecStart" and systemd.is_active(unit)
+    )
     mends = () if setting.key == "ExecStart" else mends
     commands = systemd.does(setting.row)
     verdicts = [_succeeds(systemd, words) for words in commands]
@@ -185,7 +182,7 @@ def _files(systemd: Systemd, unit: str, mounts: Collection[str]) -> Iterator[Fau
         mends = _if_new(systemd, unit, setting.row)
         if holds is not None and holds == setting.value.startswith("!"):
             yield Fault(f"{setting.row.text} in {setting.row.place} is not met", mends=mends)
-        elif holds is None and _is_untried(systemd, unit, setting.row):
+        elif holds is None and systemd.boot.is_untried(setting.row.path, unit):
             yield Fault(f"{setting.row.text} in {setting.row.place} is new, and may not be met", "unknown", mends)
 
 
@@ -253,7 +250,7 @@ def _required(systemd: Systemd, unit: str, mounts: Collection[str], seen: tuple[
 def _has_unknown_effect(systemd: Systemd, unit: str) -> bool:
     """Tell whether the unit is a new one of the site that has not run, with a command whose effect is not derived."""
     path = systemd.file(unit)
-    if not path.startswith("/etc/") or not systemd.boot.is_newer(path) or unit in systemd.boot.unit_states:
+    if not systemd.boot.is_untried(path) or unit in systemd.boot.unit_states:
         return False
     programs = (command.words[0] for command in systemd.commands if command.unit == unit and command.row.path == path)
     known = {*_HARMLESS, *_DERIVED}
@@ -292,7 +289,7 @@ def _conflicts(systemd: Systemd, unit: str) -> Iterator[Fault]:
             is_decided = other.endswith(".service") and conflict.value.endswith(".service") and not is_mutual
             if is_decided and unit == other:
                 continue
-            if conflict.row.path.startswith("/etc/") and systemd.boot.is_newer(conflict.row.path):
+            if systemd.boot.is_untried(conflict.row.path):
                 yield Fault(why, mends=(comment_out(conflict.row),))
             elif is_decided:
                 yield Fault(why, mends=() if systemd.is_active(other) else (Mend("disable", other),))

@@ -151,6 +151,10 @@ class BootFacts:
         process = self.processes.get(unit.removesuffix(".service"))
         return self.stamps.get(path, (0, 0))[0] >= (process.started if process else self.booted)
 
+    def is_untried(self, path: str, unit: str = "") -> bool:
+        """Tell whether the site has changed the file since that start. A package's new file has worked elsewhere."""
+        return path.startswith("/etc/") and self.is_newer(path, unit)
+
     @property
     def name_servers(self) -> tuple[str, ...]:
         """Return the name servers of /etc/resolv.conf, and those behind systemd-resolved."""
