@@ -4,6 +4,7 @@ from __future__ import annotations
 
 import json
 import os
+import shutil
 import subprocess
 import sys
 from pathlib import Path
@@ -35,6 +36,7 @@ def test_the_example_stops_before_the_first_reboot(tmp_path):
     command.write_text(f'#!/bin/sh\nPWD={tmp_path} PYTHONPATH={SOURCES} exec {sys.executable} -m kuberevive "$@"\n')
     command.chmod(0o755)
     env = {"PATH": f"{tmp_path}:{os.environ['PATH']}"}
-    done = ansible_playbook("-i", str(hosts), "extras/examples/patch-nodes.yml", "--skip-tags", "patch", env=env)
+    example = shutil.copy(ROOT / "extras/examples/patch-nodes.yml", tmp_path)  # its reports go beside it
+    done = ansible_playbook("-i", str(hosts), example, "--skip-tags", "patch", env=env)
     assert (done.returncode, "m1: would not come back" in done.stdout) == (2, True), done.stdout + done.stderr
     assert ("TASK [Reboot]" in done.stdout, done.stdout.count("PLAY [Patch")) == (False, 1)
