@@ -178,7 +178,7 @@ class Cluster:
     motions: dict[str, Motion] = field(default_factory=dict)
     # The consents that only cover what a question has shown (_repair/binding.py). Only the planner reads them.
     bound: dict[str, frozenset[str]] = field(default_factory=dict)
-    # A time service keeps the controller's clock right.
+    # A time service keeps the controller's clock right. Only asked if no node agrees with that clock.
     is_clock_synchronized: bool = False
     # Host -> what the repairs of this run have said about changes that end with its next boot.
     passing: dict[str, list[str]] = field(default_factory=dict)

@@ -14,7 +14,7 @@ from .._diagnose.boot.derivation import after_boot
 from .._diagnose.boot.next_boot import judge_next_boot
 from .._diagnose.causes import with_worst_severity, without
 from .._diagnose.engine import causes, judge
-from .._diagnose.node_gates import expected_down
+from .._diagnose.node_gates import expected_down, right_clocks
 from .._diagnose.sizes import grouped
 from .._inspect.boot.boot import BOOT
 from .._inspect.controllers.controllers import after_renewal
@@ -116,7 +116,6 @@ def cluster_of(
         etcd_only=tuple(node for node in seen.values() if node.is_etcd_only),
         unseen=tuple(Node(n, roles_of(n, groups)) for n in names if n not in seen),
         now=datetime.now(timezone.utc),
-        is_clock_synchronized=is_synchronized(),
         asks_next_boot=bool(store.note(BOOT)),
         settings=settings,
         canaries=store.proofs(),
@@ -134,6 +133,8 @@ def cluster_of(
         passing=grouped((s.host, line) for s in store.steps() for line in s.passing),
         locked_by=locked_by(seen.values(), store, str(settings.get("kuberevive_break_lock") or "")),
     )
+    if not right_clocks(observed):  # else a node is the witness of the controller's time
+        observed = replace(observed, is_clock_synchronized=is_synchronized())
     observed = with_consents(observed, settings.get("kuberevive_allow") or [])
     observed = after_boot(observed) if observed.asks_next_boot else observed
     return predict(observed, store.effects()) if check_mode else observed
