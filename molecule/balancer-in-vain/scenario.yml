@@ -14,7 +14,7 @@ evidence:
   pki.kubeconfig_is_directory: admin.conf instead
 fails:
   connection_setting: [w1]
-shows: ['did\s+not\s+help\s+against', "kube-vip mounts it"]
+shows: ["taken back, because it did not help: the connection from kubelet", "kube-vip mounts it"]
 ends: refused
 undo: false # no change is left
 prove:
