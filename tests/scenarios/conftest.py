@@ -16,7 +16,7 @@ from scenarios.results import record
 from scenarios.shards import selected_shard
 from scenarios.story import Story, all_stories, plays_all
 
-_NODES = 6  # for each core, in make test-all
+_NODES = 4  # for each core, in make test-all. An idle node takes about a tenth of one
 _COMMIT_AT_START = commit_of("tests/chaos") if plays_all() else ""
 _SLOWEST = pytest.StashKey[list[tuple[float, str]]]()
 
