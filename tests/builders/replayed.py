@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import json
+import shlex
 from datetime import datetime, timezone
 from functools import cache
 from pathlib import Path
@@ -16,7 +17,7 @@ __all__ = ["ADDRESSES", "of_today", "replayed"]
 
 ADDRESSES = {"m1": "10.77.1.11", "m2": "10.77.1.12", "m3": "10.77.1.13", "w1": "10.77.1.21"}
 
-_SSH = r"""#!/bin/bash
+_SSH = r"""
 case $* in *"/bin/sh -s"*) ;; *) exit 0 ;; esac # raw leaves its input open
 sent=$(cat)
 for host; do [ ! -f "${0%/*}/nodes/$host.txt" ] || break; done
@@ -26,7 +27,9 @@ case $sent in
   *"kr_is_booting() {"*) echo @done ;; # nothing advances on a captured node
   *"kr_step() {"*) REPAIR ;;
   *) TZ=UTC printf -v now '%(%FT%T)T.000000Z' -1
-    sed -e "1{/^#/d}" -e "s/\(val\tnode_time\t\).*/\1$(date +%s.%N)/; s/@NOW@/$now/" "${0%/*}/nodes/$host.txt" ;;
+    [ -z "$log" ] || echo "$host $(sed -n "/^KR_SECTIONS=/{s/^KR_SECTIONS=//;s/[:0-9']//g;p;q}" <<<"$sent")" >>"$log"
+    time=$(date -d "$clock" +%s.%N)
+    sed -e "1{/^#/d}" -e "s/\(val\tnode_time\t\).*/\1$time/; s/@NOW@/$now/" "${0%/*}/nodes/$host.txt" ;;
 esac
 """
 
@@ -45,13 +48,24 @@ def of_today(situation: str) -> Answers:
     return Signer(later=datetime.now(timezone.utc) - given[-1].at).signed(given)
 
 
-def replayed(folder: Path, repair: str, situation: str | Answers = "power-loss", *, today: bool = True) -> Path:
+def replayed(
+    folder: Path,
+    repair: str,
+    situation: str | Answers = "power-loss",
+    *,
+    today: bool = True,
+    clock: str = "now",
+    log: Path | None = None,
+) -> Path:
     """The inventory of the cluster in that situation. repair: sh that answers a step; its text is in $sent.
 
     situation: its name, or the answers themselves. In these, @NOW@ becomes the time of the inspection.
     today: False keeps the captured certificates, for a test that sets the clock back.
+    clock: the time on all nodes, as `date -d` takes it.
+    log: a file that gets the host and the layers of each inspection.
     """
-    (folder / "ssh").write_text(_SSH.replace("REPAIR", repair), encoding="utf-8")
+    head = f"#!/bin/bash\nclock={shlex.quote(clock)} log={shlex.quote(str(log or ''))}"
+    (folder / "ssh").write_text(head + _SSH.replace("REPAIR", repair), encoding="utf-8")
     (folder / "ssh").chmod(0o755)
     (folder / "nodes").mkdir(exist_ok=True)
     given = situation if isinstance(situation, tuple) else of_today(situation) if today else _files(situation)

@@ -15,7 +15,6 @@ ALL = " ".join(LAYERS)
 EVERYWHERE = dict.fromkeys(("m1", "m2", "m3", "w1"), ALL)
 LOOK = {"kuberevive.cluster.node_info": {"max_age": 3000}}
 ARGS = {"key_mode": {"rows": "644|600|/etc/kubernetes/pki/ca.key"}, "ip_forward": {"settings": "net.ipv4.ip_forward 1"}}
-LOGGED = r"""echo "$host $(sed -n "/^KR_SECTIONS=/{s/^KR_SECTIONS=//;s/[:0-9']//g;p;q}" <<<"$sent")" >>"$0.log"; """
 
 
 @pytest.mark.parametrize(
@@ -32,9 +31,8 @@ LOGGED = r"""echo "$host $(sed -n "/^KR_SECTIONS=/{s/^KR_SECTIONS=//;s/[:0-9']//
 def test_only_what_a_step_can_change_is_read_again_and_only_once(
     tmp_path: Path, kind: str, host: str, answer: str, read: dict[str, str]
 ) -> None:
-    inventory = replayed(tmp_path, f"echo {answer}", "healthy")
-    ssh, log = tmp_path / "ssh", tmp_path / "ssh.log"
-    ssh.write_text(ssh.read_text(encoding="utf-8").replace("  *) ", f"  *) {LOGGED}"), encoding="utf-8")
+    log = tmp_path / "ssh.log"
+    inventory = replayed(tmp_path, f"echo {answer}", "healthy", log=log)
     step = {"kind": kind, "phase": "host", "host": host, "title": "try it", "codes": [], "args": ARGS.get(kind, {})}
     repair = {
         "kuberevive.cluster.step": {"step": step},

@@ -17,7 +17,7 @@ SANDBOX = [sys.executable, "-m", "builders.sandbox", *re.findall(r"(?m)^SystemCa
 pytestmark = pytest.mark.needs("systemd-analyze")
 
 
-def confined(*argv):
+def in_sandbox(*argv):
     env = {**os.environ, "PYTHONPATH": str(ROOT / "tests")}
     return subprocess.run(
         [*SANDBOX, *argv], cwd=ROOT, env=env, stdin=subprocess.DEVNULL, capture_output=True, text=True, check=False
@@ -26,15 +26,14 @@ def confined(*argv):
 
 def test_the_sandbox_kills_for_a_forbidden_call():
     reads_clock = "import ctypes; ctypes.CDLL(None).adjtimex(ctypes.create_string_buffer(512))"
-    assert confined(sys.executable, "-c", reads_clock).returncode == -signal.SIGSYS
+    assert in_sandbox(sys.executable, "-c", reads_clock).returncode == -signal.SIGSYS
 
 
 @pytest.mark.parametrize(("playbook", "skew"), [("diagnose", 0), ("diagnose", 7200), ("check_reboot", 0)])
 def test_a_run_writes_its_report(tmp_path, playbook, skew):
-    hosts, ssh = replayed(tmp_path, "echo @done"), tmp_path / "ssh"
-    ssh.write_text(ssh.read_text().replace("date +%s.%N", f"date -d '{skew} seconds' +%s.%N"))
+    hosts = replayed(tmp_path, "echo @done", clock=f"{skew} seconds")
     command = Path(sys.executable).with_name("ansible-playbook")
-    done = confined(command, "-i", hosts, f"playbooks/{playbook}.yml", "-e", f"kuberevive_report_dir={tmp_path}")
+    done = in_sandbox(command, "-i", hosts, f"playbooks/{playbook}.yml", "-e", f"kuberevive_report_dir={tmp_path}")
     assert done.returncode == 2, done.stdout + done.stderr
     codes = {finding["code"] for finding in json.loads((tmp_path / "report.json").read_text())["findings"]}
     assert ("host.clock_wrong" in codes) == bool(skew)

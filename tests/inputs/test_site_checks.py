@@ -7,6 +7,7 @@ from datetime import date
 import pytest
 import yaml
 from builders.ansible_playbook import ansible_playbook
+from builders.captured import FIXTURES
 from builders.replayed import replayed
 
 from kuberevive_run import metrics, reports
@@ -39,10 +40,10 @@ def check(name, command, **more):
 
 @pytest.fixture
 def play(tmp_path):
-    inventory = replayed(tmp_path, "echo @done", "healthy", today=False)
+    captured = re.search(r"node_time\t(.*)", (FIXTURES / "current/healthy/m1.txt").read_text())[1]
+    inventory = replayed(tmp_path, "echo @done", "healthy", today=False, clock=f"@{captured}")
     ssh = tmp_path / "ssh"
-    captured = re.search(r"node_time\t(.*)", (tmp_path / "nodes/m1.txt").read_text())[1]
-    ssh.write_text(ssh.read_text().replace("case $sent in\n", SSH).replace("$(date +%s.%N)", captured))
+    ssh.write_text(ssh.read_text().replace("case $sent in\n", SSH))
     (tmp_path / "callback_plugins").mkdir()
     (tmp_path / "callback_plugins/clock.py").write_text(CLOCK.replace("CAPTURED", captured))
 

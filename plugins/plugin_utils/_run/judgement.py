@@ -133,7 +133,8 @@ def cluster_of(
         passing=grouped((s.host, line) for s in store.steps() for line in s.passing),
         locked_by=locked_by(seen.values(), store, str(settings.get("kuberevive_break_lock") or "")),
     )
-    if not right_clocks(observed):  # else a node is the witness of the controller's time
+    # A node with a right clock is the witness of the controller's time. With no clock read, none has to be set.
+    if any(node.clock_skew is not None for node in observed.hosts) and not right_clocks(observed):
         observed = replace(observed, is_clock_synchronized=is_synchronized())
     observed = with_consents(observed, settings.get("kuberevive_allow") or [])
     observed = after_boot(observed) if observed.asks_next_boot else observed
