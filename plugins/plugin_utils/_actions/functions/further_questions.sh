@@ -59,7 +59,7 @@ kr_sizes() {
     case $NL$KR_ANSWERS in *"${NL}asked $kr_number "*) ;; *) continue ;; esac
     printf '%s\n' "$KR_ANSWERS" | while read -r _ kr_asked KR_POD_PID kr_to _ _ kr_outcome; do
       [ "$kr_asked $kr_outcome" = "$kr_number answered" ] || continue
-      kr_measured=$(KR_TURN=20 && kr_in_pod "$KR_SIZES" "$kr_to" "$kr_port" "$KR_FACTOR" 2>/dev/null)
+      kr_measured=$(kr_in_pod "$KR_SIZES" "$kr_to" "$kr_port" "$KR_FACTOR" 2>/dev/null)
       echo "sized $kr_number $KR_POD_PID $kr_measured"
       break
     done &

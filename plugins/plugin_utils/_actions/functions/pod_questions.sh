@@ -8,6 +8,14 @@
 # Requires: questions
 KR_NO_JOURNAL=1 # a diagnosis writes nothing on a node
 
+# The time for an answer begins with the question: an overloaded node takes seconds to start nsenter and bash.
+# The timer ends when the asking process closes its pipe. It leaves a process alone whose answer waits in the socket.
+# shellcheck disable=SC2016 # of bash
+KR_TIMER='
+  seconds=$1; shift; exec 3<&-
+  start_timer() {
+    exec 9> >(read -rt "$seconds"; (($? <= 128)) || read -rt 0 -u 3 2>/dev/null || { echo "timed out" >&2; kill $$; })
+  }'
 # A closed port answers with a reset, and a rule that rejects with ICMP. Both mean "refused", so count the ICMP errors.
 # shellcheck disable=SC2016 # of bash
 KR_CONNECT='
@@ -19,9 +27,10 @@ KR_CONNECT='
   }
   case $1 in *:*) family=6 ;; *) family= ;; esac
   errors "$family"; before=$n
+  start_timer
   if true 3<>"/dev/tcp/$1/$2"; then echo connected; else errors "$family"; [ "$n" != "$before" ] || echo quiet; fi'
 # shellcheck disable=SC2016 # of bash
-KR_RESOLVE='exec 3<>"/dev/udp/$1/$3" && echo "$2" | base64 -d >&3 && exec dd bs=4 count=1 <&3'
+KR_RESOLVE='exec 3<>"/dev/udp/$1/$3" && echo "$2" | base64 -d >&3 && start_timer && exec dd bs=4 count=1 <&3'
 
 # kr_has_own_kernel CGROUP-FILE…: succeed if one of these processes is gVisor or a virtual machine (Kata, KubeVirt).
 # That kernel has the pod's address, so a program of the node gets no answer in the pod's namespace.
@@ -52,12 +61,11 @@ kr_pod_process() {
   [ -n "$KR_POD_PID" ]
 }
 
-# kr_in_pod BASH WORD…
+# kr_in_pod BASH WORD…: the text can call start_timer, to end after KR_TURN seconds.
 kr_in_pod() {
   kr_text=$1
   shift
-  kr_limit "$KR_TURN" nsenter -t "$KR_POD_PID" -n bash -c "$kr_text" bash "$@"
-  case $? in 124 | 143) echo 'timed out' >&2 ;; esac
+  kr_limit 20 nsenter -t "$KR_POD_PID" -n bash -c "$KR_TIMER$NL$kr_text" bash $((KR_TURN * KR_FACTOR)) "$@"
 }
 
 # kr_dns_query NAME: print a question for the name's A record (RFC 1035) in base64. It must leave in one datagram, but
@@ -126,7 +134,7 @@ kr_names() {
   done
 }
 
-# kr_turn TURN: ask the questions up to this turn at once. Each attempt may take TURN seconds.
+# kr_turn TURN: ask the questions up to this turn at once. Each attempt waits TURN seconds for its answer.
 kr_turn() {
   KR_TURN=$1 kr_last=
   printf '%s\n' "$KR_ARG_QUESTIONS" | {

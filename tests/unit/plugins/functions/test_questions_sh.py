@@ -24,8 +24,11 @@ for piece in filter(None, (head + newline, tail)):
 """
 
 
-def ask(tmp_path, shell, questions, dns_port=0, limit=60, program="/pause"):
-    """Run the script without entering a namespace. Return the words after the PID of each distinct outcome."""
+def ask(tmp_path, shell, questions, dns_port=0, factor=30, program="/pause", start=0, limit='"$(($1 * KR_FACTOR))"'):
+    """Run the script without entering a namespace. Return the words after the PID of each distinct outcome.
+
+    start: the seconds that nsenter takes. limit: replaces the time limit of a command.
+    """
     process = tmp_path / "processes/7"
     files = {
         process / "root/etc/resolv.conf": "search a.svc.example svc.example example\nnameserver 127.0.0.1\n",
@@ -40,8 +43,9 @@ def ask(tmp_path, shell, questions, dns_port=0, limit=60, program="/pause"):
         path.chmod(0o700)
     (tmp_path / "snmp").touch()
     places = {"/proc/[0-9]*": process, "5:-53": Path(f"5:-{dns_port}"), "/proc/self/net/snmp": tmp_path / "snmp"}
-    inside = f'shift 5; env PATH={tmp_path}/uutils:"$PATH" timeout {limit} "$@"'
-    outside = f'kr_limit() {{ case $2 in nsenter) {inside} ;; awk) shift; "$@" ;; esac; }}'
+    slowly = f"sh -c 'sleep {start}; exec \"$@\"' sh"
+    inside = f'within={limit}; shift 5; env PATH={tmp_path}/uutils:"$PATH" timeout "$within" {slowly} "$@"'
+    outside = f'KR_FACTOR={factor}; kr_limit() {{ case $2 in nsenter) {inside} ;; awk) shift; "$@" ;; esac; }}'
     answer = Machine(tmp_path, shell, places=places).run("pod_questions.sh", outside, questions=questions)
     assert answer.done, vars(answer)
     return sorted({line.split(" ", 3)[3] for line in answer.rest if line.startswith("asked")})
@@ -68,7 +72,7 @@ def test_a_name_is_resolved_as_the_pod_would_in_one_datagram(shell, tmp_path, rc
 def test_silence_over_udp_fails_the_own_resolver_and_that_of_a_new_pod(shell, tmp_path):
     with socket.socket(type=socket.SOCK_DGRAM) as dns:
         dns.bind(("127.0.0.1", 0))
-        got = ask(tmp_path, shell, "0 1 12ab-0-34cd dns 127.0.0.1 other", dns.getsockname()[1], limit=0.1)
+        got = ask(tmp_path, shell, "0 1 12ab-0-34cd dns 127.0.0.1 other", dns.getsockname()[1], factor=1)
     assert [line.split(" ", 2)[2] for line in got] == ["own timeout no answer", "new timeout no answer"]
 
 
@@ -78,6 +82,19 @@ def test_a_reset_proves_a_pod_but_no_service(shell, tmp_path, function, outcome)
         closed.bind(("127.0.0.1", 0))
         (got,) = ask(tmp_path, shell, f"0 1 12ab-0-34cd {function} 127.0.0.1 {closed.getsockname()[1]}")
     assert got.split()[3] == outcome
+
+
+def test_an_overloaded_node_that_starts_programs_slowly_still_gets_its_answer(shell, tmp_path):
+    with socket.create_server(("127.0.0.1", 0)) as server:
+        (got,) = ask(
+            tmp_path, shell, f"0 1 12ab-0-34cd service 127.0.0.1 {server.getsockname()[1]}", factor=1, start=2.2
+        )
+    assert got.split()[3] == "answered"
+
+
+def test_a_question_that_was_never_sent_has_not_failed(shell, tmp_path):
+    (got,) = ask(tmp_path, shell, "0 1 12ab-0-34cd service 127.0.0.1 1", start=5, limit=0.1)
+    assert got.split()[3] == "unknown"
 
 
 @pytest.mark.parametrize("program", ["runsc-sandbox", "/opt/kata/bin/qemu-system-x86_64"])
