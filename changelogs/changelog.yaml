@@ -387,10 +387,10 @@ releases:
           due.
         - config_revert - a change to a running component is taken back if its findings
           stay.
-        - diagnose - the reason why systemd cannot start a program is also found if
-          journald has not assigned that message to the unit.
         - diagnose - the pods of a node are also judged if the name of the API server
           has several addresses.
+        - diagnose - the reason why systemd cannot start a program is also found if
+          journald has not assigned that message to the unit.
         - encryption - Kubespray's configuration file, with mode 0640 and the group
           ``kube-cert``, is no longer reported as exposed.
         - encryption - a record that is rewritten directly in etcd keeps its lease.
@@ -619,3 +619,296 @@ releases:
         name: static_pod_restart
         namespace: ''
     release_date: '2027-01-04'
+  1.3.0:
+    changes:
+      bugfixes:
+        - addons - a correction of the Corefile changes only the bad word or brace,
+          and never drops a zone, a record, an acl or a working name server.
+        - addons - a revision or ConfigMap with which another pod is ready is not
+          blamed or rolled back for the failure of one node, and the template of a
+          storage driver with a ready pod is never edited.
+        - addons - a team's own workload that is called coredns is no longer taken
+          for the cluster's DNS.
+        - addons - kube-proxy gets the server of the kubelets also if only the workers
+          cannot use the one in its ConfigMap.
+        - addons - the warning with which calico-node ends is named as its error,
+          and a rejected login is not blamed on its image.
+        - addons - with NodeLocal DNS, a deleted Service of DNS, its missing TCP port,
+          and an outdated address in the cache's Corefile are found and repaired.
+        - apiserver - a repair that meets an API server or a kubelet in the middle
+          of a restart waits for it, and goes on.
+        - apiserver - a webhook whose pod is ready, but whose calls fail, can be ignored
+          with consent.
+        - canaries - the pod of a killed run is also deleted if it was never scheduled.
+        - command - a yes in ``kuberevive recover`` only covers what was shown, on
+          those hosts. If the run finds more, it asks again. A consent that is given
+          by name in advance covers what it did before.
+        - consents - each value of ``consent`` in report.json can be passed back as
+          it is, also if it has several names or none.
+        - edits - a guess only removes the entries of ``--feature-gates`` and ``--runtime-config``
+          that the component rejects by name.
+        - edits - an edit with which a component has since started a pod is no longer
+          shown as a suspect, or offered for a revert.
+        - firewalls - ``firewall_open`` removes its rules again if none of the failed
+          connections is made with them.
+        - host - ``ip_forward`` and ``bridge_netfilter`` outlast a sysctl file whose
+          name sorts after their own. ``bridge_netfilter`` no longer claims to outlast
+          a reboot if modprobe.d bans the module.
+        - host - a right clock is no longer blamed because half of the nodes have
+          a wrong one. A wrong clock explains a node that is not Ready, and the failures
+          of etcd and the control plane.
+        - host - buffers of log shippers, and an audit log on the standard output
+          of kube-apiserver, are never freed. A lack of inodes or a full image disk
+          empties no log.
+        - host - ext4 is also known to be read-only on kernels that only say so in
+          their log.
+        - host - the logs that have filled a disk go before the history of others,
+          nothing is deleted unless that can help, and the step fails if its finding
+          stays.
+        - host - under DiskPressure on a disk that has room, only the logs that the
+          finding names are emptied, and a log that a program has open is refused
+          with that program's name.
+        - kubelet - a start that must fail no longer runs before the repair of its
+          cause, and a cause that a failed start shows is repaired in the same run.
+        - network - Calico's drops of unknown interfaces and tunnel peers are no longer
+          blamed on a network policy.
+        - network - ``firewall_open`` does not open etcd for workers, lists the rules
+          that it skips, and keeps those that close a port on purpose.
+        - network - ``packet_path`` and the commands for ufw and firewalld open only
+          the needed port of a node for pods, instead of all ports.
+        - network - a CNI file that the runtime does not use no longer gives the name
+          of the bridge or a network of pods.
+        - network - a bridge whose MTU was lowered gets that of its pods back.
+        - network - a correction of a CNI file keeps the plugins that were chained
+          into it. A chained plugin that fails is named.
+        - network - a node's way to a load balancer outside the inventory is followed
+          if other nodes reach it, as is the way on to a firewall of the control plane.
+        - network - a port of BGP or Typha that is closed between two nodes is named.
+        - network - a rule that a comment marks as deliberate, or that CrowdSec or
+          SSHGuard manages, is named and not changed.
+        - "network - an exception of ``packet_path`` skips only the blamed rule, which\
+          \ moves into a chain ``KUBEREVIVE-\u2026``, so later rules stay in force."
+        - network - an undo puts a firewall rule back beside its neighbours, tries
+          every change, and fails with what is NOT taken back.
+        - network - on an overloaded node, a question of a pod is no longer reported
+          as unanswered because the programs that ask it started slowly.
+        - network - with IPVS, a firewall that lets pods reach only the ports of the
+          API and of DNS is found.
+        - network - with IPVS, an exception in a firewall lets pods reach all Services,
+          not only the two that were asked.
+        - network - with iptables 1.8.7 or older, the ports and marks of newer rules
+          are taken from ``nft``. Their absence had hidden a rule that drops.
+        - network policies - Calico's policies in ``projectcalico.org/v3`` and ClusterNetworkPolicies
+          are read, so what they deny is no longer a critical finding.
+        - network policies - a policy excuses a failed question only if its rules
+          can deny that question, so a global policy that allows everything no longer
+          makes a node without a pod network healthy.
+        - node - no taint or cordon is removed while an ordinary worker is down, and
+          ``node.kubernetes.io/out-of-service`` is never removed.
+        - pki - the name of the load balancer is added to a certificate of the API
+          server that a kubelet refuses without it.
+        - recovery - a kubelet or runtime whose fault did not show in its own phase
+          is still started in the same run.
+        - repairs - a change on trial is also taken back if it fails half-way, loses
+          its connection or cannot be tested. Each part is tried, and the step says
+          "NOT taken back" with what is left.
+        - report - a step whose unit does not start quotes why systemd could not start
+          the program.
+        - report - after a run that has solved nothing, the next step says what has
+          failed or was not tried, instead of "Run the planned repairs".
+        - runtime - ``SystemdCgroup = false`` beside a kubelet with the driver systemd
+          is found on real machines, and is critical.
+        - runtime - a containerd that runs but does not answer is no longer called
+          healthy, and is restarted.
+        - runtime - a pause image that the kubelet has pruned is copied in the run
+          whose canary lacks it.
+        - verdict - a node whose pods get no answer or cannot be asked, a function
+          that is excused and works nowhere, and a run in which no canary pod starts
+          are ``not_proven`` (exit code 2) and no longer ``healthy``.
+        - waiting - a run that has repaired nothing waits only while something advances,
+          such as a boot, a pull or etcd loading its data. An error that repeats is
+          never called "still starting".
+        - 'webhooks - an ignored webhook only gets ``failurePolicy: Fail`` again after
+          each API server has got an answer from it, and that is taken back if it
+          breaks admission.'
+        - webhooks - the error of a webhook in the log of a controller or a kubelet
+          no longer counts as a failed connection to the API server.
+      minor_changes:
+        - addons - a request that is denied to an add-on leads to its missing default
+          role, or with consent to a rule for that request.
+        - backup - a run also names the last backup before a clear drop of objects,
+          such as a deleted namespace.
+        - consents - a question says how many pods will restart, and names Helm, Flux,
+          Argo CD, the addon manager or an operator that will undo the edit. The end
+          of the run names them again.
+        - consents - each refusal and step in report.json has a ``bound_consent``,
+          which allows only that repair, on that host, as it was shown.
+        - diagnosis - the error that a running component or add-on keeps logging is
+          followed to its cause. If nothing explains it, the error is in the finding's
+          summary, and the next step shows that log.
+        - edits - if an ``ExecCondition``, ``ExecStartPre`` or ``ExecStartPost`` fails,
+          or an ``EnvironmentFile`` is missing, ``config_revert`` changes only that
+          line.
+        - encryption - an API server that has lost ``--encryption-provider-config``,
+          as in an upgrade, gets it back with the consent ``apiserver.encryption_flag``.
+          Key files are also searched where earlier manifests name them.
+        - etcd - a salvage lists the large values that no checksum covers as ``unverified``.
+        - host - a mount of a file server or of FUSE that does not answer is named
+          (``host.mount_hangs``), and so is XFS that was shut down.
+        - host - a wrong clock is set, together with the hardware clock, with the
+          consent ``host.clock_set`` and if another node or a time server confirms
+          the controller's time.
+        - host - the consent ``host.delete_files`` lets a run free logs of applications,
+          security logs, crash dumps and the only record of logins. Unless the disk
+          is full, they no longer go without it.
+        - host - the kernel's log and limits now explain a failure - OOM kills, I/O
+          errors, blocked tasks, denials of AppArmor and SELinux, a missing module,
+          a full conntrack or neighbour table, a full ``/run``, too few PIDs, files,
+          keys or inotify instances, and the values that ``protectKernelDefaults``
+          demands.
+        - host - with consent, ``kernel_setting`` and ``unit_limit`` raise such a
+          limit and ``module_load`` loads a blacklisted module, also after a reboot;
+          ``run_enlarge`` enlarges ``/run``. containerd is restarted if it could not
+          load its CRI plugin because of that limit.
+        - inventory - ``kuberevive_accept`` accepts a known finding by its code and
+          hosts, with a reason and an optional last day. The finding stays in the
+          report, but starts no repair, raises no alert and changes no exit code.
+        - lab - the layouts ``ipvs``, ``nftables`` and ``nodelocaldns`` have those
+          modes of kube-proxy, and NodeLocal DNS.
+        - network - ``firewall_open`` also opens the ports of BGP, Typha and WireGuard
+          if the network plugin uses them.
+        - network - ``network.address_taken`` names a Service that has the address
+          of the API server, of etcd, of a kubelet or of the DNS. With consent, the
+          address is taken off.
+        - network - a failed connection is followed through IPVS, kube-proxy's nftables
+          mode, reverse path filters, and from NodeLocal DNS to CoreDNS.
+        - network - a flushed nftables table or IPVS table of kube-proxy is ``network.service_rules_missing``,
+          and ``packet_path`` repairs it.
+        - network - a node whose pods ask NodeLocal DNS, but that has no such cache,
+          is named (``network.dns_cache_missing``). So is a deleted DaemonSet of the
+          cache.
+        - network - a node without ``nft`` or ``ipset`` lists its rules with the program
+          of kube-proxy or calico-node, or the path names the missing program.
+        - network - existing NodePorts are tried from another node (``node.node_port_closed``),
+          and the forwarders of CoreDNS are asked (``addon.dns_forwarders_failing``,
+          a warning).
+        - network - if Calico lacks a route, a pod or a tunnel peer, a rule that closes
+          the port of BGP or Typha is named.
+        - network - large packets between pods of two nodes are tested. The finding
+          ``node.large_packets_lost`` names the size that passes, and its cause names
+          the rule or the interface.
+        - network - with the consent ``network.open_firewall``, firewalld, ufw or
+          nftables.service allows all that the cluster needs, also after a reboot.
+        - network policies - after an excused failure, pods that no policy selects
+          are asked.
+        - node - a control plane node that has registered anew gets the label and
+          the taint of kubeadm back, whatever restarted its kubelet (``node.role_lost``,
+          ``node_mark``).
+        - node - a node whose unrelated pods keep losing their sandbox, or being killed,
+          is not healthy (``node.pods_killed``).
+        - node - the repairs of pods and add-ons no longer need ``kubectl`` on a node.
+        - rbac - the role and the binding of CoreDNS are recreated while CoreDNS runs
+          with the service account that needs them.
+        - reboot - ``check-reboot --repair`` (``repair-reboot.yml``) makes what works
+          now last, and restarts nothing. Edits need the new consent ``boot.edit``.
+        - reboot - ``check-reboot`` derives each node's state after its next boot
+          from units, fstab, modules, sysctl files, saved firewall rules, the network's
+          files, the hardware clock, and the settings, programs and images that a
+          start needs.
+        - reboot - ``kuberevive check-reboot`` (``check-reboot.yml``) says whether
+          each node would come back after a reboot, and the cluster after a power
+          cut. It finds webhooks, API addresses and registries that wait for themselves.
+          With ``--limit``, it also says whether etcd keeps its quorum.
+        - repairs - if a correction does not help alone, a second one for the same
+          failure is tried together with it, also of another kind or on another node.
+          Each needs its consent, and all are taken back unless they help together.
+        - report - a repair ends with the number of ready workloads, and the reason
+          of each one that is not ready (``workloads`` in ``report.json``).
+        - report - a run whose repair only lasts until the next boot ends with the
+          warning ``cold.repair_not_lasting``, which names ``check-reboot``.
+        - report - the table of functions names the nodes on which a function is not
+          proven; report.json has them in ``excused`` and ``unproven``.
+        - runtime - if the kubelet and containerd have different cgroup drivers, the
+          one that differs from the other nodes is corrected, with the consent ``runtime.cgroup_driver``.
+        - scheduled jobs - ``scheduled_renewal_check_reboot`` adds a daily job, with
+          the metric ``kuberevive_reboot_answer`` and the alert ``KubereviveWouldNotComeBack``.
+        - speed - Python keeps the bytecode of the collection, so a run no longer
+          compiles it anew.
+      release_summary: '``check-reboot`` says before a power cut whether each node
+        and the cluster would come back. Kuberevive finds and repairs faults of the
+        kernel''s limits, of the clock, of cgroup drivers, and of firewalld, ufw and
+        nftables, also with kube-proxy in IPVS or nftables mode. A known finding can
+        be accepted in the inventory. After the upgrade, a run that 1.2.0 called healthy
+        may end as ``not_proven``, with exit code 2, if a function was only excused
+        or no canary pod started. Unless the disk is full, freeing the logs of applications,
+        security logs and crash dumps needs the new consent ``host.delete_files``.
+        A yes in ``kuberevive recover`` only covers what was shown.'
+      security_fixes:
+        - addons - keys in the configuration of FRR and similar programs (``key-string``,
+          ``md5``) no longer leave the node.
+        - site checks - the text of a command is no longer on a command line of the
+          node.
+    fragments:
+      - 1.3.0.yml
+      - accept.yml
+      - again.yml
+      - check-reboot.yml
+      - consent.yml
+      - disk.yml
+      - errors.yml
+      - firewall-managers.yml
+      - firewall.yml
+      - ipvs.yml
+      - kernel-witness.yml
+      - least-corrections.yml
+      - more-functions.yml
+      - next-boot.yml
+      - overloaded.yml
+      - packet-tracer.yml
+      - proof.yml
+      - real-machines.yml
+      - trial.yml
+      - waiting.yml
+    modules:
+      - description: Correct the files that the next boot reads, so that what works
+          now lasts
+        name: boot_edit
+        namespace: ''
+      - description: Bring back what the next boot needs, where that overrules no
+          edit
+        name: boot_restore
+        namespace: ''
+      - description: Set the clock of a node, and its hardware clock, to the time
+          of the controller
+        name: clock_set
+        namespace: ''
+      - description: Give an API server :literal:`\-\-encryption\-provider\-config`
+          back, which an upgrade with kubeadm may have dropped
+        name: encryption_flag
+        namespace: ''
+      - description: Allow what the cluster needs in firewalld, ufw or nftables.service
+        name: firewall_allow
+        namespace: ''
+      - description: Raise a limit of the kernel, or set a value that the kubelet
+          demands
+        name: kernel_setting
+        namespace: ''
+      - description: Load a kernel module that pods need, and that a blacklist keeps
+          from being loaded automatically
+        name: module_load
+        namespace: ''
+      - description: Give a control plane node that has registered anew its label
+          and its taint back
+        name: node_mark
+        namespace: ''
+      - description: Enlarge a full /run until the next boot
+        name: run_enlarge
+        namespace: ''
+      - description: Give containerd and the kubelet the same cgroup driver
+        name: runtime_cgroup
+        namespace: ''
+      - description: Raise the limit of memory or tasks at which the unit of a component
+          fails
+        name: unit_limit
+        namespace: ''
+    release_date: '2027-01-05'
