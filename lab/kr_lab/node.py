@@ -120,6 +120,8 @@ def wait_booted(lab: Lab, node: Node) -> None:
 def _greeted(address: str) -> bool:
     try:
         with socket.create_connection((address, 22), timeout=1) as connection:
+            # Each connection starts an sshd. On an emulated processor that takes seconds, so hasty attempts pile up.
+            connection.settimeout(30)
             return connection.recv(4) == b"SSH-"
     except OSError:
         return False
