@@ -11,7 +11,7 @@ import textwrap
 from pathlib import Path
 
 import generated_docs
-import public_names
+import yaml
 from builders.captured import captured
 from builders.situations import crowd, refusing
 from builders.without import without
@@ -30,6 +30,7 @@ from scenarios.index import scenario_index
 __all__ = ["FORMER_ALERTS", "files"]
 
 ROOT = Path(__file__).resolve().parents[1]
+_NEXT_RELEASE = "2.0.0"  # the version_added of a module or an option that is generated for the first time
 _MODULE = '''#!/usr/bin/python
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 """Generated from the entry of this kind in plugins/plugin_utils/_repair: change it there, then `make generated`."""
@@ -166,15 +167,28 @@ def _module(kind: StepKind) -> str:
     title, _, rest = kind.doc.partition("\n")
     paragraphs = [" ".join(each.split()) for each in rest.split("\n\n") if each.strip()]
     options = {**kind.options, "allow": _ALLOW}
+    versions = _versions_added(kind)
     return _MODULE.format(
         kind=kind.kind,
-        version=public_names.since(f"module {kind.kind}"),
+        version=versions.get("", _NEXT_RELEASE),
         title=_folded(title.removesuffix("."), "short_description: ", "  "),
         name=_folded(title.removesuffix("."), "- name: ", "    "),
         description="\n".join(_item(each, "  ") for each in [*(paragraphs or [title]), generated_docs.undo_note(kind)]),
-        options="\n".join(_option(kind.kind, name, option) for name, option in options.items()),
+        options="\n".join(_option(name, option, versions) for name, option in options.items()),
         example=_example(kind),
     )
+
+
+def _versions_added(kind: StepKind) -> dict[str, str]:
+    """Return the release that added each option, and under "" the module itself, as the module's file states them."""
+    path = ROOT / "plugins" / "modules" / f"{kind.kind}.py"
+    if not path.exists():
+        return {}
+    text = path.read_text(encoding="utf-8").partition('DOCUMENTATION = r"""')[2].partition('"""')[0]
+    documentation = yaml.load(text, yaml.CSafeLoader)
+    version = documentation["version_added"]
+    options = documentation["options"]
+    return {"": version} | {name: option.get("version_added", version) for name, option in options.items()}
 
 
 def _example(kind: StepKind) -> str:
@@ -195,9 +209,9 @@ def _folded(text: str, prefix: str, indent: str) -> str:
     return textwrap.fill(quoted, 120, initial_indent=prefix, subsequent_indent=indent, break_on_hyphens=False)
 
 
-def _option(module: str, name: str, option: registry.Option) -> str:
+def _option(name: str, option: registry.Option, versions: dict[str, str]) -> str:
     lines = [f"  {name}:", "    description:", _item(option.doc, "      "), f"    type: {option.kind}"]
-    if (version := public_names.since(f"option {module} {name}")) != public_names.since(f"module {module}"):
+    if (version := versions.get(name, _NEXT_RELEASE)) != versions.get("", _NEXT_RELEASE):
         lines.append(f"    version_added: {version}")
     return "\n".join([*lines, *(["    elements: str"] if option.kind == "list" else [])])
 
@@ -206,7 +220,6 @@ if __name__ == "__main__":
     for path, text in files().items():
         path.parent.mkdir(exist_ok=True)
         path.write_text(text, encoding="utf-8")
-    public_names.LIST.write_text(public_names.grown(), encoding="utf-8")  # it reads some of those files
     for story in (ROOT / "molecule").glob("*/scenario.yml"):  # all are run in the same way
         if not (link := story.with_name("molecule.yml")).is_symlink():
             link.symlink_to("../shared/molecule.yml")
