@@ -11,8 +11,9 @@ from ...model import Node
 
 __all__ = ["STATES", "WORKLOADS", "Difference", "Effect", "Mend", "comment_out", "replace_in", "unchanged"]
 
-# fails: the node would not come back. risk: it would, unless something else goes wrong. unknown: only a boot can tell.
-Effect = Literal["fails", "risk", "unknown"]
+# fails: the node would not come back. risk: it would, unless something else goes wrong. survived: a risk that the last
+# boot has had, too. unknown: only a boot can tell.
+Effect = Literal["fails", "risk", "survived", "unknown"]
 
 WORKLOADS = "workloads"  # as Difference.about: only the pods of applications suffer
 
@@ -30,7 +31,7 @@ class Mend(NamedTuple):
     """One change on the disk that nothing which runs will notice. boot_files.sh explains each verb."""
 
     verb: Literal[
-        "comment", "delete", "replace", "word", "option", "insert", "mount", "write", "away",
+        "comment", "delete", "replace", "word", "option", "insert", "mount", "source", "write", "away",
         "executable", "readable", "lf", "keep", "program", "command", "enable", "disable", "unmask", "clock",
         "copy",  # the file of the other nodes
         "open",  # the plan adds rules to the saved ones of the firewall `new`

@@ -18,7 +18,7 @@ def apply(work: Work, step: Step[BootArgs]) -> Iterator[Part]:
     """Make all changes. A file that no node can give is only refused at the end."""
     args, refusals = step.args, list[StepRefused]()
     if args["changes"]:
-        yield work.outcome(work.pipe("boot_files.sh", {"changes": args["changes"]}), step.title)
+        yield work.outcome(work.pipe("boot_views.sh boot_files.sh", {"changes": args["changes"]}), step.title)
     for path in args["copies"]:
         machine = work.pipe("file_copy.sh", {"do": "seen", "path": "/bin/sh"}, 60).values.get("meta", "")
         try:

@@ -5,11 +5,13 @@
 # word, option      take OLD out of that line: a word, or an option of fstab
 # insert            NEW after LINE; 0 is the end, and -1 the beginning
 # mount             add a line to fstab for the device OLD, of which NEW is the rest
+# source            replace OLD, the source in that line of fstab, by the device NEW
 # write             the whole file         away      move it to the run directory
 # executable, readable   chmod             keep      replace a link by a copy of its file
 # lf                take the carriage returns out
 # program, command  restore the program, or write the command, of the process NEW
 # enable, disable, unmask   the unit TARGET          clock     set the hardware clock
+# The changes of one file follow each other. Needs boot_views.sh, which judges them together.
 # Writes only: the files that the question has shown.
 # Requires: changes
 
@@ -29,6 +31,7 @@ KR_BOOT_EDIT='
   goes_on || NR == at && verb == "comment" { $0 = (goes_on ? "# " : mark) $0; goes_on = /\\$/; done = 1 }
   NR == at && verb == "delete" { done = 1; next }
   (NR == at || !at && !done) && verb == "replace" { $0 = cut($0, old, new) }
+  NR == at && verb == "source" && $1 == old { $0 = cut($0, old, new) }
   NR == at && verb == "word" {
     if (index($0 " ", " " old " ") || index($0, " " old "\"")) $0 = cut($0, " " old, "")
     else $0 = cut($0, old " ", "")
@@ -91,14 +94,18 @@ kr_boot_unit() {
   kr_did "${1%e}ed $2"
 }
 
+# kr_boot_device DEVICE: print the name under which the boot finds the device: its UUID, if it has one.
+kr_boot_device() {
+  kr_uuid=$(kr_limit 10 blkid -s UUID -o value "$1" 2>/dev/null)
+  if [ -n "$kr_uuid" ] && [ -e "/dev/disk/by-uuid/$kr_uuid" ]; then echo "UUID=$kr_uuid"; else printf '%s\n' "$1"; fi
+}
+
 # kr_boot_change VERB TARGET LINE OLD NEW
 kr_boot_change() {
   case $1 in
     comment | delete | replace | word | option | insert) kr_boot_lines "$@" ;;
-    mount)
-      kr_uuid=$(kr_limit 10 blkid -s UUID -o value "$4" 2>/dev/null) && [ -n "$kr_uuid" ] && kr_uuid=UUID=$kr_uuid
-      [ -e "/dev/disk/by-uuid/${kr_uuid#UUID=}" ] || kr_uuid=
-      kr_boot_lines insert "$2" 0 '' "${kr_uuid:-$4} $5" ;;
+    mount) kr_boot_lines insert "$2" 0 '' "$(kr_boot_device "$4") $5" ;;
+    source) kr_boot_lines source "$2" "$3" "$4" "$(kr_boot_device "$5")" ;;
     write)
       kr_backup "$2"
       printf '%s\n' "$5" | tr '\036' '\n' | kr_boot_put "$2" || exit 4
@@ -130,14 +137,18 @@ kr_boot_change() {
     command) kr_boot_command "$2" "$5" ;;
     enable | disable | unmask) kr_boot_unit "$1" "$2" ;;
     clock)
-      kr_limit 30 hwclock --systohc >/dev/null 2>&1 || kr_fail "the hardware clock could not be set"
+      # hwclock must not rewrite /etc/adjtime: on a full disk, it would empty that file.
+      kr_zone=--utc
+      ! grep -qsx LOCAL /etc/adjtime || kr_zone=--localtime
+      kr_limit 30 hwclock --systohc --noadjfile "$kr_zone" >/dev/null 2>&1 ||
+        kr_fail "the hardware clock could not be set"
       kr_did "set the hardware clock; if it was wrong after a power cut, replace its battery" ;;
     *) kr_fail "$1 is no known change" ;;
   esac
 }
 
 kr_boot_files() {
-  KR_CORRECTED=$NL kr_todo=$KR_ARG_CHANGES$NL kr_gap=$(printf '\037')
+  KR_VIEWED='' KR_CORRECTED=$NL kr_todo=$KR_ARG_CHANGES$NL kr_gap=$(printf '\037')
   while [ -n "$kr_todo" ]; do
     kr_rest=${kr_todo%%"$NL"*}$kr_gap
     kr_todo=${kr_todo#*"$NL"}
@@ -146,8 +157,14 @@ kr_boot_files() {
       set -- "$@" "${kr_rest%%"$kr_gap"*}"
       kr_rest=${kr_rest#*"$kr_gap"}
     done
+    [ "$2" = "$KR_VIEWED" ] || kr_boot_after
+    case $1 in
+      comment | delete | replace | word | option | insert | mount | source | write)
+        [ -n "$KR_VIEWED" ] || kr_boot_before "$2" ;;
+    esac
     kr_boot_change "$@"
   done
+  kr_boot_after
   case $KR_ARG_CHANGES in */systemd/system/* | *.service* | *.socket*) kr_reload_units ;; esac
   # The changes are for a boot, which a power cut may bring at any time.
   kr_limit 30 sync -f /etc 2>/dev/null || :

@@ -131,11 +131,11 @@ def _guards(mend: Mend, machine: Machine) -> bool:
 
 
 def _in_order(mends: Iterable[Mend]) -> list[Mend]:
-    """Sort the changes so that none moves the line of a later one. Units are enabled once their files are written."""
-    ranks = {"write": 0, "unmask": 0, "away": 0, "enable": 2}
+    """Sort the changes so that none moves the line of a later one. Units and mounts come after what they need."""
+    ranks = {"write": 0, "unmask": 0, "away": 0, "mount": 2, "enable": 2, "clock": 3}
     return sorted(
         dict.fromkeys(mends),
-        key=lambda mend: (ranks.get(mend.verb, 1), mend.line != 0, -mend.line, mend.verb != "insert"),
+        key=lambda mend: (ranks.get(mend.verb, 1), mend.target, mend.line != 0, -mend.line, mend.verb != "insert"),
     )
 
 

@@ -15,7 +15,7 @@ def change(root: Path, shell: list[str], *changes: tuple[object, ...]):
     machine.program("chown", ":")
     machine.program("sync", ":")
     lines = ("\x1f".join(map(str, (*words, "", "", "")[:5])).replace("\n", "\x1e") for words in changes)
-    return machine.run("boot_files.sh", changes="\n".join(lines))
+    return machine.run("boot_views.sh boot_files.sh", changes="\n".join(lines))
 
 
 @pytest.mark.parametrize(
@@ -73,3 +73,31 @@ def test_a_program_comes_back_from_its_process_and_from_no_other(tmp_path, shell
     path = tmp_path / "lost" / own.resolve().name
     assert change(tmp_path, shell, ("program", path, 0, "", os.getpid())).done
     assert (path.read_bytes() == own.read_bytes(), os.access(path, os.X_OK)) == (True, True)
+
+
+FSTAB = "/dev/a / ext4 defaults 0 1\nUUID=old /data xfs _netdev,nofail,prjquota 0 2\n"
+
+
+@pytest.mark.needs("findmnt")
+@pytest.mark.parametrize(
+    ("edit", "after"),
+    [
+        (("source", 2, "UUID=old", "/dev/b"), FSTAB.replace("UUID=old", "/dev/b")),
+        (("mount", 0, "/dev/b", "/srv xfs nofail 0 0"), f"{FSTAB}/dev/b /srv xfs nofail 0 0\n"),
+        (("comment", 2), FSTAB.replace("UUID", "# UUID")),
+        (("mount", 0, "/dev/b", "/my data xfs nofail 0 0"), None),
+        (("replace", 2, ",nofail", " nofail"), None),
+    ],
+)
+def test_an_edit_of_fstab_only_stays_if_findmnt_reads_it_as_it_was_shown(tmp_path, shell, edit, after):
+    file = tmp_path / "etc" / "fstab"
+    file.parent.mkdir()
+    file.write_text(FSTAB)
+    answer = change(tmp_path, shell, (edit[0], file, *edit[1:]))
+    assert (file.read_text(), "was taken back" in (answer.failure or "")) == (after or FSTAB, after is None)
+
+
+def test_the_hardware_clock_is_set_without_a_write_to_adjtime(tmp_path, shell):
+    Machine(tmp_path, shell).program("hwclock", 'echo "$*" >"$0.asked"')
+    assert change(tmp_path, shell, ("clock", "", 0)).done
+    assert (tmp_path / "bin" / "hwclock.asked").read_text().startswith("--systohc --noadjfile --")
