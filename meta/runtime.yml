@@ -1,14 +1,6 @@
 ---
 requires_ansible: ">=2.16.0"
 plugin_routing:
-  modules:
-    etcd_peer:
-      tombstone:
-        removal_version: 1.0.0
-        warning_text: >-
-          Its parts can no longer be run alone. Give the step to kuberevive.cluster.etcd_member_replace,
-          kuberevive.cluster.etcd_learner_promote or kuberevive.cluster.etcd_stale_remove, without delegate_to.
-          Repairs that need a snapshot of etcd take it themselves.
   # One action takes all repairs: plugins/action/step.py. The lines below are generated.
   action:
     addon_finish: {redirect: kuberevive.cluster.step}

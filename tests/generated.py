@@ -5,7 +5,6 @@
 
 from __future__ import annotations
 
-import re
 import tempfile
 import textwrap
 from pathlib import Path
@@ -27,7 +26,7 @@ from ansible_collections.kuberevive.cluster.plugins.plugin_utils._run.judgement 
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils.model import Cluster
 from scenarios.index import scenario_index
 
-__all__ = ["FORMER_ALERTS", "files"]
+__all__ = ["files"]
 
 ROOT = Path(__file__).resolve().parents[1]
 _NEXT_RELEASE = "2.0.0"  # the version_added of a module or an option that is generated for the first time
@@ -94,20 +93,6 @@ kuberevive:
   type: dict
 """
 '''
-_RULES = ROOT / "extras" / "prometheus" / "kuberevive.rules.yml"
-# Maps the name of an alert to its name in 0.1.0.
-FORMER_ALERTS = {
-    "KubereviveCertificateExpiring": "KubereviveCertificateEnding",
-    "KubereviveClientCertificateExpiring": "KubereviveClientCertificateEnding",
-    "KubereviveControllerNoLeader": "KubereviveNobodyLeads",
-    "KubereviveEtcdMemberIsolated": "KubereviveEtcdMemberCutOff",
-    "KubereviveEtcdMemberMissing": "KubereviveEtcdMemberGone",
-    "KubereviveKubeletCertificateExpiring": "KubereviveKubeletCertificateEnding",
-    "KubereviveRbacObjectsDecreased": "KubereviveRbacObjectsFell",
-    "KubereviveRbacObjectsMissing": "KubereviveRbacObjectsGone",
-    "KubereviveServingCertificateExpiring": "KubereviveServingCertificateEnding",
-    "KubereviveTargetMissing": "KubereviveNotWatched",
-}
 _ALLOW = registry.Option(
     "kuberevive_allow", "list", "Names of the consents that you give. The manual lists them in docs/consents.md."
 )
@@ -124,7 +109,6 @@ def files() -> dict[Path, str]:
     made[routing] = f"{head}  action:\n" + "".join(
         f"    {kind.kind}: {{redirect: kuberevive.cluster.step}}\n" for kind in kinds
     )
-    made[_RULES.parent / "names-0.1" / _RULES.name] = _rules_with_former_names()
     made |= generated_docs.pages()
     made[ROOT / "molecule" / "README.md"] = scenario_index()
     for profile, situation in (("current", "power-loss"), ("legacy", "power-loss"), ("current", "units")):
@@ -149,18 +133,6 @@ def _report(name: str, cluster: Cluster) -> dict[Path, str]:
     with tempfile.TemporaryDirectory() as folder:
         written = Path(report.save(Path(folder), judgement, cluster, would=0, done=(), run_id="run1"))
         return {path: written.read_text(encoding="utf-8")}
-
-
-def _rules_with_former_names() -> str:
-    """Return the alert rules with the names of 0.1.0. They get their own file: duplicate rules would page twice."""
-    rules = "".join(line for line in _RULES.read_text(encoding="utf-8").splitlines(True) if line.lstrip()[:1] != "#")
-    head = (
-        "---\n# Generated: ../kuberevive.rules.yml with the names that its alerts had in 0.1.0."
-        " Load only one of the two files.\n"
-    )
-    return head + re.sub(
-        r"Kuberevive\w+", lambda name: FORMER_ALERTS.get(name[0], name[0]), rules.removeprefix("---\n")
-    )
 
 
 def _module(kind: StepKind) -> str:

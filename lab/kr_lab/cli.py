@@ -188,9 +188,8 @@ def _add(
     word: str,
     action: Callable[[_Options], int],
     text: str,
-    aliases: tuple[str, ...] = (),
 ) -> argparse.ArgumentParser:
-    command = commands.add_parser(word, aliases=aliases, help=text, description=text)
+    command = commands.add_parser(word, help=text, description=text)
     command.add_argument("--name", default="lab", help="which lab (default: lab)")
     command.set_defaults(action=action)
     return command
@@ -240,7 +239,6 @@ def parser() -> argparse.ArgumentParser:
         "default-objects",
         _default_objects,
         "roles and bindings of a fresh cluster, as JSON (see docs/lab.md)",
-        aliases=("birth-objects",),
     )
     one = _add(commands, "ballast", _ballast, "make the cluster as large as one in production")
     one.add_argument("--database", type=int, default=0, metavar="MIB", help="fill etcd up to that size")

@@ -3,13 +3,12 @@
 
 from __future__ import annotations
 
-from collections.abc import Callable, Iterator, Mapping
+from collections.abc import Callable, Mapping
 from fnmatch import fnmatchcase
 from typing import Any, get_args
 
 from ansible.errors import AnsibleFilterError
 
-from ..plugin_utils._run.former_names import CODES
 from ..plugin_utils.model import Severity
 
 _SEVERITIES = get_args(Severity)
@@ -35,24 +34,11 @@ def findings(
         )
     return [
         f
-        for f in _with_codes(found, _each(code))
-        if (host is None or f["host"] in _each(host)) and (severity is None or f["severity"] in _each(severity))
+        for f in found
+        if any(fnmatchcase(f["code"], pattern) for pattern in _each(code))
+        and (host is None or f["host"] in _each(host))
+        and (severity is None or f["severity"] in _each(severity))
     ]
-
-
-def _with_codes(found: list[Any], patterns: list[str]) -> Iterator[Any]:
-    """Yield the findings that match a pattern. A finding that matches only by a former code gets that code."""
-
-    def fits(code: str) -> bool:
-        return any(fnmatchcase(code, pattern) for pattern in patterns)
-
-    for finding in found:
-        if fits(finding["code"]):
-            yield finding
-            continue
-        for code, former in CODES.items():
-            if finding["code"] in former.successors and fits(code):
-                yield {**finding, "code": code, "severity": former.severity, "alias_of": finding["code"]}
 
 
 def _is_finding(each: Any) -> bool:

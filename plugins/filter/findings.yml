@@ -18,7 +18,6 @@ DOCUMENTATION:
     code:
       description:
         - One or more finding codes. The wildcards C(*), C(?) and C([…]) work as in file names.
-        - A code of an earlier release selects its successors. They are returned under that code, with their own in C(alias_of).
       type: list
       elements: str
       default: '*'

@@ -25,7 +25,7 @@ _JOB = (
     *("ssh_key", "known_hosts", "notify"),
 )
 _NOTIFY = ("command", "outcomes", "time_limit")
-_FORMER = {"side_by_side": "parallel"}  # keys of earlier releases
+_FORMER = {"side_by_side": "parallel"}  # stored jobs files have these keys, and must still open
 # The units that may follow a number, with their factors.
 _SECONDS = {
     **dict.fromkeys(("s", "sec", "second", "seconds"), 1),

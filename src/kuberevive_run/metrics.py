@@ -5,56 +5,19 @@ from __future__ import annotations
 import os
 import tempfile
 from collections import Counter
-from collections.abc import Collection, Iterator
+from collections.abc import Collection
 from itertools import product
 from pathlib import Path
 
-from prometheus_client import CollectorRegistry, Gauge, Metric, generate_latest
-from prometheus_client.registry import Collector
+from prometheus_client import CollectorRegistry, Gauge, generate_latest
 
 from kuberevive_run.outcome import STATES, Result
-from kuberevive_run.reports import Finding
 
 __all__ = ["forget", "of_cluster", "of_job", "write"]
 
 # Not "job": that is the scrape's own label, and Prometheus would rename ours.
 _LABELS = ("job_name", "cluster")
 _ANSWERS = ("would_come_back", "at_risk", "could_not_tell", "would_not_come_back")
-# Finding codes of earlier releases, with their severity and their successors. This package is installed without the
-# collection's code, so a test compares the table with that in _run/former_names.py.
-FORMER_CODES = {
-    "kubelet.serving_csr_strange": ("warning", ("kubelet.serving_csr_unexpected",)),
-    "kubelet.restart_needed": (
-        "info",
-        (
-            "kubelet.checkpoint_broken",
-            "kubelet.client_cert_empty",
-            "kubelet.client_cert_expired",
-            "kubelet.client_cert_near_expiry",
-            "kubelet.client_cert_untrusted",
-            "kubelet.config_missing",
-            "kubelet.embedded_admin_credential",
-            "kubelet.kubeconfig_missing",
-        ),
-    ),
-}
-
-
-class _Findings(Collector):
-    """Collects kuberevive_findings. A Gauge needs the same labels on all series; only former codes have alias_of."""
-
-    def __init__(self, ours: dict[str, str], findings: Collection[Finding]) -> None:
-        self.ours, self.findings = ours, findings
-
-    def collect(self) -> Iterator[Metric]:
-        metric = Metric("kuberevive_findings", "What is wrong on the cluster's nodes, counted.", "gauge")
-        for (code, severity), count in sorted(Counter((f.code, f.severity) for f in self.findings).items()):
-            metric.add_sample(metric.name, {**self.ours, "code": code, "severity": severity}, count)
-        for former, (severity, successors) in FORMER_CODES.items():
-            for code, count in sorted(Counter(f.code for f in self.findings if f.code in successors).items()):
-                labels = {"code": former, "severity": severity, "alias_of": code}
-                metric.add_sample(metric.name, {**self.ours, **labels}, count)
-        yield metric
 
 
 def of_cluster(result: Result) -> bytes:
@@ -100,7 +63,9 @@ def of_cluster(result: Result) -> bytes:
             answers = gauge("reboot_answer", text, "node", "answer")
             for (node, given), answer in product(report.reboot.items(), _ANSWERS):
                 answers.labels(*ours, node, answer).set(int(answer == given))
-        registry.register(_Findings(dict(zip(_LABELS, ours, strict=True)), report.findings))
+        found = gauge("findings", "What is wrong on the cluster's nodes, counted.", "code", "severity")
+        for (code, severity), count in sorted(Counter((f.code, f.severity) for f in report.findings).items()):
+            found.labels(*ours, code, severity).set(count)
         ends = gauge(
             "certificate_not_after_timestamp_seconds",
             "When the file's first certificate of a kind ends.",

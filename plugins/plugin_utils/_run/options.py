@@ -15,7 +15,6 @@ import yaml
 from ansible.errors import AnsibleActionFail
 from ansible.module_utils.common.arg_spec import ArgumentSpecValidator
 
-from .former_names import PART_OPTIONS
 from .variables import READERS, listed
 
 __all__ = ["check_options", "documented_options"]
@@ -52,14 +51,8 @@ def check_options(module: str, given: dict[str, Any]) -> None:
 
 
 def _check_names(module: str, given: dict[str, Any]) -> None:
-    """Fail the task for a removed or unknown option, and say what to use instead."""
+    """Fail the task for an unknown option, and say what to use instead."""
     known = documented_options(module)
-    if parts := [name for name in PART_OPTIONS.get(module, ()) if name in given]:
-        raise AnsibleActionFail(
-            f"{module} no longer has the option {', '.join(parts)}, because its parts cannot be run alone. Nothing was"
-            f" done. Replace the tasks for its parts with one task of kuberevive.cluster.{module} that has only the"
-            " option step, and no delegate_to: it runs the whole repair."
-        )
     if unknown := sorted(str(name) for name in given if name not in known):
         nearest = get_close_matches(unknown[0], known, n=1)
         hint = f" (did you mean {nearest[0]}?)" if nearest else ""

@@ -15,7 +15,6 @@ from .._diagnose.sizes import grouped
 from .._repair.binding import name_of
 from .._repair.consents import CONSENTS, removal_consent, removals
 from .._transport.time_factor import TIME_FACTOR
-from .former_names import CODES
 from .groups import ROLES, hosts_of
 from .rerun import mention
 from .variables import nearest, typed, wrong
@@ -29,11 +28,6 @@ OLDEST_CORE = (2, 16)
 _OLDEST_CRYPTOGRAPHY = (42,)  # ansible-core accepts any version
 # The pattern for each form of a consent's value; group 1 is the host.
 _VALUES = {"HOST": r"(.+)", "HOST:PATH": r"(.+?):/.*", "HOST:ADDRESS": r"(.+):(?:\d{1,3}\.){3}\d{1,3}"}
-# Unsupported variables -> what to do instead. Ignoring one would do nothing, or the opposite of what was meant.
-_INSTEAD = {
-    "kuberevive_gone": "add host.gone=HOST to kuberevive_allow for each of these hosts",
-    "kuberevive_restore_undo": "run {rollback} -e kuberevive_run=RUN, with a run that {runs} lists",
-}
 # Run-wide variables: one host's value must not decide for the others.
 OF_THE_RUN = (
     "kuberevive_allow",
@@ -44,7 +38,6 @@ OF_THE_RUN = (
     TIME_FACTOR,
     EXPECTED_DOWN,
     ACCEPT,
-    *_INSTEAD,
 )
 
 
@@ -121,7 +114,7 @@ def _accepted(entries: Iterable[Acceptance], groups: Mapping[str, Collection[str
         if why := why_never(code):
             yield f"{ACCEPT}: {code} cannot be accepted, because {why}"
         elif code not in codes and not code.startswith("site."):
-            meant = " or ".join(CODES[code].successors) if code in CODES else nearest(code, codes)
+            meant = nearest(code, codes)
             advice = f"did you mean {meant}?" if meant else "docs/catalogue.md lists the codes"
             yield f"{ACCEPT} contains the unknown code {code!r}; {advice}"
         for host in (name for name in entry["hosts"] if name not in hosts):
@@ -169,14 +162,11 @@ def _consents(allow: Collection[str], groups: Mapping[str, Collection[str]]) -> 
 
 
 def _variables(own: Mapping[str, Mapping[str, object]]) -> list[str]:
-    """Return an error for each run-wide variable that is unsupported or differs between hosts."""
+    """Return an error for each run-wide variable that differs between hosts."""
     found: list[str] = []
     for name in OF_THE_RUN:
         hosts = grouped((str(values[name]) if values.get(name) else "not set", host) for host, values in own.items())
-        if name in _INSTEAD and set(hosts) - {"not set"}:
-            way = _INSTEAD[name].format(rollback=mention("rollback"), runs=mention("runs"))
-            found.append(f"{name} is not a variable of Kuberevive: {way}")
-        elif len(hosts) > 1:
+        if len(hosts) > 1:
             given = "; ".join(f"{briefly(those)}: {value}" for value, those in hosts.items())
             found.append(
                 f"{name} applies to the whole run, but the hosts have different values ({given}): "

@@ -12,7 +12,6 @@ import pytest
 import yaml
 from ansible.errors import AnsibleActionFail
 
-from ansible_collections.kuberevive.cluster.plugins.plugin_utils._run.former_names import PART_OPTIONS
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._run.options import check_options, documented_options
 
 PLUGINS = Path(__file__).resolve().parents[3] / "plugins"
@@ -41,12 +40,6 @@ def test_the_options_that_an_action_reads_are_documented(path: Path) -> None:
     text = path.read_text(encoding="utf-8")
     read = set(re.findall(r'(?:_task\.args|(?<![.\w])args(?=\.get))(?:\.get\(|\[)"(\w+)"', text))
     assert read - set(documented_options(path.stem)) == set()
-
-
-@pytest.mark.parametrize(("module", "option"), [(m, o) for m, options in PART_OPTIONS.items() for o in options])
-def test_a_task_for_one_part_does_not_run_the_whole_repair(module: str, option: str) -> None:
-    with pytest.raises(AnsibleActionFail, match=f"no longer has the option {option}.*kuberevive.cluster.{module} "):
-        run(module, step={"kind": module}, **{option: "fetch"})
 
 
 @pytest.mark.parametrize(

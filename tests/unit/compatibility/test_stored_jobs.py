@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import json
+import re
 import shutil
 from pathlib import Path
 
@@ -46,7 +47,11 @@ def test_a_job_that_is_locked_out_exports_all_that_the_release_knew(stored: Path
     run = main._Run("diagnose", 0, tmp_path, jobs.Settings(tmp_path, tmp_path, 0, None))
     run.finished(Result("diagnose", "prod", "locked", "another job has it", 1.0, 2.0))
     name = "kuberevive-diagnose@prod.prom"
-    before, now = (read_metrics((folder / name).read_text(encoding="utf-8")) for folder in (stored, tmp_path))
+    # A series with the label alias_of only repeated another one under a former finding code.
+    texts = (
+        re.sub(r".*alias_of=.*\n", "", (folder / name).read_text(encoding="utf-8")) for folder in (stored, tmp_path)
+    )
+    before, now = map(read_metrics, texts)
     assert set(before) <= set(now)
     assert {series for series, value in before.items() if now[series] != value} == {
         "kuberevive_job_duration_seconds",

@@ -130,7 +130,7 @@ def test_it_is_read_as_people_type_it(value):
         ([entry(until="31.03.2027")], "write until as YYYY-MM-DD"),
         ([entry(until="2027-02-30")], "write until as YYYY-MM-DD"),
         ([entry("host.swap-on")], "did you mean host.swap_on?"),
-        ([entry("kubelet.serving_csr_strange")], "did you mean kubelet.serving_csr_unexpected?"),
+        ([entry("kubelet.serving_csr_unexpectd")], "did you mean kubelet.serving_csr_unexpected?"),
         ([entry("*")], "docs/catalogue.md lists the codes"),
         ([entry(hosts="w9")], "'w9' is no host of the cluster"),
         ([entry("kubelet.down")], "it is the finding of a vital check"),
