@@ -93,7 +93,7 @@ class Planned(Generic[Args_co]):
     title: str
     # If Python reads any of these, a TypedDict declares them: Planned[ItsArgs], and Step[ItsArgs] where it is applied.
     args: Args_co = field(default_factory=cast(Any, dict))
-    # The consent that the plan relied on, if it is not that of the findings.
+    # The consents that this step needs, besides those of its findings. Without them, the planner refuses the step.
     consent: str = ""
     # A later phase than the kind's own, for a repair that serves several layers.
     phase: str = ""
@@ -242,6 +242,9 @@ class StepKind(Generic[Args_co]):
     answers: tuple[str | Case, ...] = ()
 
     # --- When a step is refused or skipped ---
+    # Why a step needs no consent: it only changes what is Kubernetes' own (docs/safety.md lists these reasons). Without
+    # a reason, every step needs a consent: the one that its plan or its findings name, or else repair.apply=KIND.
+    free: str = ""
     restarts: Restarts[Args_co] | None = None
     # (node, args) -> files that the step moves, empties or overwrites. Refused if another component uses one.
     moves: Callable[[Node, Args_co], Iterable[str]] | None = None

@@ -260,6 +260,7 @@ StepKind(
     limit=1200,
     alone=True,
     restarts=Restarts("kube-apiserver"),
+    free="restarts one API server at a time",
     undo=Undoing("needless"),
     doc="""Restart kube-apiserver so that it uses the certificates and keys on disk.
 
@@ -282,6 +283,7 @@ StepKind[Conditions](
     scripts=_RESET,
     alone=True,
     restarts=Restarts("kubelet"),
+    free="restarts the kubelet; containers keep running",
     undo=Undoing("needless"),
     doc="""Restart the kubelet to reset CrashLoopBackOff.
 
@@ -302,6 +304,7 @@ StepKind[Conditions](
     scripts=_RESET,
     alone=True,
     restarts=Restarts("kubelet"),
+    free="restarts the kubelet; containers keep running",
     undo=Undoing("needless"),
     doc="""Restart the kubelet to reset the CrashLoopBackOff of controllers.
 

@@ -166,6 +166,10 @@ StepKind[ProbesArgs](
         )
     },
     restarts=Restarts("kube-apiserver"),
+    free=(
+        "changes the probes in kubeadm's manifest; gives nobody access, unless `kuberevive_anonymous_auth` "
+        "asks for that"
+    ),
     undo=Undoing("never", "the kubelet would stop a healthy API server again"),
     doc="""Repair the kubelet's probes of a hardened kube-apiserver.
 

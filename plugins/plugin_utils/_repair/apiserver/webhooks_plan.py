@@ -110,6 +110,7 @@ StepKind[RestoreArgs](
     _plan_restore,
     answers=("apiserver.webhook_ignored",),
     limit=120,
+    free="takes back a change of Kuberevive",
     undo=Undoing("never", "to ignore a webhook needs the consent apiserver.webhook_ignore"),
     doc="""Stop ignoring admission webhooks that answer again.
 

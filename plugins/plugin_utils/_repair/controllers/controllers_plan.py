@@ -108,6 +108,7 @@ StepKind[_RestartArgs](
     limit=1200,
     alone=True,
     restarts=Restarts(lambda args: args["components"]),
+    free="restarts the controller manager and the scheduler",
     undo=Undoing("needless"),
     doc="""Restart kube-controller-manager and kube-scheduler after their kubeconfigs were renewed.
 

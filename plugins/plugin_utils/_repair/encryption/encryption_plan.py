@@ -226,6 +226,7 @@ StepKind[SyncArgs](
     ),
     alone=True,
     restarts=Restarts("kube-apiserver"),
+    free="gives an API server the configuration that is proven to decrypt the records in etcd",
     undo=Undoing("never", "an API server with the earlier configuration could not decrypt all records"),
     doc="""Restore the encryption configuration of an API server that decrypts the records in etcd.
 

@@ -84,6 +84,7 @@ StepKind[DisarmArgs](
     plan_disarm,
     _effect,
     answers=("etcd.data_corrupt", Case("etcd.members_disagree", when=_by_their_ids)),
+    free="disarms an alarm of etcd whose cause is gone",
     undo=Undoing("never", "the alarm would stop the cluster again"),
     doc="""Disarm the CORRUPT alarm of etcd.
 

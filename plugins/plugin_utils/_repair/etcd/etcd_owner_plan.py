@@ -46,6 +46,7 @@ StepKind[_OwnerArgs](
     scripts="etcd_data_owner.sh",
     limit=300,
     restarts=Restarts("kubelet", when=lambda args: args["restart"]),
+    free="gives etcd's data to the user that etcd runs as",
     undo=Undoing("never", "etcd would not start; the earlier owners are in etcd-owners in the run directory"),
     doc="""Give the data of an etcd member to the user that etcd runs as.
 

@@ -283,6 +283,7 @@ StepKind[HoldArgs](
     scripts=MEMBER_SCRIPTS,
     limit=900,
     holds=True,
+    free="keeps an etcd member without data from starting, and changes no data",
     undo=Undoing("needless"),
     doc="""Keep an etcd member from starting before it is replaced.
 
@@ -306,6 +307,7 @@ StepKind[OwnArgs](
     scripts=MEMBER_SCRIPTS,
     limit=900,
     restarts=Restarts("kubelet"),
+    free="ends a hold of Kuberevive",
     undo=Undoing("needless"),
     doc="""Let an etcd member start again that was kept from starting.
 
@@ -332,6 +334,7 @@ StepKind[ReplaceMemberArgs](
     restarts=Restarts("kubelet"),
     # A lost member is replaced through the others, whose own repair comes first.
     visits=Visits(place="last"),
+    free="replaces an etcd member that has nothing which the quorum lacks, and keeps its data",
     undo=Undoing(
         "never",
         "the cluster does not accept the replaced member any more; its data is still in the run directory",

@@ -100,6 +100,7 @@ StepKind[SpaceArgs](
     _effect,
     answers=("etcd.no_space",),
     restarts=Restarts("etcd", when=lambda args: args["raise"], everywhere=True),
+    free="compacts the history of etcd as kube-apiserver does, and keeps every object",
     undo=Undoing("never", "the history that it compacted is gone"),
     doc="""Compact and defragment etcd after its NOSPACE alarm.
 

@@ -48,6 +48,7 @@ StepKind(
     scripts="swap_off.sh",
     touches=LAYERS,
     limit=1800,
+    free="the kubelet refuses to start with swap; swap stays off only until the next boot, and no file changes",
     undo=Undoing("if_named", "the kubelet would not start again"),
     doc="""Disable swap, also after a reboot.
 
@@ -227,6 +228,7 @@ StepKind[_ServiceArgs](
         Case("kubelet.resolver_missing", when=_resolver_stopped),
     ),
     scripts="service_start.sh",
+    free="enables and starts the units of the kubelet, the runtime and the control plane",
     undo=Undoing("if_named", "its services would not start after the next boot"),
     doc="""Enable and start disabled services.
 

@@ -91,6 +91,7 @@ StepKind[UnitArgs](
     _effect_units,
     answers=("host.unit_damaged", Case(_OF_ETCD, when=_is_saved)),
     visits=Visits(own=("runtime", "kubelet", "etcd")),
+    free="replaces a damaged unit file of the kubelet, the runtime or etcd",
     undo=Undoing("if_named", "the kubelet or the container runtime would not start"),
     doc="""Copy a damaged file of the unit of the kubelet or the container runtime from the other nodes.
 

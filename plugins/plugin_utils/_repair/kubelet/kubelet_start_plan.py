@@ -164,6 +164,7 @@ _WhileStopped(
     answers=("kubelet.flag_rejected",),
     scripts="kubelet_flags.sh",
     touches=LAYERS,
+    free="removes flags of the kubelet that had no effect any more",
     undo=Undoing("if_named", "the kubelet would not start"),
     doc="""Remove flags that a kubelet does not have any more.
 
@@ -183,6 +184,7 @@ _WhileStopped(
     answers=("kubelet.cgroup_outdated", Case("kubelet.cgroup_driver", when=_exits)),
     scripts="kubelet_driver.sh kubelet_setting.sh",
     touches=LAYERS,
+    free="gives the kubelet the cgroup driver that Docker uses",
     undo=Undoing("if_named", "the kubelet would not start"),
     doc="""Let the kubelet run with the cgroups of the machine.
 
@@ -219,6 +221,7 @@ _WhileStopped[KubeletConfigArgs](
     scripts="named.sh kubelet_config.sh",
     touches=LAYERS,
     moves=lambda node, args: [args["path"]],
+    free="replaces a lost or damaged configuration file of the kubelet",
     undo=Undoing("if_named", "the kubelet would not start", stops=True),  # without its staticPodPath
     doc="""Restore the kubelet's configuration file from another node.
 
@@ -241,6 +244,7 @@ _WhileStopped[FlagsFileArgs](
     effect_flags_file,
     answers=("kubelet.config_missing",),
     moves=lambda node, args: [args["path"]],
+    free="recreates kubeadm's file with the kubelet's flags",
     undo=Undoing("if_named", "the kubelet would start without some of its flags"),
     doc="""Recreate the kubelet's kubeadm-flags.env from those of other nodes.
 
@@ -262,6 +266,7 @@ _WhileStopped[KubeconfigArgs](
     scripts="kubelet_kubeconfig.sh",
     touches=LAYERS,
     moves=lambda node, args: [args["path"]],
+    free="recreates the kubelet's lost or damaged kubeconfig",
     undo=Undoing("if_named", "the kubelet would not start"),
     doc="""Recreate the kubelet's kubeconfig.
 
@@ -291,6 +296,7 @@ _WhileStopped[CredentialArgs](
     ),
     signs=True,
     moves=moved_by_credential,
+    free="gives the kubelet a certificate for the node that it already is",
     undo=Undoing("never", "the cluster did not accept the earlier credentials"),
     doc="""Issue a new client certificate for a kubelet.
 
@@ -310,6 +316,7 @@ _WhileStopped[PathsArgs](
     scripts="kubelet_checkpoint.sh",
     touches=LAYERS,
     moves=lambda node, args: args["paths"],
+    free="moves damaged state files that the kubelet recreates",
     undo=Undoing("never", "the kubelet could not read the earlier file"),
     doc="""Move damaged state files of the kubelet away.
 
@@ -333,6 +340,7 @@ StepKind[_KubeletStartArgs](
     needs=("runtime.down",),
     starts="kubelet",
     restarts=Restarts("kubelet"),
+    free="starts the kubelet",
     undo=Undoing("if_named", "the kubelet would not start after the next boot"),
     doc="""Enable and start the kubelet.
 

@@ -266,6 +266,7 @@ StepKind[MoveArgs](
     signs=True,
     restarts=Restarts("kubelet"),
     visits=Visits(everyone=AFTER_KEYS[1:]),
+    free="only finishes a move that was begun with consent",
     undo=Undoing("never", "the node does not have its old address, and the etcd member list has the new one"),
     doc="""Move a node to its new IP address.
 
@@ -295,6 +296,7 @@ StepKind[_SwapArgs](
     alone=lambda args: bool(args["stopped"]),
     restarts=Restarts("kubelet"),
     visits=Visits(own=("apiserver", "controllers")),
+    free="only follows a move that had consent",
     undo=Undoing("never", "the control plane does not have its old address"),
     doc="""Let a node use the new address of a control plane node.
 
@@ -310,6 +312,7 @@ StepKind[MembersArgs](
     _plan_members,
     answers=("etcd.address_outdated",),
     visits=Visits(everyone=("apiserver", "controllers")),
+    free="only follows a move that had consent",
     undo=Undoing("never", "the nodes do not have their old addresses"),
     doc="""Give the list of etcd's members the new addresses.
 

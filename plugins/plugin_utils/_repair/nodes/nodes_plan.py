@@ -72,6 +72,7 @@ StepKind(
     answers=("node.role_lost",),
     scripts="node_mark.sh",
     limit=300,
+    free="gives a Node that has registered anew kubeadm's label and taint",
     undo=Undoing("never", "the node would take any pod again; kubectl removes a label or a taint"),
     doc="""Give a control plane node that has registered anew its label and its taint back.
 
@@ -89,6 +90,7 @@ StepKind[RegisterArgs](
     answers=("node.object_missing",),
     limit=300,
     restarts=Restarts("kubelet"),
+    free="lets the kubelet create its Node object again",
     undo=Undoing("never", "without the Node object, the pods of the node would be deleted"),
     doc="""Register a node again whose Node object was deleted.
 
@@ -171,6 +173,7 @@ StepKind(
     scripts="kubelet_again.sh",
     limit=300,
     restarts=Restarts("kubelet"),
+    free="restarts the kubelet; containers keep running",
     undo=Undoing("needless"),
     doc="""Restart a kubelet that has seen later revisions than a restored etcd had.
 

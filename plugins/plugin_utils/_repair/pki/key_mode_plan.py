@@ -95,6 +95,7 @@ StepKind[_ModeArgs](
     scripts="key_mode.sh",
     touches=("pki",),
     limit=60,
+    free="gives the control plane's own keys the mode that kubeadm gave them",
     undo=Undoing("if_named", "every user of the node could read private keys again"),
     doc="""Take private keys from users who do not need them.
 

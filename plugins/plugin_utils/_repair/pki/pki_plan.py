@@ -327,6 +327,7 @@ StepKind[RenewArgs](
         "all": Option("kuberevive_renew_all", "bool", "Also renews all other certificates, once per run."),
     },
     visits=Visits(own=_LATER),
+    free="renews kubeadm's certificates with the same CA, subject and rights",
     undo=Undoing("always", unless=_were_unusable),
     doc="""Renew and verify the certificates of a control plane node.
 
@@ -367,6 +368,7 @@ StepKind[PathsArgs](
     scripts="kubeconfig_refresh.sh",
     touches=("pki",),
     moves=lambda node, args: args["paths"],
+    free="renews root's copy of admin.conf, with the rights that the copy had",
     undo=Undoing("never", "a user's own file is not written again: copy it from the run directory"),
     doc="""Update the client certificate in old copies of admin.conf.
 

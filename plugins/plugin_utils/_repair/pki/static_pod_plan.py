@@ -55,6 +55,7 @@ StepKind[_RestartArgs](
     limit=1200,
     alone=True,
     restarts=Restarts("kubelet", when=lambda args: args["may_reset"]),
+    free="restarts kube-vip for its renewed certificate while no machine holds the API server's address",
     undo=Undoing("needless"),
     doc="""Restart additional static pods, such as kube-vip, that mount a renewed certificate.
 

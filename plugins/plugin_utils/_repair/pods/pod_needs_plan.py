@@ -114,6 +114,7 @@ StepKind[ImageCopyArgs](
     needs=("runtime.down",),
     alone=True,
     restarts=Restarts("kubelet"),
+    free="copies images of the control plane and of kube-system into the runtime",
     undo=Undoing("never", "images are left in place"),
     doc="""Copy missing or damaged images of the control plane from another node.
 
@@ -167,6 +168,7 @@ StepKind[CopyArgs](
     _effect_network,
     answers=(Case("kubelet.network_plugin_missing", when=lambda finding, node, cluster: bool(_copyable(node))),),
     visits=Visits(own=("controllers",)),
+    free="copies lost reference plugins of the runtime's pod network",
     undo=Undoing("if_named", "new pods would get no network"),
     doc="""Copy missing programs of the network plugin from another node.
 
@@ -197,6 +199,7 @@ StepKind(
     answers=("kubelet.pod_addresses_exhausted",),
     scripts="pod_addresses.sh",
     limit=120,
+    free="moves the network plugin's records of pods that no longer exist",
     undo=Undoing("never", "other pods may have these addresses now"),
     doc="""Free IP addresses of pods that no longer exist.
 
@@ -250,6 +253,7 @@ StepKind[NamedFileArgs](
     lambda node, args: with_needs(node, files=()),
     answers=("kubelet.named_file_missing",),
     restarts=Restarts("kubelet", when=lambda args: args["restart"]),
+    free="brings back a lost file of the control plane or the kubelet that has no secret",
     undo=Undoing("if_named", "a component of the control plane would not start again"),
     doc="""Copy a missing or damaged configuration file from the other control plane nodes.
 
@@ -295,6 +299,7 @@ StepKind[_ResolverArgs](
     scripts="kubelet_setting.sh",
     limit=180,
     restarts=Restarts("kubelet"),
+    free="corrects a setting of the kubelet that names a file which does not exist",
     undo=Undoing("if_named", "no pod would start"),
     doc="""Let the kubelet give the name servers of /etc/resolv.conf to pods.
 

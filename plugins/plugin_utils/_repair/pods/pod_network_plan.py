@@ -163,6 +163,7 @@ StepKind[NetworkConfigArgs](
     35,
     _plan_config,
     answers=(Case("kubelet.network_config_missing", when=_is_lost),),
+    free="recreates a lost or empty file of the runtime's pod network",
     undo=Undoing("if_named", "new pods would get no network"),
     doc="""Reconstruct the configuration of the network plugin from other nodes.
 

@@ -216,6 +216,7 @@ StepKind(
     limit=900,
     alone=True,
     restarts=Restarts("kube-apiserver"),
+    free="restarts one API server, which recreates the default roles of Kubernetes",
     undo=Undoing("needless"),
     doc="""Restart one kube-apiserver, which recreates the bootstrap roles and bindings.
 
@@ -236,6 +237,7 @@ StepKind(
     answers=("rbac.kubeadm_object_missing",),
     scripts="rbac_objects.sh",
     alone=True,
+    free="recreates kubeadm's objects, except those that let anonymous requests or new nodes in",
     undo=Undoing(
         "if_named",
         "nodes could not join, or kubelets could not renew their certificates",
@@ -259,6 +261,7 @@ StepKind(
     answers=(Case("apiserver.extension_auth_config", when=_stays_broken),),
     scripts="auth_config_reset.sh",
     alone=True,
+    free="lets kube-apiserver recreate its own ConfigMap",
     undo=Undoing("never", "kube-apiserver maintains this ConfigMap; the invalid one is in the run directory"),
     doc="""Recreate an invalid ConfigMap extension-apiserver-authentication.
 
@@ -274,6 +277,7 @@ StepKind[KubeadmArgs](
     _plan_kubeadm_config,
     answers=("rbac.kubeadm_config_missing",),
     alone=True,
+    free="recreates kubeadm's ConfigMap",
     undo=Undoing("if_named", "no node could join, and kubeadm could not upgrade the cluster"),
     doc="""Reconstruct the ConfigMap kubeadm-config from the running control plane.
 

@@ -140,6 +140,7 @@ StepKind[ConfigArgs](
     _effect_config,
     answers=(Case("runtime.config_empty", when=critical), Case("runtime.down", when=_by_its_configuration)),
     restarts=Restarts("runtime"),
+    free="replaces an empty or damaged configuration of the runtime, or turns its CRI plugin on",
     undo=Undoing("never", "the container runtime did not start with the earlier configuration"),
     doc="""Restore the configuration of the container runtime from another node.
 
@@ -230,6 +231,7 @@ StepKind[DatabaseArgs](
     alone=True,
     restarts=Restarts("kubelet"),
     visits=Visits(own=("kubelet",)),
+    free="moves the runtime's own corrupted database away while no container runs",
     undo=Undoing("never", "the containers of today are in the new databases"),
     doc="""Start containerd or Docker without a corrupted database.
 
@@ -267,6 +269,7 @@ StepKind(
     answers=("runtime.container_orphaned",),
     scripts="container_remove.sh",
     limit=300,
+    free="removes exited containers of Kubernetes, as the kubelet would, and keeps their logs",
     undo=Undoing("never", "the containers had exited, and their logs are in the run directory"),
     doc="""Remove exited containers whose sandbox or layer is lost.
 
@@ -355,6 +358,7 @@ StepKind[_ShimArgs](
     scripts="runtime_start.sh",
     starts="runtime",
     restarts=Restarts("runtime", when=lambda args: not args["shim"]),
+    free="starts the container runtime",
     undo=Undoing("needless"),
     doc="""Start the container runtime.
 

@@ -33,6 +33,7 @@ StepKind[PathsArgs](
     answers=("kubelet.embedded_admin_credential",),
     scripts="kubelet_admin_credential.sh",
     moves=lambda node, args: args["paths"],
+    free="moves an administrator's key out of the kubelet's directory, and keeps the key",
     undo=Undoing("never", "it removed an administrator's key from the files of a kubelet"),
     doc="""Move cluster-admin credentials out of the kubelet's files.
 

@@ -114,6 +114,7 @@ StepKind[_ServingArgs](
     signs=True,
     moves=_own_pair,
     restarts=Restarts("kubelet"),
+    free="lets the kubelet renew its own self-signed certificate",
     undo=Undoing("never", "the earlier certificate was not valid"),
     doc="""Let a kubelet create a new self-signed serving certificate.
 
@@ -136,6 +137,7 @@ StepKind[ApproveArgs](
     answers=("kubelet.serving_csr_pending",),
     signs=True,
     restarts=Restarts("kubelet", when=lambda args: not args.get("request")),
+    free="approves a kubelet's request for a certificate with that node's own names",
     undo=Undoing("never", "a signed certificate cannot be withdrawn"),
     doc="""Approve a kubelet's CSR for a serving certificate.
 

@@ -91,6 +91,7 @@ StepKind[ShadowArgs](
     limit=900,
     alone=True,
     restarts=Restarts(lambda args: [each["component"] for each in args["pods"]]),
+    free="moves a copy of kubeadm's manifest away that no component runs from",
     undo=Undoing("never", "the kubelet would run the copy again; it is in the run directory"),
     doc="""Move copies of the manifests of the control plane out of the manifests directory.
 

@@ -313,6 +313,7 @@ StepKind[ManifestsArgs](
         Case("etcd.manifest_broken", when=critical),
         "controllers.manifest_broken",
     ),
+    free="replaces an empty or damaged manifest of the control plane",
     undo=Undoing("never", "the kubelet would stop a component of the control plane"),
     doc="""Recreate static pod manifests of the control plane.
 

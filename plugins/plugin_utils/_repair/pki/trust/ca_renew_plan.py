@@ -222,6 +222,7 @@ StepKind[CaUpdateArgs](
     answers=("pki.ca_copy_differs", "pki.ca_copy_outdated"),
     limit=120,
     visits=Visits(own=("pki", "kubelet", "etcd", "apiserver", "controllers")),
+    free="gives the files of Kubernetes the cluster's own CA",
     undo=Undoing("never", "the earlier certificate was not the current one of the cluster's CA"),
     doc="""Put the current certificate of a CA into the files and kubeconfigs of a node.
 

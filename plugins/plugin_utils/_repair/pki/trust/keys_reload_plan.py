@@ -78,6 +78,7 @@ StepKind[QuorumArgs](
     answers=(Case("pki.keys_not_loaded", when=has_not_loaded("etcd")),),
     alone=True,
     restarts=Restarts("etcd"),
+    free="restarts one etcd member while the others have a quorum",
     undo=Undoing("needless"),
     doc="""Restart an etcd member whose CA was replaced.
 
@@ -108,6 +109,7 @@ StepKind[Conditions](
     limit=300,
     alone=True,
     restarts=Restarts("kubelet"),
+    free="restarts the kubelet; containers keep running",
     undo=Undoing("needless"),
     doc="""Restart a kubelet whose CA was replaced.
 
@@ -153,6 +155,7 @@ StepKind[_TokenArgs](
     scripts="pod_tokens.sh",
     limit=360,
     restarts=Restarts("kubelet"),
+    free="restarts the kubelet, which renews the tokens of pods; containers keep running",
     undo=Undoing("needless"),
     doc="""Renew the tokens of pods that a wrong service account key has signed.
 
