@@ -18,7 +18,7 @@ from .encryption import (
     unfinished,
     unknown,
 )
-from .undecrypted import undecrypted
+from .undecrypted import needs_proof, undecrypted
 
 __all__: list[str] = []
 
@@ -204,6 +204,12 @@ def _api_started(node: Node) -> int:
     return node.apiserver.started if node.apiserver is not None else 0
 
 
+def _without_proof(cluster: Cluster) -> Verdict:
+    if needs_proof(cluster):
+        return CouldNotTell("the records in etcd were not read")
+    return NotApplicable("nothing is encrypted")
+
+
 def _first(cluster: Cluster) -> Node | None:
     """Return the first reachable master that has API server facts, or None."""
     return next((m for m in cluster.masters if m.reachable and m.apiserver is not None), None)
@@ -223,7 +229,7 @@ def mixed(node: Node, cluster: Cluster) -> Verdict:
     """
     proof = cluster.encryption
     if proof is None:
-        return NotApplicable("nothing is encrypted, or the records in etcd were not read")
+        return _without_proof(cluster)
     if proof.why:
         return CouldNotTell(f"the records in etcd could not be read: {proof.why}")
     found = proven_config(cluster)
@@ -240,7 +246,7 @@ def unreadable(node: Node, cluster: Cluster) -> Verdict:
     """
     proof = cluster.encryption
     if proof is None:
-        return NotApplicable("nothing is encrypted, or the records in etcd were not read")
+        return _without_proof(cluster)
     if proof.why:
         return CouldNotTell(f"the records in etcd could not be read: {proof.why}")
     bad = proof.closed_count + proof.unparsable_count

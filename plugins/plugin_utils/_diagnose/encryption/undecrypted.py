@@ -7,8 +7,14 @@ from collections.abc import Mapping
 from ...model import Cluster, Node
 from ..complaints.complaints import API, logged
 from ..complaints.errors import Undecryptable
+from .encryption import encryption_of
 
-__all__ = ["undecrypted", "with_undecrypted"]
+__all__ = ["needs_proof", "undecrypted", "with_undecrypted"]
+
+
+def needs_proof(cluster: Cluster) -> bool:
+    """Tell whether etcd may have encrypted records: an API server has a configuration, or fails to decrypt one."""
+    return any(m.reachable and (encryption_of(m) is not None or undecrypted(m, cluster)) for m in cluster.masters)
 
 
 def undecrypted(node: Node, cluster: Cluster) -> list[str]:

@@ -29,6 +29,7 @@ CONSENT = "etcd.quorum_restore=HOST"
 _AS_LARGE = 0.9  # of the bytes in use: members with the same data differ a little, one that has lost keys by more
 _EXAMINED = 4  # files besides the databases of the members: each is read to its end
 _SOON = 60  # seconds: a snapshot of a member that was stopped for it
+_NEVER_EXAMINED = Salvage(unexamined="this run has not examined it")
 _RUN = re.compile(r"\d{8}T\d{6}Z-")  # its ID begins with its time
 
 
@@ -306,8 +307,8 @@ def _sources_on(node: Node, cluster: Cluster, snapshot_only: bool) -> Iterator[S
             yield replace(each, revision=found.revision, objects=found.objects, salvage=found)
         # A new, empty cluster has snapshots, too. Only the content or the operator can tell them from the right ones.
         elif (found is None and not snapshot_only) or (facts.snapshot_named and each.kind == "snapshot"):
-            tried = None if _has_checksum(each) else cluster.salvages.get((node.name, each.path))
-            yield replace(each, unchecked=tried.unexamined if tried else "")
+            tried = cluster.salvages.get((node.name, each.path), _NEVER_EXAMINED)
+            yield replace(each, unchecked="" if _has_checksum(each) else tried.unexamined)
 
 
 def _has_checksum(source: Source) -> bool:

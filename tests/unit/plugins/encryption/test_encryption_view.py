@@ -107,6 +107,11 @@ def test_all_alike_and_proven_is_nothing() -> None:
     assert outcome(cluster(proof({A: 40}, *reported), *reported)) == (set(), {}, {})
 
 
+def test_records_that_were_never_read_are_not_called_readable() -> None:
+    assert "apiserver.encryption_records_unreadable@m1" in outcome(cluster(None, rules(A)))[2]
+    assert outcome(cluster(None, None)) == (set(), {}, {})
+
+
 def test_the_differing_one_gets_what_opens_the_records() -> None:
     reported = (rules(A), rules(A), rules(B))
     found, output, unknown = outcome(cluster(proof({A: 40}, *reported), *reported))

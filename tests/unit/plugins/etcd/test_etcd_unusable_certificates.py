@@ -24,7 +24,7 @@ from ansible_collections.kuberevive.cluster.plugins.plugin_utils._repair.plan im
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._repair.work import StepRefused
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils.model import Cluster, Step, facts_of
 
-NIGHTLY = Snapshot("/var/backups/etcd/nightly.db", 4_000_032, 1_767_000_000)
+NIGHTLY = Snapshot("/var/backups/etcd/nightly.db", 4_096_032, 1_767_000_000)
 
 
 def planned(kind: str, subject: Cluster, host: str, name: str, **cert: Any) -> Step:

@@ -42,7 +42,8 @@ def made_anew():
 
 
 def cluster_of(*nodes, allow="", found=None):
-    return Cluster(nodes, NOW, frozenset(allow.split()), found_keys=found or {})
+    searched = {node.name: {} for node in nodes if node.is_master}
+    return Cluster(nodes, NOW, frozenset(allow.split()), found_keys=searched | (found or {}))
 
 
 def planned_for(cluster):
@@ -128,6 +129,12 @@ def test_only_what_is_lost_everywhere_is_made_anew():
     (made,) = steps["keys_new@m1"].args["made"].values()
     assert (list(steps), made["subject"], list(made["files"])) == (["keys_new@m1"], OLD.ca().subject, ["m1", "m2"])
     assert list(planned_for(cluster_of(m1, OLD.master("m2"), W1, allow="pki.new_keys"))[0]) == ["keys_restore@m1"]
+
+
+def test_no_key_is_made_before_each_master_was_searched_for_a_copy():
+    m1, m2 = (with_cert(OLD.master(name), "ca", key_state="empty", key_sha256="") for name in ("m1", "m2"))
+    steps, refused = planned_for(replace(cluster_of(m1, m2, W1, allow="pki.new_keys"), found_keys={"m1": {}}))
+    assert (steps, refused["keys_new@m1"].reason.partition(" for")[0]) == ({}, "m2 could not be searched")
 
 
 def test_with_the_whole_directory_the_service_account_key_is_lost_too():

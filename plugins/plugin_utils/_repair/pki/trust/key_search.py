@@ -17,8 +17,8 @@ _PLACES = ("/etc", "/root", "/var/lib/kuberevive", "/var/backups", "/home", "/op
 
 
 def search_keys(work: Work, cluster: Cluster, judgement: Judgement) -> bool:
-    """Search each master for lost keys, once per run, before new keys are offered. Return whether any key was found."""
-    is_offered = any(TO_NEW in each.consent for each in judgement.refusals)
+    """Search each master for lost keys once, before new keys are offered or made. Return whether any answered."""
+    is_offered = any(TO_NEW in each.consent or each.kind == "keys_new" for each in judgement.refusals)
     if not is_offered and all(each.code != "pki.account_key_lost" for each in judgement.findings):
         return False
     found: dict[str, dict[str, str]] = {}
@@ -31,4 +31,4 @@ def search_keys(work: Work, cluster: Cluster, judgement: Judgement) -> bool:
         found[master.name] = {hashlib.sha256(base64.b64decode(public)).hexdigest(): path for public, __, path in rows}
     if found:
         work.store.put_note("found-keys", cluster.found_keys | found)
-    return any(found.values())
+    return bool(found)

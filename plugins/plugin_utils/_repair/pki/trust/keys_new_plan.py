@@ -48,6 +48,8 @@ def _plan(node: Node, cluster: Cluster, findings: tuple[Finding, ...]) -> Planne
     names = beyond_restore(node, cluster)
     if "etcd-ca" in names and cluster.etcd_only:
         raise Refuse("the CA of etcd is not replaced while etcd has machines of its own: restore it from one of them")
+    if names and (unsearched := [m.name for m in cluster.masters if m.name not in cluster.found_keys]):
+        raise Refuse(f"{briefly(unsearched)} could not be searched for copies of the lost keys: run this again")
     first = next(m for m in cluster.masters if m is node or beyond_restore(m, cluster))
     if first is not node:
         raise Refuse(f"{first.name} makes the new keys for all control plane nodes", later=True)

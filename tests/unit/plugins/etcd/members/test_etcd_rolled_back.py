@@ -132,5 +132,5 @@ def test_a_member_that_starts_is_no_source_where_a_database_has_much_more(behind
     old = facts(1, **SILENT, db_revision=behind)
     _, _, refusals = decide(cluster(old, torn, facts(3, **{**SILENT, "wal_files": 0, "db_used": 0})))
     asked = next(r for r in refusals if r.kind == "etcd_quorum_restore")
-    assert asked.consent == f"etcd.quorum_restore={source}"
+    assert asked.consent.split()[0] == f"etcd.quorum_restore={source}"
     assert ("lack many changes" in asked.reason) is (source == "m2")

@@ -11,7 +11,6 @@ from builders.etcd_nodes import (
     EMPTY,
     NOW,
     SILENT,
-    cluster,
     codes,
     decide,
     facts,
@@ -19,10 +18,13 @@ from builders.etcd_nodes import (
     members,
     status,
 )
+from builders.etcd_nodes import cluster as unexamined
 from builders.judged import judge
 
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._diagnose.etcd.etcd_sources import sources
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._inspect.etcd.etcd import EtcdFacts
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._inspect.etcd.etcd_snapshots import Snapshot
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._inspect.etcd.salvage import Salvage
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._repair.plan import plan
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._repair.predict import predict
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._repair.visits import order
@@ -37,6 +39,20 @@ TORN: dict[str, Any] = {
     "log_tail": ('{"msg":"failed to open database","error":"file size too small"}',),
 }
 HELD_BACK: dict[str, Any] = {**TORN, **BOTH_HELD, "log_tail": (), "held_state": "unusable"}
+
+
+def cluster(*each, **more):
+    """The cluster after a run has read the databases of its members, and found them whole."""
+    seen = unexamined(*each, **more)
+    databases = (source for source in sources(seen) if source.kind == "database")
+    whole = {(db.node.name, db.path): Salvage(revision=db.revision, is_of_kubernetes=True) for db in databases}
+    return replace(seen, salvages=whole)
+
+
+def test_a_database_that_was_never_examined_needs_the_consent_for_unchecked_data() -> None:
+    _, steps, refusals = decide(unexamined(facts(1, **DAMAGED), allow=("etcd.quorum_restore=m1",)))
+    assert "etcd_quorum_restore@m1" not in kinds(steps)
+    assert "etcd.quorum_restore=m1 etcd.objects_unprotected" in [refusal.consent for refusal in refusals]
 
 
 def test_the_survivor_that_is_named_becomes_the_only_member() -> None:
@@ -222,8 +238,8 @@ def test_the_consent_names_a_control_plane_node(name: str, problem: str) -> None
     assert (problem in found[0]) if problem else found == []
 
 
-NIGHTLY = Snapshot("/var/backups/etcd/nightly.db", 4_000_032, 1_767_000_000)
-OLDER = Snapshot("/root/etcd.db", 4_000_032, 1_766_000_000)
+NIGHTLY = Snapshot("/var/backups/etcd/nightly.db", 4_096_032, 1_767_000_000)
+OLDER = Snapshot("/root/etcd.db", 4_096_032, 1_766_000_000)
 
 
 def test_where_all_data_is_lost_the_newest_snapshot_is_offered() -> None:
@@ -288,7 +304,9 @@ def test_of_files_the_one_with_the_highest_revision_is_offered() -> None:
         assert "etcd_quorum_restore" not in {s.kind for s in steps}
         assert source in [r.consent for r in refusals]
         evidence = next(f.evidence for f in findings if f.code == "etcd.quorum_lost")
-        assert any("m2: database /var/lib/etcd/member/snap/db: revision 7000, written" in line for line in evidence)
+        assert any(
+            "m2: database /var/lib/etcd/member/snap/db: revision 7000, 0 objects, written" in line for line in evidence
+        )
         _, steps, _ = decide(cluster(*lost, allow=(source,)))
         restore = next(s for s in steps if s.kind == "etcd_quorum_restore")
         assert f"={restore.host}" in source
@@ -303,9 +321,9 @@ def test_who_is_asked_sees_revision_age_and_loss_of_each_source() -> None:
         cluster(torn, facts(2, **{**SILENT, "wal_files": 0, "db_revision": 7000}), facts(3, **EMPTY))
     )
     reason = next(r.reason for r in refusals if r.consent == "etcd.quorum_restore=m2")
-    assert "before the failure (it lacks all changes after that, up to revision 7200)" in reason
+    assert "the log of m2 (it lacks all changes after that, up to revision 7200)" in reason
     for told in (
-        "m2: database /var/lib/etcd/member/snap/db: revision 7000, written ",
+        "m2: database /var/lib/etcd/member/snap/db: revision 7000, 0 objects, written ",
         "revision 6900, written 2025-12-29 09:20 UTC (4 days ago); it lacks all changes after that, "
         "up to revision 7200",
         "revision unknown, written 2025-12-17 19:33 UTC (15 days ago); it is unknown what it lacks",

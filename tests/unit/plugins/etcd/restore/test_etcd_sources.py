@@ -82,7 +82,7 @@ def test_the_consent_chooses_among_equal_members_only(revision: int, used: int, 
 def test_a_survivor_is_better_than_any_snapshot() -> None:
     each = (
         facts(1, **ALONE),
-        facts(2, **EMPTY, snapshots=(Snapshot("/var/backups/etcd/nightly.db", 4_000_032, 1_767_000_000),)),
+        facts(2, **EMPTY, snapshots=(Snapshot("/var/backups/etcd/nightly.db", 4_096_032, 1_767_000_000),)),
         facts(3, **EMPTY),
     )
     _, steps, _ = decide(cluster(*each, allow=("etcd.quorum_restore=m1", "etcd.quorum_restore=m2")))
@@ -196,6 +196,8 @@ PARTIAL = Salvage(revision=4000, kinds={"pods": 7}, is_damaged=True, is_of_kuber
         (replace(PARTIAL, stranded=("pods/shop/web",)), 4096, "pods/shop/web"),
         (Salvage(unexamined="timeout"), 4096, "no checksum and could not be read (timeout)"),
         (Salvage(unexamined="timeout"), 4096 + 32, ""),
+        (None, 4096, "this run has not examined it"),
+        (None, 4096 + 32, ""),
         (replace(PARTIAL, unread=1, gaps=0), 4096, ""),
     ],
 )
@@ -203,7 +205,7 @@ def test_what_kubernetes_may_delete_needs_a_consent_of_its_own(found: Salvage, s
     def decided(*more: str) -> tuple[list[bool], list[tuple[str, bool]]]:
         torn = facts(1, **TORN, snapshots=(Snapshot("/x.db", size, 100, 4000),))
         seen = cluster(torn, allow=("etcd.snapshot_restore=m1:/x.db", "etcd.snapshot_damaged", *more))
-        _, steps, refusals = decide(replace(seen, salvages={("m1", "/x.db"): found}))
+        _, steps, refusals = decide(replace(seen, salvages={("m1", "/x.db"): found} if found else {}))
         return (
             [step.args["unprotected"] for step in steps if step.kind == "etcd_quorum_restore"],
             [(no.consent.split()[-1], words in no.reason) for no in refusals if no.kind == "etcd_quorum_restore"],
@@ -233,7 +235,7 @@ def test_restore_etcd_without_a_snapshot_restores_a_lost_quorum_once() -> None:
     ("earlier", "bump"), [({"db_revision": 1_000_009_000}, 2_000_005_000), ({"rewound": 5}, 2 * 10**9)]
 )
 def test_a_second_restore_ends_beyond_the_revisions_of_the_first(earlier: dict[str, Any], bump: int) -> None:
-    torn = facts(1, **TORN, **earlier, snapshots=(Snapshot("/x.db", 10**7, 100, 4000),))
+    torn = facts(1, **TORN, **earlier, snapshots=(Snapshot("/x.db", 4_096_032, 100, 4000),))
     _, steps, _ = decide(cluster(torn, allow=("etcd.snapshot_restore=m1:/x.db",)))
     assert [step.args["bump"] for step in steps if step.kind == "etcd_quorum_restore"] == [bump]
 
