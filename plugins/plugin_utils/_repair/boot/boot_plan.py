@@ -216,6 +216,7 @@ StepKind[BootArgs](
     -1,
     _plan,
     answers=tuple(Case(code, when=_restores) for code in _CODES),
+    free="only brings back what the kubelet, the runtime or the control plane has lost",
     is_partial=True,
     undo=Undoing("if_named", "the node would not come back after its next boot"),
     doc="""Bring back what the next boot needs, where that overrules no edit.
