@@ -85,7 +85,7 @@ class ActionModule(StepBase):
 
     def _check(self) -> dict[str, Any]:
         """Check the recipients and the location. This needs no inspection of a node."""
-        keys.recipients(self._option("recipients", "list"))
+        keys.recipients(self._task.args.get("recipients"))
         place, name = self._location()
         if name:
             raise BackupError(f"kuberevive_backup must be a directory to make a backup in, but {name} is a file")
@@ -106,7 +106,7 @@ class ActionModule(StepBase):
             }
         _tell([f"Making a backup, with a snapshot from {source.name}."])
         made = make(
-            self, cluster, place, keys.recipients(self._option("recipients", "list")), self._option("images", "bool")
+            self, cluster, place, keys.recipients(self._task.args.get("recipients")), self._option("images", "bool")
         )
         receipt, path = made.receipt, f"{place.location}/{made.receipt.name}"
         stored = store.receipts(place)

@@ -36,9 +36,8 @@ options:
     type: str
   recipients:
     description: The public keys (age, ssh-ed25519 or ssh-rsa) that a new backup is encrypted for, or files that contain
-      them.
-    type: list
-    elements: str
+      them. A list, or a text with commas.
+    type: raw
   key:
     description: The file with a private key that opens the backup.
     type: path

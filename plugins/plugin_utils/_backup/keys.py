@@ -5,22 +5,35 @@ from __future__ import annotations
 import importlib
 import os
 import re
-from collections.abc import Iterable
+from collections.abc import Iterator
+from contextlib import suppress
 from pathlib import Path
 from typing import Any
 
 from .errors import BackupError
 
-__all__ = ["NO_RECIPIENT", "age", "generate", "identities", "recipients"]
+__all__ = ["PRIVATE_FILE", "PUBLIC_FILE", "age", "generate", "identities", "no_recipient", "recipients"]
 
-_MOST = 1 << 20  # the most bytes read from a key file
-_PUBLIC = re.compile(r"ssh-[\w-]+ +\S+|(?<!\S)age1\S*")
+# Where the command puts a new key.
+PRIVATE_FILE = Path("kuberevive-backup.key")
+PUBLIC_FILE = Path("kuberevive-backup.key.pub")
+_VARIABLE = "kuberevive_backup_recipients"
+_MOST = 1 << 20  # the most characters of a key file
 _PRIVATE = re.compile(r"AGE-SECRET-KEY-|PRIVATE KEY-", re.IGNORECASE)
-NO_RECIPIENT = (
-    "A backup contains all keys and Secrets of the cluster, so it is encrypted for a public key: name one with "
-    "-e kuberevive_backup_recipients=FILE. On a terminal, 'kuberevive backup' offers to make a key; "
-    "ssh-keygen -t ed25519 -N '' -f kuberevive-backup.key makes one, too. Keep the private key in two safe places"
-)
+# A public key, and its comment. That of an SSH key needs no #.
+_PUBLIC = re.compile(r"(age1[^\s#]*)\s*(#.*)?|((?:ssh|ecdsa|sk)-[\w@.-]+\s+[^\s#]+)(.*)")
+_ANY_KEY = re.compile(r"age1[a-z0-9]{50}|AAAA[\w+/]{40}")
+
+
+def no_recipient() -> str:
+    """Return the error for a backup without a recipient. A key in the current directory is never used unasked."""
+    why = "A backup contains all keys and Secrets of the cluster, so it is encrypted for a public key"
+    if os.path.isfile(PUBLIC_FILE):
+        return f"{why}. This directory has one: to use it, add -e {_VARIABLE}={PUBLIC_FILE}"
+    return (
+        f"{why}: name one with -e {_VARIABLE}=FILE. On a terminal, 'kuberevive backup' offers to make a key; "
+        f"ssh-keygen -t ed25519 -N '' -f {PRIVATE_FILE} makes one, too. Keep the private key in two safe places"
+    )
 
 
 def age() -> Any:
@@ -52,35 +65,71 @@ def generate(private: Path, public: Path) -> None:
             ) from None
 
 
-def recipients(given: Iterable[str]) -> list[Any]:
-    """Parse public keys, and files of them, into age recipients. An SSH key may be split over several items."""
-    text = " ".join(_key_text(word) if os.path.isfile(os.path.expanduser(word)) else word for word in given)
-    if not text.strip():
-        raise BackupError(NO_RECIPIENT)
+def recipients(given: object) -> list[Any]:
+    """Parse public keys, and files of them, from a list or a text. Each item and each line must hold a key."""
+    _refuse_private(_VARIABLE, str(given))
+    found = {}
+    for number, item in enumerate(_items(given), 1):
+        place = f"{_VARIABLE}, item {number}"
+        if _is_file(item):
+            found |= dict(_in_file(item))
+        elif not _PUBLIC.fullmatch(item):
+            raise BackupError(f"{place}: {item[:200]} is neither a public key nor a file: correct or remove it")
+        elif any(word.endswith(".pub") or _is_file(word) for word in item.split()[2:]):
+            raise BackupError(f"{place}: a file follows the key, as if it were its comment: put a comma between them")
+        else:
+            found |= dict([_recipient(place, item)])
+    if not found:
+        raise BackupError(no_recipient())
+    return list(found.values())
+
+
+def _items(given: object) -> Iterator[str]:
+    """Yield each file name, and each key with its comment. A list's item is only divided at its line ends."""
+    if isinstance(given, list | tuple):
+        yield from (line for item in given for __, line in _lines(str(item or "")))
+        return
+    for __, line in _lines(str(given or "").strip().removeprefix("[").removesuffix("]")):
+        for part in [line] if _is_file(line) else line.split(","):
+            text = part.strip().strip("'\"")
+            # Blanks divide items, too, up to the first comment.
+            pattern = r"(?:ssh|ecdsa|sk)-[\w@.-]+\s+AAAA.*|age1\S*\s*#.*|\S+"
+            yield from [text] if _is_file(text) else re.findall(pattern, text)
+
+
+def _is_file(text: str) -> bool:
+    return os.path.isfile(os.path.expanduser(text))
+
+
+def _in_file(path: str) -> Iterator[tuple[str, Any]]:
+    lines = _lines(_key_text(path))
+    _refuse_private(f"{path} in {_VARIABLE}", str(lines))
+    if not lines:
+        raise BackupError(f"{path} in {_VARIABLE} has no public key: put the key into the file, or remove its name")
+    return (_recipient(f"{path}, line {number}", line) for number, line in lines)
+
+
+def _refuse_private(place: str, text: str) -> None:
     if _PRIVATE.search(text):
         raise BackupError(
-            "kuberevive_backup_recipients contains a private key: give its public key instead, "
+            f"{place} contains a private key: give its public key instead, "
             "which is in the .pub file beside it or in its comment"
         )
-    before, *after = _PUBLIC.split(text)
-    keys = _PUBLIC.findall(text)
-    # What follows an SSH key is its comment.
-    others = " ".join([before, *(rest for key, rest in zip(keys, after, strict=True) if key.startswith("age1"))])
-    if others.strip():
-        raise BackupError(
-            f"{others.split()[0][:80]} in kuberevive_backup_recipients is neither a public key nor a file"
-        )
-    return [_recipient(key) for key in dict.fromkeys(keys)]
 
 
-def _recipient(key: str) -> Any:
-    library = age()
-    try:
-        return (library.x25519 if key.startswith("age1") else library.ssh).Recipient.from_str(" ".join(key.split()))
-    except library.RecipientError:
-        raise BackupError(
-            f"{key[:70]} in kuberevive_backup_recipients is not a valid public key of age, ssh-ed25519 or ssh-rsa"
-        ) from None
+def _recipient(place: str, line: str) -> tuple[str, Any]:
+    """Return the key of a line, as text and as a recipient. No error quotes the line, which may be a secret."""
+    library, found = age(), _PUBLIC.fullmatch(line)
+    if found and _ANY_KEY.search(found[2] or found[4] or ""):
+        raise BackupError(f"{place}: a second key is in the comment of the first: give it its own line, or remove it")
+    with suppress(library.RecipientError):
+        if found:
+            key = " ".join((found[1] or found[3]).split())
+            return key, (library.x25519 if found[1] else library.ssh).Recipient.from_str(key)
+    raise BackupError(
+        f"{place} is not a valid public key of age, ssh-ed25519 or ssh-rsa: "
+        "write one whole key on each line, in UTF-8, and # before a comment"
+    )
 
 
 def identities(path: str) -> list[Any]:
@@ -89,7 +138,7 @@ def identities(path: str) -> list[Any]:
         raise BackupError("a backup can only be opened with its key: add -e kuberevive_backup_key=FILE")
     if _PRIVATE.search(path):
         raise BackupError("kuberevive_backup_key must be the path of the file with the key, not the key itself")
-    library, text = age(), _key_text(path)
+    library, text = age(), "\n".join(line for __, line in _lines(_key_text(path)))
     try:
         if "PRIVATE KEY-" in text:
             return [library.ssh.Identity.from_buffer(f"{text}\n".encode())]
@@ -102,10 +151,17 @@ def identities(path: str) -> list[Any]:
 
 
 def _key_text(path: str) -> str:
-    """Return a key file's text without comments, blank lines, byte order mark or carriage returns."""
     try:
         with Path(path).expanduser().open(encoding="utf-8-sig", errors="replace") as file:
-            lines = file.read(_MOST).splitlines()
+            text = file.read(_MOST + 1)
     except OSError as error:
         raise BackupError(f"the key file {path} could not be read: {error.strerror}") from None
-    return "\n".join(line.strip() for line in lines if line.strip() and not line.lstrip().startswith("#"))
+    if len(text) > _MOST:
+        raise BackupError(f"{path} is larger than a megabyte, so it is no key file: correct the path")
+    return text
+
+
+def _lines(text: str) -> list[tuple[int, str]]:
+    """Return the lines that are neither blank nor a comment, with their numbers."""
+    numbered = enumerate(map(str.strip, text.splitlines()), 1)
+    return [(number, line) for number, line in numbered if line and not line.startswith("#")]

@@ -189,7 +189,7 @@ def test_public_keys_as_people_give_them(tmp_path, key, place):
     )
     line = (tmp_path / "id.pub").read_text()
     (tmp_path / "team").write_text(f"\ufeff# ours\r\n{key.recipient}\r\n\r\n{line}")
-    for given in ([str(tmp_path / "team")], [str(key.recipient), *line.split()], [line, str(key.recipient)] * 2):
+    for given in ([str(tmp_path / "team")], f"{key.recipient} {line}", [line, str(key.recipient)] * 2):
         assert len(keys.recipients(given)) == 2
     key.recipient, key.path = keys.recipients([line])[0], str(tmp_path / "id")
     assert verified(place, stored(place, key), key)[0] == INDEX
