@@ -9,6 +9,7 @@ from contextlib import suppress
 from datetime import date
 
 from .._diagnose.accepted import Acceptance
+from .._typed.values import listed
 
 __all__ = ["read_acceptances"]
 
@@ -41,7 +42,7 @@ def _entry(entry: object) -> Acceptance:
     names = (name for given in named for name in (given if isinstance(given, list | tuple) else [given]))
     read = Acceptance(
         code=str(entry.get("code") or "").strip(),
-        hosts=[host for name in names for host in re.findall(r"[^\s,]+", str(name))],
+        hosts=[host for name in names for host in listed(str(name))],
         reason=" ".join(str(entry.get("reason") or "").split()),
         until=_day(entry.get("until")),
     )

@@ -4,19 +4,21 @@ from __future__ import annotations
 
 import re
 from collections.abc import Collection, Mapping
+from difflib import get_close_matches
 from typing import Any
 
+from .._typed.values import ROLE_WORDS
 from .variables import typed
 
-__all__ = ["ROLES", "Groups", "control_plane", "groups_of", "hosts_of", "roles_of", "unknown_groups"]
+__all__ = ["ROLES", "Groups", "control_plane", "groups_of", "hosts_of", "misspelt_groups", "roles_of", "unknown_groups"]
 
 Groups = Mapping[str, Collection[str]]
 
 # Our own name of each group, the variable that names others, and the words that installers use for it.
 ROLES = {
-    "masters": ("kuberevive_control_plane_groups", "masters?|control_?planes?"),
-    "workers": ("kuberevive_worker_groups", "workers?|nodes?|minions?"),
-    "etcd": ("kuberevive_etcd_groups", "etcd"),
+    "masters": ("kuberevive_control_plane_groups", ROLE_WORDS["masters"]),
+    "workers": ("kuberevive_worker_groups", ROLE_WORDS["workers"]),
+    "etcd": ("kuberevive_etcd_groups", ROLE_WORDS["etcd"]),
 }
 _OF_KUBERNETES = "(?:kube|k8s|kubernetes)_?"
 _SUFFIX = "(?:_?(?:nodes?|hosts?|servers?|members?|cluster))?"
@@ -45,6 +47,18 @@ def unknown_groups(variables: Mapping[str, Any]) -> list[str]:
         for variable, __ in ROLES.values()
         for name in _named(variables, variable)
         if name not in groups
+    ]
+
+
+def misspelt_groups(variables: Mapping[str, Any]) -> list[str]:
+    """Return a warning for each group that has nearly the name of a role, and hosts without a role."""
+    with_role = set(hosts_of(groups_of(variables)))
+    return [
+        f"the hosts of the group {name!r} are left out. Did you mean {role}? "
+        f"Rename the group, or name it in {ROLES[role][0]}"
+        for name, hosts in (variables.get("groups") or {}).items()
+        for role in get_close_matches(name.lower(), ROLES, 1, 0.85)
+        if set(hosts) - with_role
     ]
 
 

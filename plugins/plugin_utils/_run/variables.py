@@ -14,6 +14,7 @@ from typing import Any
 from .._inspect.site.definitions import is_checks_variable
 from .._repair.consents import CONSENTS, names_in
 from .._transport.time_factor import TIME_FACTOR, factor_of
+from .._typed.values import DAYS, SECONDS, amount, listed, truth, whole
 from .acceptances import read_acceptances
 
 __all__ = ["READERS", "VARIABLES", "consents_in", "listed", "misspelt", "nearest", "setting", "typed", "wrong"]
@@ -37,26 +38,10 @@ VARIABLES = {
     }.items()
     for name in names.split()
 }
-_YES, _NO = ("true", "yes", "on", "y", "t", "1", "1.0"), ("false", "no", "off", "n", "f", "0", "0.0", "")
-_SECONDS = {"": 1, "s": 1, "sec": 1, "second": 1, "m": 60, "min": 60, "minute": 60, "h": 3600, "hour": 3600}
 # The path of a snapshot, and each comma in it: one that the rest of a file's name follows, and no consent.
 _AREAS = "|".join(sorted({name.partition(".")[0] for name in CONSENTS}))
 _IN_PATH = re.compile(rf",(?!(?:{_AREAS})\.)(?=[^\s,=\"']*[./])")
 _PATH = re.compile(rf":/(?:[^,]|{_IN_PATH.pattern})*")
-_DAYS = {"": 1, "d": 1, "day": 1, "w": 7, "week": 7}
-
-
-def listed(value: object) -> list[str]:
-    """Parse names from a list, or from text such as a,b or "a b" or [a, b]. A path may contain spaces."""
-    if isinstance(value, list | tuple):
-        return [str(each) for each in value]
-    if isinstance(value, Mapping | bool):
-        raise ValueError("a list of names, such as a,b")
-    text = "" if value is None else str(value).strip()
-    if text.startswith("[") and text.endswith("]"):
-        text = text[1:-1]
-    found = re.findall(r"""  "([^"]*)" | '([^']*)' | ([^\s,/]*/[^,]*) | ([^\s,]+)  """, text, re.VERBOSE)
-    return [name for groups in found if (name := "".join(groups).strip())]
 
 
 def consents_in(value: object) -> list[str]:
@@ -66,29 +51,11 @@ def consents_in(value: object) -> list[str]:
     return [name.replace("\0", ",") for each in listed(value) for name in names_in(each.strip())]
 
 
-def _switch(value: object) -> bool:
-    """Parse a boolean."""
-    word = str(value).strip().lower()
-    if word not in (*_YES, *_NO):
-        raise ValueError("true or false")
-    return word in _YES
-
-
-def _amount(value: object, units: Mapping[str, int], what: str) -> object:
+def _duration(value: object, units: Mapping[str, int], what: str) -> object:
     """Convert a number with an optional unit, such as "2 weeks", to the base unit, or raise ValueError(what)."""
-    found = re.fullmatch(r"([0-9]{1,8}(?:\.[0-9]+)?) *([a-z]*)", str(value).strip().lower())
-    unit = found and (units.get(found[2]) or units.get(found[2][:-1] if re.fullmatch("...+s", found[2]) else "?"))
-    if not found or not unit:
-        raise ValueError(what)
+    number = amount(value, units, what)
     # Text stays text: to the checks, the number 0 is "not set", and the text "0" is zero.
-    return str(float(found[1]) * unit).removesuffix(".0") if isinstance(value, str) else value
-
-
-def _count(value: object) -> int:
-    """Read a non-negative whole number. Raises ValueError with what was expected."""
-    if not re.fullmatch(r"[0-9]+(\.0)?", str(value).strip()):
-        raise ValueError("a whole number")
-    return int(str(value).strip().removesuffix(".0"))
+    return str(float(number)).removesuffix(".0") if isinstance(value, str) else value
 
 
 def _text(value: object) -> object:
@@ -101,10 +68,10 @@ def _text(value: object) -> object:
 # Each raises ValueError with what the value must be.
 READERS: dict[str, Callable[[object], Any]] = {
     "list": listed,
-    "bool": _switch,
-    "days": lambda value: _amount(value, _DAYS, "a number of days"),
-    "seconds": lambda value: _amount(value, _SECONDS, "a number of seconds"),
-    "count": _count,
+    "bool": truth,
+    "days": lambda value: _duration(value, DAYS, "a number of days"),
+    "seconds": lambda value: _duration(value, SECONDS, "a number of seconds"),
+    "count": whole,
     "factor": factor_of,
     "acceptances": read_acceptances,
     "text": _text,

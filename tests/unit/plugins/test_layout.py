@@ -33,8 +33,8 @@ registry.load()
 KINDS = sorted(registry.KINDS)
 # As data flows: facts are read, put together, judged, planned, done. No stage imports a later one.
 STAGES = (
-    *("__init__", "_sh", "codec", "_inspect", "model", "_diagnose", "_backup", "_salvage", "_transport", "_repair"),
-    *("_run", "_report", "_actions"),
+    *("__init__", "_typed", "_sh", "codec", "_inspect", "model", "_diagnose", "_backup", "_salvage", "_transport"),
+    *("_repair", "_run", "_report", "_actions"),
 )
 ACTIONS = sorted((ROOT / "plugins" / "action").glob("*.py"))
 

@@ -23,12 +23,15 @@ LOG = {"name": "a", "advice": "call us", "log": "etcd", "pattern": "slow"}
         (COMMAND | {"name": "first"}, "another name than that of kuberevive_checks, entry 1"),
         (COMMAND | {"advice": None}, "advice is missing"),
         (COMMAND | {"role": "masters"}, "not 'role'"),
-        (COMMAND | {"roles": ["master"]}, "one of masters, workers, etcd"),
+        (COMMAND | {"roles": ["nodes"]}, "one of masters, workers, etcd, not 'nodes'"),
+        (COMMAND | {"roles": "all, wokers"}, "not 'wokers'"),
+        (COMMAND | {"roles": {"masters": True}}, "roles must be a list"),
+        (COMMAND | {"command": " "}, "either command"),
         (COMMAND | {"roles": []}, "each role"),
         (COMMAND | {"severity": "fatal"}, "one of critical, warning, info"),
         (COMMAND | {"command": ["login", "hunter2"]}, "command must be text"),
         (COMMAND | {"pattern": "x"}, "need log"),
-        *((COMMAND | {"timeout": value}, "from 1 to 120") for value in (0, 121, True, "soon")),
+        *((COMMAND | {"timeout": value}, "from 1 to 120") for value in (0, 121, True, "soon", "3m", "500ms", "1:30")),
         (COMMAND | LOG, "either command"),
         (LOG | {"log": ["etcd"]}, "log must be one of"),
         (LOG | {"pattern": "("}, "not a regular expression"),
@@ -42,6 +45,36 @@ def test_a_bad_definition_is_refused_with_its_place(entry, words):
     assert error.startswith("kuberevive_checks, entry 2")
     assert words in error
     assert "hunter2" not in error
+
+
+@pytest.mark.parametrize(
+    ("key", "spellings", "clean"),
+    [
+        ("severity", ["Critical", "CRITICAL ", "critical\n"], "critical"),
+        ("timeout", ["90s", "90", "1.5 min", "1m30s", 90.0, "090"], 90),
+        ("timeout", [None, ""], 10),
+        (
+            "roles",
+            ["masters, workers", "Master worker", ["masters,workers"], ["k8s_master", "kube_node"]],
+            ["masters", "workers"],
+        ),
+        ("roles", [["control_plane"], "control-plane", "kube_control_plane", ["masters", "master"]], ["masters"]),
+        ("roles", ["all", ["All"], None], ["masters", "workers", "etcd"]),
+        ("summary", [None, "", " "], "the check's command reports a problem"),
+    ],
+)
+def test_ordinary_forms_give_the_result_of_the_clean_one(key, spellings, clean):
+    (wanted,), _ = read_checks({"kuberevive_checks": [COMMAND | {key: clean}]})
+    for value in spellings:
+        assert read_checks({"kuberevive_checks": [COMMAND | {key: value}]}) == ([wanted], []), value
+
+
+def test_the_limit_counts_all_variables_of_a_host():
+    most = {"kuberevive_checks": [COMMAND | {"name": f"a{number}"} for number in range(200)]}
+    assert len(read_checks(most)[0]) == 200
+    checks, (error,) = read_checks(most | {"kuberevive_checks_gpu": [COMMAND]})
+    assert not checks
+    assert error.startswith("201 checks are in kuberevive_checks, kuberevive_checks_gpu, but a host can have 200")
 
 
 @pytest.mark.parametrize(

@@ -1,0 +1,1 @@
+../../plugins/plugin_utils/_typed/yaml_text.py
