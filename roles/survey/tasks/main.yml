@@ -9,6 +9,11 @@
   vars:
     survey_show: plan
 
+- name: Check that the runs to remove exist
+  kuberevive.cluster.run_names:
+  when: "'backup.remove' in kuberevive_allow | string"
+  run_once: true
+
 # Before anything is changed: a repair restarts containers, and their logs go with them.
 - name: Save the logs before repairing the cluster
   ansible.builtin.include_tasks: logs.yml

@@ -4,6 +4,12 @@
   vars:
     survey_show: nothing
 
+- name: Check that the run and its repairs exist
+  kuberevive.cluster.run_names:
+    run: "{{ kuberevive_run }}"
+    also: "{{ kuberevive_undo | kuberevive.cluster.typed('list') }}"
+  run_once: true
+
 - name: List what can be undone
   kuberevive.cluster.run_undo:
     run: "{{ kuberevive_run }}"

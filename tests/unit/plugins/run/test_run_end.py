@@ -1,4 +1,4 @@
-"""Where and when a run removes backups at its end, and what runs.yml says of them."""
+"""Where and when a run removes backups at its end, and what runs.yml says of them, and names that match no run."""
 
 from __future__ import annotations
 
@@ -11,7 +11,7 @@ from typing import Any
 import pytest
 from builders.work import planned
 
-from ansible_collections.kuberevive.cluster.plugins.action import run_end, run_info
+from ansible_collections.kuberevive.cluster.plugins.action import run_end, run_info, run_names
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._actions.step_base import StepBase
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._repair.step_report import Part, StepReport
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._repair.work import StepRefused
@@ -27,7 +27,7 @@ def sent(monkeypatch: pytest.MonkeyPatch, tmp_path: Path) -> list[dict[str, Any]
     """The arguments of the scripts that are sent to a node. m1 and m2 are control plane nodes."""
     found: list[dict[str, Any]] = []
 
-    def pipe(_: object, __: str, args: dict[str, Any], ___: int) -> Answer:
+    def pipe(_: object, __: str, args: dict[str, Any], *___: object) -> Answer:
         found.append(args)
         journal = base64.b64encode(b"t\thosts_entry@m1\tput /etc/hosts\nt\tdisk_space@m1\tchanged\n").decode()
         return Answer(0, f"@value {RUN} 12 {journal}\n@done\n", "")
@@ -84,3 +84,39 @@ def test_the_list_of_runs_says_what_can_be_undone() -> None:
     (run,) = task(run_info, "m1", {})["runs"]
     assert (run["run"], run["kib"]) == (RUN, 12)
     assert list(run["undo"].values()) == ["can be undone on request", "cannot be undone"]
+
+
+@pytest.fixture
+def named(sent, monkeypatch):
+    """Run run_names in a play whose w1 is unreachable. Return its error, or else its warnings."""
+    warnings = []
+    monkeypatch.setattr(RunStore, "node", lambda _, host: SimpleNamespace(reachable=host == "m1"))
+    monkeypatch.setattr(run_names, "Display", lambda: SimpleNamespace(warning=warnings.append))
+
+    def check(allow=(), **args):
+        result = task(run_names, "m1", {"ansible_play_hosts_all": ["m1", "w1"], "kuberevive_allow": allow}, **args)
+        return result["msg"] if result.get("failed") else warnings
+
+    return check
+
+
+def test_names_that_the_nodes_know_pass(named):
+    assert named(NAMED["kuberevive_allow"], run=RUN, also="hosts_entry,all") == []
+
+
+@pytest.mark.parametrize("run", ["20260101T000000Z-12345678", RUN[:-1], "last"])
+def test_a_run_that_no_node_has_is_answered_with_those_that_exist(named, run):
+    assert named(run=run, also="hosts_entry").startswith(
+        f"Nothing was done: the run {run} is on none of these nodes: m1 (w1 could not be asked). "
+        f"Their newest runs are {RUN}"
+    )
+
+
+def test_a_misspelt_repair_is_refused(named):
+    assert "unknown name 'host_entry' (did you mean hosts_entry? the repairs" in named(run=RUN, also="host_entry")
+
+
+def test_names_without_effect_give_a_warning(named):
+    repair, removal = named(["backup.remove=20260101T000000Z-12345678"], run=RUN, also="swap_off")
+    assert repair.startswith("kuberevive_undo contains swap_off without effect")
+    assert (removal.startswith("backup.remove has no effect"), RUN in removal) == (True, True)
