@@ -7,6 +7,7 @@ import re
 import shutil
 import signal
 import sys
+import tempfile
 import time
 from collections.abc import Callable
 from configparser import ConfigParser
@@ -21,16 +22,17 @@ from typing import Any
 import ansible_runner
 from ansible.config.manager import find_ini_config_file
 
-from kuberevive_run import reports
+from kuberevive_run import inputs, reports
 from kuberevive_run.jobs import Job, Settings
 from kuberevive_run.lock import Held, hold
 from kuberevive_run.outcome import Result, State
 
-__all__ = ["Task", "in_child", "run"]
+__all__ = ["Task", "in_child", "run", "why_not"]
 
 _POLL = 0.5  # seconds between polls for cancellation
 _GRACE = 20.0  # seconds that Ansible gets to exit after SIGINT
 _MARK = "KUBEREVIVE_ARTIFACTS"  # in the environment of every process of a run
+_STRICT = "ANSIBLE_INVENTORY_ANY_UNPARSED_IS_FAILED"
 _CONTROL = re.compile(r"\x1b\[[0-9;]*m")
 # What Ansible and ssh need of the environment; everything else stays out of the artifacts.
 _ENVIRONMENT = ("HOME", "LANG", "LOGNAME", "PATH", "SSH_AUTH_SOCK", "TMPDIR", "TZ", "USER", "VIRTUAL_ENV")
@@ -126,11 +128,53 @@ def in_child(task: Task, results: Connection) -> None:
             return f"ended by {signal.Signals(signals[0]).name}"
         return "" if os.getppid() == parent else "kuberevive-run itself was killed"
 
-    kept = _environment()
-    os.environ.clear()
-    os.environ.update(kept)
+    _reduce_environment()
     results.send(run(task, parent, asked))
     results.close()
+
+
+def why_not(task: Task) -> str:
+    """Start Ansible as a run does, but for no node. Return why the run would fail at its start, or an empty string."""
+    _reduce_environment()
+    why = _preflight(task)
+    return why if why or task.job.is_ours else _dry(task, cmdline="--syntax-check")
+
+
+def _preflight(task: Task) -> str:
+    """Return what the collection finds wrong with the inventory and the variables, or an empty string."""
+    if not inputs.has_collection(task.settings):
+        return ""
+    options = {"allow": "{{ kuberevive_allow | default([]) }}", "variables_only": not task.job.is_ours}
+    play = {"hosts": "localhost", "gather_facts": False, "tasks": [{"kuberevive.cluster.preflight": options}]}
+    # Ansible would stop at a bad inventory before the task can name the line.
+    return _dry(task, playbook=[play], envvars={**_ansible(task), _STRICT: "False"})
+
+
+def _dry(task: Task, **changes: Any) -> str:
+    """Start Ansible with these changes to a run's arguments, and keep no artifacts. Return why it failed, if it did."""
+    watch = _Watch(time.monotonic() + task.job.time_limit, str, task.job.time_limit)
+    with tempfile.TemporaryDirectory(prefix=".check-", dir=task.settings.state_dir) as directory:
+        artifacts = Path(directory, "artifacts", "check")
+        runner = ansible_runner.run(**{**_arguments(task, artifacts, watch), **changes})
+        why = watch.why or watch.failed.removeprefix("localhost: ").removeprefix("Nothing was done: ")
+        return (why or _last_lines(artifacts / "stdout")) if runner.rc else ""
+
+
+def _arguments(task: Task, artifacts: Path, watch: _Watch) -> dict[str, Any]:
+    """Return the arguments of ansible-runner for a run that keeps its artifacts in that directory."""
+    return {
+        "private_data_dir": str(artifacts.parents[1]),
+        "ident": artifacts.name,
+        "playbook": task.job.playbook,
+        "inventory": str(task.inventory),
+        "extravars": {**task.job.extra_vars, "kuberevive_report_dir": str(artifacts / "report")},
+        "envvars": {**_ansible(task), _MARK: str(artifacts)},
+        "settings": {"pexpect_timeout": _POLL},
+        "rotate_artifacts": task.job.keep,
+        "quiet": True,
+        "event_handler": watch.event,
+        "cancel_callback": watch.over,
+    }
 
 
 def run(task: Task, pid: int, asked: Callable[[], str]) -> Result:
@@ -155,19 +199,7 @@ def _run(task: Task, started: float, asked: Callable[[], str]) -> Result:
     if (task.directory / "env").exists():
         shutil.rmtree(task.directory / "env")
     watch = _Watch(time.monotonic() + task.job.time_limit, asked, task.job.time_limit)
-    runner = ansible_runner.run(
-        private_data_dir=str(task.directory),
-        ident=ident,
-        playbook=task.job.playbook,
-        inventory=str(task.inventory),
-        extravars={**task.job.extra_vars, "kuberevive_report_dir": str(found)},
-        envvars={**_ansible(task), _MARK: str(artifacts)},
-        settings={"pexpect_timeout": _POLL},
-        rotate_artifacts=task.job.keep,
-        quiet=True,
-        event_handler=watch.event,
-        cancel_callback=watch.over,
-    )
+    runner = ansible_runner.run(**_arguments(task, artifacts, watch))
     if watch.state:
         _kill_leftovers(artifacts)
     report = reports.read(found, started)
@@ -178,7 +210,7 @@ def _run(task: Task, started: float, asked: Callable[[], str]) -> Result:
         artifacts=str(artifacts),
         report=report,
     )
-    return replace(result, **_end(watch, result, artifacts / "stdout"))
+    return replace(result, **_end(task, watch, result, artifacts / "stdout"))
 
 
 def _kill_leftovers(artifacts: Path) -> None:
@@ -204,7 +236,7 @@ def _is_marked(process: Path, mark: bytes) -> bool:
         return False
 
 
-def _end(watch: _Watch, result: Result, stdout: Path) -> dict[str, Any]:
+def _end(task: Task, watch: _Watch, result: Result, stdout: Path) -> dict[str, Any]:
     """Decide how the run ended, and return the Result fields `state` and `why`."""
     if watch.state and result.rc != 0:
         return {"state": watch.state, "why": watch.why}
@@ -215,7 +247,7 @@ def _end(watch: _Watch, result: Result, stdout: Path) -> dict[str, Any]:
         return {"state": "broken", "why": result.report.summary}
     if result.report and result.report.state == "not_proven" and result.report.ending in watch.failed:
         return {"state": "unproven", "why": result.report.ending}  # the last failure was only this verdict
-    why = watch.failed or _last_lines(stdout)
+    why = watch.failed or _preflight(task) or _last_lines(stdout)
     return {"state": "failed", "why": f"ansible-playbook ended with rc {result.rc}: {why}"}
 
 
@@ -230,11 +262,12 @@ def _last_lines(stdout: Path) -> str:
     return (errors or lines[-1:] or ["it said nothing"])[0]
 
 
-def _environment() -> dict[str, str]:
-    """Return the environment variables that Ansible and ssh need, with this Python's directory first on PATH."""
+def _reduce_environment() -> None:
+    """Keep only the environment variables that Ansible and ssh need, with this Python's directory first on PATH."""
     kept = {k: v for k, v in os.environ.items() if k in _ENVIRONMENT or k.startswith(("ANSIBLE_", "LC_"))}
     beside = os.path.dirname(sys.executable)
-    return {**kept, "PATH": f"{beside}:{kept.get('PATH', os.defpath)}"}
+    os.environ.clear()
+    os.environ.update(kept, PATH=f"{beside}:{kept.get('PATH', os.defpath)}")
 
 
 def _ansible(task: Task) -> dict[str, str]:
@@ -246,7 +279,7 @@ def _ansible(task: Task) -> dict[str, str]:
     ssh.append(_ssh_args(task.settings.ansible_config))
     chosen = {
         "ANSIBLE_HOST_KEY_CHECKING": "True",  # ansible-runner would switch it off
-        "ANSIBLE_INVENTORY_ANY_UNPARSED_IS_FAILED": "True",
+        _STRICT: "True",
         "ANSIBLE_NOCOLOR": "True",
         "ANSIBLE_SSH_ARGS": " ".join(ssh),
     }

@@ -19,7 +19,7 @@ from cryptography.hazmat.primitives.serialization import SSHCertificate, load_ss
 from kuberevive_run.jobs import NAME, Job, Settings
 from kuberevive_run.outcome import BadInput, WrongUser
 
-__all__ = ["Cluster", "check", "clusters"]
+__all__ = ["Cluster", "check", "clusters", "has_collection"]
 
 # Generic inventory names; such a cluster is named after the parent directory.
 _PLAIN = ("hosts", "inventory")
@@ -153,6 +153,12 @@ def _playbook(settings: Settings, job: Job) -> None:
         f"job {job.name}: there is no playbook {job.playbook} below {':'.join(places)}: install the collection, "
         "or set collections_path in ansible.cfg"
     )
+
+
+def has_collection(settings: Settings) -> bool:
+    """Tell whether Ansible finds our collection. A job with the site's own playbook may do without."""
+    places = _collection_paths(settings)
+    return any(os.path.isdir(Path(place, "ansible_collections/kuberevive/cluster").expanduser()) for place in places)
 
 
 def _collection_paths(settings: Settings) -> list[str]:

@@ -2,17 +2,19 @@
 
 from __future__ import annotations
 
+import json
 import re
 import shlex
 from collections.abc import Callable, Collection, Mapping
 from dataclasses import dataclass, field
-from decimal import Decimal
 from pathlib import Path
 from typing import Any, TypeVar
 
 import yaml
 
 from kuberevive_run.outcome import STATES, BadInput, State
+from kuberevive_run.values import MEBIBYTES, SECONDS, listed, whole
+from kuberevive_run.yaml_text import MERGE, Document, Mistake, entries, line_of
 
 __all__ = ["NAME", "Job", "Notify", "Settings", "metrics_dir", "parse", "read"]
 
@@ -26,16 +28,10 @@ _JOB = (
 )
 _NOTIFY = ("command", "outcomes", "time_limit")
 _FORMER = {"side_by_side": "parallel"}  # stored jobs files have these keys, and must still open
-# The units that may follow a number, with their factors.
-_SECONDS = {
-    **dict.fromkeys(("s", "sec", "second", "seconds"), 1),
-    **dict.fromkeys(("m", "min", "minute", "minutes"), 60),
-    **dict.fromkeys(("h", "hour", "hours"), 3600),
-    **dict.fromkeys(("d", "day", "days"), 86400),
-}
-_MEBIBYTES = {**dict.fromkeys(("m", "mb", "mi", "mib"), 1), **dict.fromkeys(("g", "gb", "gi", "gib"), 1024)}
-# At most two decimals, because 7.200 may mean 7200.
-_NUMBER = re.compile(r"([+-]?[0-9]{1,15}(?:\.[0-9]{1,2})?)\s*([a-z]*)")
+_CLUSTERS = ("clusters_dir", "inventories")
+_MERGED = ("extra_vars", "notify")  # a job adds to these mappings of the defaults
+_OURS = "kuberevive.cluster."
+_TEXT = "tag:yaml.org,2002:str"
 T = TypeVar("T")
 
 
@@ -70,6 +66,11 @@ class Job:
     known_hosts: Path | None = None
     notify: Notify | None = None
 
+    @property
+    def is_ours(self) -> bool:
+        """Tell whether the playbook is one of the collection."""
+        return self.playbook.startswith(_OURS)
+
 
 @dataclass(frozen=True)
 class Settings:
@@ -81,6 +82,29 @@ class Settings:
     ansible_config: Path | None
 
 
+class _Mapping(dict[Any, Any]):
+    """A mapping as it was read from the file."""
+
+    # the line of each key
+    lines: dict[str, int]
+    # of the top mapping: what YAML would drop or change anywhere in the file
+    mistakes: list[Mistake]
+
+
+class _Loader(yaml.SafeLoader):
+    """Builds mappings that know their lines."""
+
+    def mapping(self, node: yaml.MappingNode) -> _Mapping:
+        built = _Mapping(self.construct_mapping(node, deep=True))
+        built.lines = {key.value: line_of(key) for key, __ in entries(node)}
+        return built
+
+
+_Loader.add_constructor("tag:yaml.org,2002:map", _Loader.mapping)
+# Ansible gets the variables as JSON, which has no dates.
+_Loader.add_constructor("tag:yaml.org,2002:timestamp", _Loader.construct_yaml_str)
+
+
 class _Section:
     """A mapping in the jobs file, with getters that validate a value and name its place in errors."""
 
@@ -88,14 +112,36 @@ class _Section:
         if not isinstance(data, Mapping):
             raise BadInput(f"{where} must be a mapping, not {_short(data)}: see docs/scheduled.md")
         self.data: dict[str, Any] = {}
+        self.lines: dict[str, int] = dict(getattr(data, "lines", {}))
         self.where = where
         for written, value in data.items():
             key = _FORMER.get(str(written), str(written))
             if key not in known:
-                raise BadInput(f"{where} has the unknown key {written!r}: remove it, or use one of {', '.join(known)}")
+                advice = f"remove it, or use one of {', '.join(known)}"
+                raise BadInput(f"{where} has the unknown key {written!r}: {advice}{self._line(key)}")
             if key != written and data.get(key, value) != value:
-                raise BadInput(f"{where}: {written} is the former name of {key}, and their values differ: remove one")
+                raise self.wrong(written, f"is the former name of {key}, and their values differ: remove one")
             self.data[key] = value
+
+    def _line(self, key: str) -> str:
+        return f" (line {self.lines[key]})" if key in self.lines else ""
+
+    def wrong(self, key: str, problem: str) -> BadInput:
+        """Return the error for a key's value."""
+        return BadInput(f"{self.where}: {key} {problem}{self._line(key)}")
+
+    def inherit(self, defaults: _Section) -> None:
+        """Take each key that this job lacks from the defaults, also inside of extra_vars and notify."""
+        # A job that names its clusters in one way does not inherit the other.
+        replaced = _CLUSTERS if self.data.keys() & _CLUSTERS else ()
+        for key, value in defaults.data.items():
+            own = self.data.get(key)
+            if key in _MERGED and isinstance(own, dict) and value is not None:
+                self.data[key] = merged = _Mapping({**defaults.take(key, dict, {}), **own})
+                merged.lines = {**getattr(value, "lines", {}), **getattr(own, "lines", {})}
+            elif key not in self.data and key not in replaced:
+                self.data[key] = value
+        self.lines = {**defaults.lines, **self.lines}
 
     def take(self, key: str, kind: type[T], default: T) -> T:
         """Return the key's value, or the default if unset; raise BadInput if the value has the wrong type."""
@@ -103,18 +149,19 @@ class _Section:
         if value is None:
             return default
         if not isinstance(value, kind):
-            raise BadInput(f"{self.where}: {key} must be {_KIND[kind]}, not {_short(value)}")
+            raise self.wrong(key, f"must be {_KIND[kind]}, not {_short(value)}")
         return value
 
     def number(self, key: str, default: int, least: int, units: Mapping[str, int] | None = None) -> int:
         """Return the key's whole number, which may have a unit or be quoted (as by Ansible's templates and -e)."""
         written = self.data.get(key)
-        value = default if written is None else _whole(str(written), units or {})
-        if value is None:
+        try:
+            value = default if written is None else whole(written, units)
+        except ValueError as error:
             also = f"; one of these units may follow it: {', '.join(units)}" if units else ""
-            raise BadInput(f"{self.where}: {key} must be a whole number, not {_short(written)}{also}")
+            raise self.wrong(key, f"must be {error}, not {_short(written)}{also}") from None
         if value < least:
-            raise BadInput(f"{self.where}: {key} is {value}, and must be at least {least}")
+            raise self.wrong(key, f"is {value}, and must be at least {least}")
         return value
 
     def path(self, key: str, base: Path) -> Path | None:
@@ -128,22 +175,14 @@ class _Section:
         try:
             value = split(written) if isinstance(written, str) else self.take(key, list, [])
         except ValueError as error:
-            raise BadInput(f"{self.where}: {key} cannot be split into words ({error}): write it as a list") from None
+            raise self.wrong(key, f"cannot be split into words ({error}): write it as a list") from None
         if not all(isinstance(item, str) and item for item in value):
-            raise BadInput(f"{self.where}: {key} must be a list of words, not {_short(value)}; numbers need quotes")
+            raise self.wrong(key, f"must be a list of words, not {_short(value)}; numbers need quotes")
         return tuple(value)
 
 
-def _whole(text: str, units: Mapping[str, int]) -> int | None:
-    """Parse a number with an optional unit; return None unless the result is a whole number."""
-    found = _NUMBER.fullmatch(text.strip().lower())
-    if not found or (found[2] and found[2] not in units):
-        return None
-    value = Decimal(found[1]) * units.get(found[2], 1)
-    return int(value) if value == int(value) else None
-
-
 def _by_commas(text: str) -> list[str]:
+    """Split paths, in which a blank divides nothing."""
     return [item.strip() for item in text.split(",") if item.strip()]
 
 
@@ -161,7 +200,7 @@ def read(path: Path) -> Any:
     """Load the jobs file as YAML; raise BadInput if that fails."""
     try:
         text = path.read_bytes()
-        return yaml.safe_load(text)  # PyYAML detects UTF-8 and UTF-16
+        return _built(Document.of(text))  # PyYAML detects UTF-8 and UTF-16
     except FileNotFoundError:
         raise BadInput(
             f"there is no jobs file {path}: write one (docs/scheduled.md), or name it by --jobs-file"
@@ -176,6 +215,25 @@ def read(path: Path) -> Any:
         raise BadInput(f"the jobs file {path} is no YAML: {said}{hint}") from None
 
 
+def _built(document: Document) -> Any:
+    """Build the file's data. Our own keys and numbers stay as they were typed, where YAML would make 8 of 010."""
+    if document.root is None:
+        return None
+    nodes = list(document.nodes(document.root))
+    mistakes = sorted({*document.lost_text(document.root), *document.misread_variables(("kuberevive_",))})
+    tops = (value for node in nodes for key, value in entries(node) if key.value == "extra_vars")
+    variables = {id(node) for top in tops for node in document.nodes(top)}
+    for node in (node for node in nodes if id(node) not in variables):
+        if node.tag.endswith(":float") or (node.tag.endswith(":int") and re.match("[+]?0[0-9]|.*:", node.value)):
+            node.tag = _TEXT
+        for key in (key for key, __ in entries(node) if key.value != MERGE):
+            key.tag = _TEXT
+    data = _Loader("").construct_document(document.root)
+    if isinstance(data, _Mapping):
+        data.mistakes = mistakes
+    return data
+
+
 def metrics_dir(data: Any, path: Path) -> Path | None:
     """Return the metrics directory, or None, even if the rest of the jobs file is invalid."""
     value = data.get("metrics_dir") if isinstance(data, Mapping) else None
@@ -184,6 +242,8 @@ def metrics_dir(data: Any, path: Path) -> Path | None:
 
 def parse(data: Any, path: Path, name: str) -> tuple[Settings, Job]:
     """Return the settings and the named job, or raise BadInput. Paths are relative to the jobs file, `path`."""
+    if mistakes := getattr(data, "mistakes", ()):
+        raise BadInput("; ".join(f"{path}, line {line}: {problem}" for line, problem in mistakes))
     base = path.absolute().parent
     top = _Section(data, str(path), _TOP)
     jobs = {str(key): job for key, job in top.take("jobs", dict, {}).items()}
@@ -196,14 +256,11 @@ def parse(data: Any, path: Path, name: str) -> tuple[Settings, Job]:
     settings = Settings(
         state_dir=top.path("state_dir", base) or Path("/var/lib/kuberevive-run"),
         metrics_dir=top.path("metrics_dir", base),
-        min_free_mb=top.number("min_free_mb", 500, 0, _MEBIBYTES),
+        min_free_mb=top.number("min_free_mb", 500, 0, MEBIBYTES),
         ansible_config=top.path("ansible_config", base) or (beside if beside.exists() else None),
     )
-    defaults = _Section(top.take("defaults", dict, {}), f"{path}: defaults", _JOB).data
     own = _Section(jobs[name], f"{path}: job {name}", _JOB)
-    where = own.data.keys() & {"clusters_dir", "inventories"}
-    shared = {k: v for k, v in defaults.items() if not (where and k in ("clusters_dir", "inventories"))}
-    own.data = {**shared, **own.data}
+    own.inherit(_Section(top.take("defaults", dict, {}), f"{path}: defaults", _JOB))
     return settings, _job(name, own, base)
 
 
@@ -222,14 +279,22 @@ def _job(name: str, parts: _Section, base: Path) -> Job:
         playbook=playbook,
         clusters_dir=clusters,
         inventories=tuple(base / Path(item).expanduser() for item in inventories),
-        extra_vars=dict(parts.take("extra_vars", dict, {})),
+        extra_vars=_variables(parts),
         parallel=parts.number("parallel", 4, 1),
-        time_limit=parts.number("time_limit", 7200, 1, _SECONDS),
+        time_limit=parts.number("time_limit", 7200, 1, SECONDS),
         keep=parts.number("keep", 20, 1),
         ssh_key=parts.path("ssh_key", base),
         known_hosts=parts.path("known_hosts", base),
         notify=_notify(parts),
     )
+
+
+def _variables(parts: _Section) -> dict[str, Any]:
+    """Return a job's variables as Ansible will get them."""
+    try:
+        return dict(json.loads(json.dumps(parts.take("extra_vars", dict, {}))))
+    except TypeError as error:
+        raise parts.wrong("extra_vars", f"can only hold text, numbers, lists and mappings: {error}") from None
 
 
 def _notify(parts: _Section) -> Notify | None:
@@ -240,12 +305,12 @@ def _notify(parts: _Section) -> Notify | None:
     command = own.strings("command", _command)
     if not command:
         raise BadInput(f"{own.where} names no command: command: [program, argument]")
-    wanted = tuple(key.lower() for key in own.strings("outcomes", _by_commas)) or NOTIFIED
+    wanted = tuple(key.lower() for key in own.strings("outcomes", listed)) or NOTIFIED
     for key in wanted:
         if key not in STATES:
-            raise BadInput(f"{own.where}: {key!r} is no outcome; outcomes are {', '.join(STATES)}")
+            raise own.wrong("outcomes", f"must be some of {', '.join(STATES)}: {key!r} is no outcome")
     outcomes = tuple(state for state in STATES if state in wanted)
-    return Notify(command, outcomes, own.number("time_limit", 60, 1, _SECONDS))
+    return Notify(command, outcomes, own.number("time_limit", 60, 1, SECONDS))
 
 
 def _short(value: Any) -> str:

@@ -13,8 +13,10 @@ from dataclasses import dataclass, field, replace
 from pathlib import Path
 from typing import Any
 
+from ansible_runner import AnsibleRunnerException
+
 from kuberevive_run import inputs, jobs, metrics, notify, reports
-from kuberevive_run.cluster import Task
+from kuberevive_run.cluster import Task, why_not
 from kuberevive_run.fleet import Fleet
 from kuberevive_run.jobs import Job, Settings
 from kuberevive_run.outcome import BAD_INPUT, BUSY, STATES, BadInput, Result, WrongUser, exit_code, to_plain, worst
@@ -187,12 +189,25 @@ def _again(run: _Run, fleet: Fleet, tasks: list[Task]) -> None:
 
 def _validate(run: _Run) -> int:
     """Print whether the job could run, and return the exit code for --validate."""
-    problems = [run.problem] if run.problem else [cluster.wrong for cluster in run.clusters if cluster.wrong]
+    problems = [run.problem] if run.problem else [why for cluster in run.clusters if (why := _why_not(run, cluster))]
     for problem in problems:
         _complain(problem)
     if not problems:
         print(f"job {run.job} can run on {', '.join(cluster.name for cluster in run.clusters)}")
     return BAD_INPUT if problems else 0
+
+
+def _why_not(run: _Run, cluster: inputs.Cluster) -> str:
+    """Return why the job could not run on this cluster, or an empty string."""
+    assert run.settings
+    assert run.wanted
+    if cluster.wrong:
+        return cluster.wrong
+    try:
+        why = why_not(Task(run.settings, run.wanted, cluster.name, cluster.inventory))
+    except (OSError, AnsibleRunnerException) as error:
+        why = f"Ansible could not be started: {error}"
+    return why and f"{cluster.name}: {why}"
 
 
 def _complain(sentence: str) -> None:

@@ -10,6 +10,7 @@ import sys
 import time
 from collections.abc import Mapping
 from dataclasses import dataclass
+from datetime import date
 from functools import partial
 from pathlib import Path
 
@@ -288,7 +289,8 @@ def test_the_collections_own_playbook(place: Place) -> None:
     (place.path / "ansible.cfg").write_text(
         f"[defaults]\ncollections_path = {ROOT / 'collections'}\n", encoding="utf-8"
     )
-    place.jobs(playbook="kuberevive.cluster.diagnose")
+    accepted = {"code": "host.swap_on", "hosts": "m1", "reason": "planned", "until": date(2999, 3, 31)}
+    place.jobs(playbook="kuberevive.cluster.diagnose", extra_vars={"kuberevive_accept": [accepted]})
     rc, out, err = place.run()
     assert rc == 2, out + err
     assert place.outcome("prod") == ["broken"]

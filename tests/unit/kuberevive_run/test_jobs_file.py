@@ -71,7 +71,7 @@ def test_who_is_notified_of_what() -> None:
         ({"jobs": {"renew": {**RENEW, "notify": {"command": "cat | mail ops"}}}}, "not run by a shell, which | needs"),
         ({"jobs": {"renew": {**RENEW, "keep": "2.5"}}}, "keep must be a whole number, not '2.5'"),
         ({"jobs": {"renew": {**RENEW, "keep": "7d"}}}, "keep must be a whole number, not '7d'"),
-        ({"jobs": {"renew": {**RENEW, "keep": "-1"}}}, "keep is -1, and must be at least 1"),
+        ({"jobs": {"renew": {**RENEW, "keep": "-1"}}}, "keep must be a whole number, not '-1'"),
         ({"jobs": {"renew": {**RENEW, "time_limit": "7.000"}}}, "not '7.000'; one of these units may follow it: s,"),
         ({"jobs": {"renew": {**RENEW, "time_limit": "7,200"}}}, "time_limit must be a whole number, not '7,200'"),
         (
@@ -122,6 +122,58 @@ def test_side_by_side_is_parallel(shared: str, own: str) -> None:
 def test_a_file_from_windows_with_a_job_that_is_named_by_a_number(tmp_path: Path, encoding: str) -> None:
     (tmp_path / "jobs.yml").write_bytes("jobs:\r\n  2027: {playbook: a, clusters_dir: ö}\r\n".encode(encoding))
     assert parse(jobs.read(tmp_path / "jobs.yml"), "2027")[1].clusters_dir == Path("/etc/kuberevive/ö")
+
+
+def written(tmp_path: Path, rest: str, name: str = "renew") -> jobs.Job:
+    """The job of a file whose line 5 is the first of `rest`."""
+    (tmp_path / "jobs.yml").write_text(f"jobs:\n  {name}:\n    playbook: a\n    clusters_dir: b\n{rest}\n")
+    return parse(jobs.read(tmp_path / "jobs.yml"), name)[1]
+
+
+@pytest.mark.parametrize(
+    ("rest", "sentence"),
+    [
+        ("jobs:\n  other: {}", "line 5: jobs is already in line 1"),
+        ("  renew: {}", "line 5: renew is already in line 2"),
+        ("    playbook: c", "line 5: playbook is already in line 3"),
+        ("    extra_vars: {a: 1,\n      a: 2}", "line 6: a is already in line 5"),
+        ("    time_limit: 1:30", r"not '1:30'; one of these units .*\(line 5\)"),
+        ("defaults:\n  time_limit: 1:30:00", r"not '1:30:00'.*\(line 6\)"),
+        ("    notify: {command: a}\ndefaults:\n  notify: {time_limit: 0:30.0}", r"not '0:30.0'.*\(line 7\)"),
+        ("    time_limit: 7.000", "not '7.000'"),
+        ("    time_limit: 1h30", "not '1h30'"),
+        ("    kep: 1", r"unknown key 'kep'.*\(line 5\)"),
+        ("    notify:\n      command: ! true", "line 6: YAML drops a !"),
+        ("    extra_vars: {kuberevive_keep_runs: 010}", "line 5: YAML reads 010 as the octal number 8"),
+        ("    extra_vars: {a: !!binary YQ==}", r"extra_vars can only hold.*\(line 5\)"),
+    ],
+)
+def test_what_yaml_would_change_is_refused_with_its_line(tmp_path: Path, rest: str, sentence: str) -> None:
+    with pytest.raises(BadInput, match=sentence):
+        written(tmp_path, rest)
+
+
+@pytest.mark.parametrize("name", ["010", "no", "1.10", "2027-03-31"])
+def test_names_and_numbers_mean_what_was_typed(tmp_path: Path, name: str) -> None:
+    job = written(tmp_path, "    keep: 010\n    time_limit: 1h30m\n    parallel: 1_0\n    playbook: a", name)
+    assert (job.name, job.keep, job.time_limit, job.parallel) == (name, 10, 5400, 10)
+
+
+def test_a_job_adds_to_the_variables_and_the_notification_of_the_defaults(tmp_path: Path) -> None:
+    job = written(
+        tmp_path,
+        "    extra_vars: &own {b: 2, until: [2027-03-31, 2027-03-31 10:00:00], mode: 0644}\n"
+        "    notify: {<<: {outcomes: failed}}\n"
+        "defaults: {extra_vars: {a: yes, b: 1}, notify: {command: mail, outcomes: broken}}",
+    )
+    assert job.extra_vars == {"a": True, "b": 2, "until": ["2027-03-31", "2027-03-31 10:00:00"], "mode": 0o644}
+    assert job.notify == jobs.Notify(("mail",), ("failed",))
+    assert written(tmp_path, "    notify:\ndefaults: {notify: {command: mail}}").notify is None
+
+
+def test_a_repeated_key_still_reaches_the_metrics(tmp_path: Path) -> None:
+    (tmp_path / "jobs.yml").write_text("metrics_dir: /m\njobs: {a: {}}\njobs: {b: {}}\n")
+    assert jobs.metrics_dir(jobs.read(tmp_path / "jobs.yml"), FILE) == Path("/m")
 
 
 def test_a_name_that_is_no_file_name() -> None:
