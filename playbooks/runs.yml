@@ -1,10 +1,16 @@
 ---
 # Lists the runs that changed the nodes, with the size of their backups. Changes nothing.
-- name: Read the inventory # Ansible only knows its variables, which may name the groups, from the second play on
-  hosts: all
+- name: Check the inventory
+  hosts: "{{ 'localhost' if ansible_limit is not defined else 'all' }}" # --limit removes localhost
+  connection: local
   gather_facts: false
   tags: [always]
-  tasks: []
+  tasks:
+    - name: Validate the inventory and the variables
+      ansible.builtin.import_role:
+        name: kuberevive.cluster.survey
+        tasks_from: inventory
+        rolespec_validate: false
 
 - name: List the runs
   hosts: "{{ query('kuberevive.cluster.hosts') }}"

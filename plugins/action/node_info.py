@@ -12,6 +12,7 @@ from ..plugin_utils._actions.look import look
 from ..plugin_utils._diagnose.node_gates import EXPECTED_DOWN, expected_down
 from ..plugin_utils._inspect.boot.boot import BOOT
 from ..plugin_utils._run.groups import control_plane, groups_of
+from ..plugin_utils._run.loaded_files import refuse_misread
 from ..plugin_utils._run.options import check_options
 from ..plugin_utils._run.preload import preload
 from ..plugin_utils._run.store import RunStore
@@ -32,6 +33,7 @@ class ActionModule(ActionBase):
         check_options("node_info", self._task.args)
         result: dict[str, Any] = super().run(tmp, task_vars)
         args, variables = self._task.args, task_vars or {}
+        refuse_misread(self, variables)
         host = str(args.get("host") or variables.get("inventory_hostname", ""))
         asked = tuple(s for s in LAYERS if s in (args.get("sections") or LAYERS))
         if boolean(args.get("next_boot", False)):

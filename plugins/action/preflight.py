@@ -12,10 +12,11 @@ from ansible.plugins.action import ActionBase
 from ansible.release import __version__ as core_version
 from ansible.utils.display import Display
 
-from ..plugin_utils._actions.site_look import load_site_checks
+from ..plugin_utils._actions.site_look import load_site_checks, undefined_acceptances
 from ..plugin_utils._report.colours import colour_of
 from ..plugin_utils._report.interrupted import left_behind
-from ..plugin_utils._run.groups import groups_of, hosts_of, unknown_groups
+from ..plugin_utils._run.groups import groups_of, hosts_of, misspelt_groups, unknown_groups
+from ..plugin_utils._run.loaded_files import misread
 from ..plugin_utils._run.options import check_options
 from ..plugin_utils._run.preflight import OF_THE_RUN, outside, problems, strategy_problems, unreadable
 from ..plugin_utils._run.variables import VARIABLES, misspelt, setting, typed
@@ -44,7 +45,8 @@ class ActionModule(ActionBase):
             names.update(given)
         # Play variables are not in hostvars.
         of_play = {name: setting(self._templar, variables, name) for name in _CHECKED if name in variables}
-        found = unreadable([of_play, *own.values()]) or unknown_groups(variables)
+        found = misread(self) or unreadable([of_play, *own.values()]) or unknown_groups(variables)
+        warnings = misspelt(map(str, names))
         allow = self._task.args.get("allow", [])
         if not found and not boolean(self._task.args.get("variables_only", False)):
             inside = variables.get("ansible_play_hosts_all") or []
@@ -53,9 +55,10 @@ class ActionModule(ActionBase):
             found += outside(groups, inside, limit) if not found else []
             found += strategy_problems(str(C.DEFAULT_STRATEGY))
             found += load_site_checks(self._templar, variables, of_hosts)
+            warnings += [*misspelt_groups(variables), *undefined_acceptances(self._templar, variables)]
             for line in left_behind():
                 Display().display(line.text, color=colour_of(line.tone))
-        for sentence in misspelt(map(str, names)):
+        for sentence in warnings:
             Display().warning(sentence)
         if found:
             return {**result, "failed": True, "problems": found, "msg": "Nothing was done: " + "; ".join(found)}

@@ -96,7 +96,7 @@ def test_a_host_whose_variables_cannot_be_evaluated_is_not_reached(tmp_path: Pat
 def test_an_inventory_that_is_not_there(tmp_path: Path) -> None:
     done = play(tmp_path / "nowhere.yml", "diagnose")
     assert done.returncode == 2, done.stdout + done.stderr
-    assert "Nothing was done: the inventory has no group 'masters'" in done.stdout
+    assert f"Nothing was done: the inventory {tmp_path}/nowhere.yml does not exist" in done.stdout
 
 
 @pytest.mark.parametrize(

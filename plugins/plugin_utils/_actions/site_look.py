@@ -7,17 +7,19 @@ from typing import Any
 
 from ansible.errors import AnsibleActionFail, AnsibleError
 
+from .._diagnose.accepted import ACCEPT
 from .._diagnose.node_gates import briefly
 from .._diagnose.site.site_findings import applies
-from .._inspect.site.definitions import SiteCheck, is_checks_variable, read_checks
+from .._inspect.site.definitions import SiteCheck, is_checks_variable, read_checks, too_many
 from .._inspect.site.site import SiteResult, parse, site_probe
 from .._run.groups import groups_of, hosts_of
 from .._run.store import RunStore
+from .._run.variables import nearest, setting
 from .._transport.waiting import adopt_factor, scaled
 from ..model import Cluster
 from .look import in_parallel, overrides_of, run_probe
 
-__all__ = ["load_site_checks", "run_site_checks"]
+__all__ = ["load_site_checks", "run_site_checks", "undefined_acceptances"]
 
 _NOTE = "site-checks"
 _AT_ONCE = 20
@@ -34,8 +36,11 @@ def load_site_checks(templar: Any, task_vars: Mapping[str, Any], hosts: Mapping[
         values = {}
         for name, source in (of_play | {name: own for name in own if is_checks_variable(str(name))}).items():
             try:
-                values[name] = templar.template(source[name])
+                values[name] = source[name]
+                if not too_many(values):  # thousands of templates would take minutes
+                    values[name] = templar.template(values[name])
             except AnsibleError:  # its message may quote a command with a secret
+                values.pop(name, None)
                 hint = "define the variables that the template uses, or mark text with literal braces as !unsafe"
                 errors.setdefault(f"{name} has a template that cannot be evaluated: {hint}", []).append(host)
         checks[host], invalid = read_checks(values)
@@ -43,6 +48,20 @@ def load_site_checks(templar: Any, task_vars: Mapping[str, Any], hosts: Mapping[
             errors.setdefault(error, []).append(host)
     RunStore.of_this_run().put_note(_NOTE, None if errors else checks)
     return [f"in the variables of {briefly(names)}: {error}" for error, names in errors.items()]
+
+
+def undefined_acceptances(templar: Any, task_vars: Mapping[str, Any]) -> list[str]:
+    """Return a warning for each accepted finding of a site's check that no host defines. Load the checks first."""
+    if (defined := RunStore.of_this_run().note(_NOTE)) is None:
+        return []
+    codes = sorted({check.code for checks in defined.values() for check in checks})
+    accepted = dict.fromkeys(entry["code"] for entry in setting(templar, task_vars, ACCEPT) or ())
+    return [
+        f"{ACCEPT} contains {code}, which no check defines, so the entry has no effect. "
+        + (f"Did you mean {meant}?" if (meant := nearest(code, codes)) else "Correct or remove it")
+        for code in accepted
+        if code.startswith("site.") and code not in codes
+    ]
 
 
 def run_site_checks(action: Any, task_vars: Mapping[str, Any], cluster: Cluster) -> dict[str, list[SiteResult]]:

@@ -1,4 +1,9 @@
 ---
+- name: Validate the inventory and the variables
+  kuberevive.cluster.preflight:
+    variables_only: true
+  run_once: true
+
 - name: Assert that the inventory has a control machine
   ansible.builtin.assert:
     that: groups['control'] | default([]) | length > 0

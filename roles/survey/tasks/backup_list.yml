@@ -1,4 +1,9 @@
 ---
+- name: Validate the inventory and the variables
+  kuberevive.cluster.preflight:
+    variables_only: true
+  run_once: true
+
 - name: List the backups
   kuberevive.cluster.backup:
     do: list

@@ -1,0 +1,217 @@
+"""Find what Ansible has left out of the inventory and of our variables. It only warns of that, if at all, and goes on.
+
+Ansible's own record says which sources it has parsed, so no script or cloud is asked twice. It has no public way to
+that record, to the files that it has loaded, or to the line at which its INI parser stopped.
+"""
+
+from __future__ import annotations
+
+import os
+import re
+from collections import Counter
+from collections.abc import Collection, Iterable, Iterator, Mapping
+from contextlib import suppress
+from typing import Any
+
+import yaml
+from ansible.errors import AnsibleActionFail, AnsibleError
+from ansible.inventory.data import InventoryData
+from ansible.inventory.manager import IGNORED
+from ansible.plugins.inventory.ini import InventoryModule
+from ansible.utils.path import unfrackpath
+
+from .._typed.yaml_text import MERGE, Document, Mistake, entries, line_of
+from .groups import groups_of, hosts_of
+from .store import RunStore
+
+__all__ = ["misread", "misread_inventory", "misread_variables", "refuse_misread"]
+
+_NOTE = "misread"
+_PREFIXES = ("kuberevive_", "scheduled_renewal_")
+_DEFAULT = "/etc/ansible/hosts"  # Ansible names it even if it does not exist
+_YAML = ("", ".yml", ".yaml", ".json")
+_SECTIONS = ("hosts", "children", "vars")
+_SHOWN = 10  # mistakes for each file
+_BEGINS_AS_YAML = re.compile(r"\ufeff?(?:\s*#.*\n)*\s*(?:---|\{|[^\s=]+:\s)")
+_OTHER_BLANK = re.compile(r"[\xa0\u2000-\u200b\u202f\u3000\ufeff]")
+
+
+def misread(action: Any) -> list[str]:
+    """Return an error for each place at which this run's files say more than Ansible has read.
+
+    Ansible loads the files of a host's variables when these are first used, so use them before.
+    """
+    inventory, loader = action._task.get_variable_manager()._inventory, action._loader
+    found = misread_inventory(loader, inventory._sources, inventory._inventory.processed_sources)
+    found = list(dict.fromkeys(found + misread_variables(loader, list(loader._FILE_CACHE))))
+    RunStore.of_this_run().put_note(_NOTE, found)
+    return found
+
+
+def refuse_misread(action: Any, task_vars: Mapping[str, Any]) -> None:
+    """Fail the task if the run's files are misread. This only has work to do in a playbook without the preflight."""
+    if (found := RunStore.of_this_run().note(_NOTE)) is None:
+        for host in hosts_of(groups_of(task_vars)):
+            task_vars["hostvars"].get(host)
+        found = misread(action)
+    if found:
+        raise AnsibleActionFail("Nothing was done: " + "; ".join(found))
+
+
+def misread_inventory(loader: Any, sources: Iterable[str], parsed: Collection[str]) -> list[str]:
+    """Return an error for each source, or line of one, that is missing from the inventory."""
+    found = []
+    for source in filter(None, sources):
+        if "," in source and not os.path.exists(source):  # a list of hosts
+            continue
+        for path in _files(source if "," in source else unfrackpath(source, follow=False)):
+            if path in parsed or os.path.exists(path):
+                found += _in_inventory(loader, path, path in parsed)
+            elif path != _DEFAULT:
+                found.append(f"the inventory {path} does not exist: correct the path")
+    return found
+
+
+def misread_variables(loader: Any, paths: Iterable[str]) -> list[str]:
+    """Return an error for each of our variables that YAML changes, in files of variables and in playbooks."""
+    found = []
+    for path in paths:
+        with suppress(AnsibleError, yaml.YAMLError):  # Ansible has read it, so it is JSON, or gone since
+            if any(prefix in (text := _text(loader, path)) for prefix in _PREFIXES):
+                found += _placed(path, Document.of(text).misread_variables(_PREFIXES))
+    return found
+
+
+def _files(source: str) -> Iterator[str]:
+    """Yield the files of a source that Ansible tries to parse."""
+    if not os.path.isdir(source):
+        yield source
+        return
+    for name in sorted(os.listdir(source)):
+        if not IGNORED.search(os.fsencode(name)):
+            yield from _files(os.path.join(source, name))
+
+
+def _text(loader: Any, path: str) -> str:
+    """Return a file's text, decrypted if it is a vault. A pipe has given its text to Ansible."""
+    return str(loader._get_file_contents(path)[0].decode(errors="replace")) if os.path.isfile(path) else ""
+
+
+def _placed(path: str, mistakes: Iterable[Mistake]) -> list[str]:
+    return [f"{path}, line {line}: {problem}" for line, problem in sorted(set(mistakes))[:_SHOWN]]
+
+
+def _in_inventory(loader: Any, path: str, is_parsed: bool) -> list[str]:
+    try:
+        text = _text(loader, path)
+    except AnsibleError:
+        return [f"the inventory {path} cannot be read: correct its mode, or give the password of its vault"]
+    if re.search(r"^apiVersion: ", text, re.MULTILINE):
+        return []  # installers keep patches and kubeconfigs in the inventory's directory
+    extension = os.path.splitext(path)[1]
+    advice = "correct what Ansible's warning says, or move the file away if it is no inventory"
+    if text.startswith("#!") or extension == ".toml":
+        mistakes = []
+    elif "\0" in text:
+        mistakes, advice = [], "save it as UTF-8, or move it away if it is no inventory"
+    elif not _BEGINS_AS_YAML.match(text):
+        mistakes = [*_other_blanks(text), *(() if is_parsed else _Ini.refused_line(loader, path, text))]
+    elif extension in _YAML:
+        mistakes = _in_yaml(text, is_parsed)
+    else:
+        mistakes, advice = [], "Ansible only reads YAML from a file that ends with .yml"
+    return _placed(path, mistakes) or ([] if is_parsed else [f"the inventory {path} could not be parsed: {advice}"])
+
+
+def _other_blanks(text: str) -> Iterator[Mistake]:
+    """Yield each INI line with a blank that does not divide its words, as web pages and word processors write them."""
+    for number, line in enumerate(text.removeprefix("\ufeff").splitlines(), 1):
+        if _OTHER_BLANK.search(re.sub(r"""^;.*|#.*|"[^"]*"|'[^']*'""", "", line.strip())):
+            yield number, "this line has a no-break space or an invisible character: type its blanks again"
+
+
+class _Ini(InventoryModule):  # type: ignore[misc]  # Ansible has no type information
+    """Ansible's INI parser, which here remembers the line at which it stopped."""
+
+    stopped_at = 0
+
+    def _parse(self, *arguments: Any) -> None:
+        try:
+            super()._parse(*arguments)
+        finally:  # since ansible-core 2.19, the line is in _origin
+            self.stopped_at = self._origin.line_num if hasattr(self, "_origin") else self.lineno
+
+    @classmethod
+    def refused_line(cls, loader: Any, path: str, text: str) -> Iterator[Mistake]:
+        """Yield the line that the parser refuses. Its own message may quote a password."""
+        parser = cls()
+        with suppress(AnsibleError):
+            parser.parse(InventoryData(), loader, path)
+            return
+        if text.startswith("\ufeff") and parser.stopped_at == 1:
+            yield 1, "Ansible cannot parse a file that begins with a byte order mark: save it as UTF-8 without one"
+        elif parser.stopped_at:
+            forms = "write [GROUP] or HOST NAME=VALUE, with no blank in the brackets or around ="
+            groups = "define each group that :vars or :children names"
+            yield parser.stopped_at, f"Ansible cannot parse this line of the inventory: {forms}, and {groups}"
+
+
+def _in_yaml(text: str, is_parsed: bool) -> list[Mistake]:
+    if not is_parsed and "\ufffd" in text:
+        line = text.partition("\ufffd")[0].count("\n") + 1
+        return [(line, "Ansible cannot parse this line of the inventory: save the file as UTF-8")]
+    try:
+        document = Document.of(text)
+    except yaml.MarkedYAMLError as error:
+        line = error.problem_mark.line + 1 if error.problem_mark else 1
+        problem = f"the inventory is no YAML ({error.problem}): check the indentation and the colons up to here"
+        return [] if is_parsed else [(line, problem)]  # JSON may have tabs
+    except yaml.YAMLError:
+        return []
+    if any(key.value == "plugin" for key, __ in entries(document.root)):
+        return []
+    uses = Counter(id(value) for node in document.nodes(document.root) for __, value in entries(node))
+    # A key at the top may only hold an anchor, for use further down.
+    groups = [(name, group) for name, group in entries(document.root) if uses[id(group)] == 1 or _is_group(group)]
+    return [*document.lost_text(document.root), *document.misread_variables(_PREFIXES), *_skipped(groups, set())]
+
+
+def _is_group(node: yaml.Node) -> bool:
+    return any(key.value in _SECTIONS for key, __ in entries(node))
+
+
+def _is_map(node: yaml.Node) -> bool:
+    return isinstance(node, yaml.MappingNode) or node.tag.endswith(":null")
+
+
+def _skipped(groups: Iterable[tuple[yaml.Node, yaml.Node]], seen: set[int]) -> Iterator[Mistake]:
+    """Yield each part of these groups that Ansible's YAML plugin skips or refuses."""
+    for name, group in groups:
+        if name.value == MERGE or id(group) in seen:
+            continue
+        seen.add(id(group))
+        if not _is_map(group):
+            yield line_of(name), f"{name.value} is no group: write hosts: below it, and then HOST: for each host"
+        for key, value in entries(group):
+            is_one_name = value.tag.endswith(":str") and re.fullmatch(r"[^\s,]+", value.value)
+            if key.value not in (*_SECTIONS, MERGE):
+                problem = f"Ansible skips {key.value}, because the group {name.value} only takes hosts, children, vars"
+                yield line_of(key), f"{problem}: correct its name or its indentation"
+            elif key.value != MERGE and not _is_map(value) and not is_one_name:
+                yield line_of(key), f"write a line NAME: for each entry below {key.value}, with a colon and without a -"
+            elif key.value == "children":
+                yield from _skipped(entries(value), seen)
+            elif key.value == "hosts":
+                yield from _wrong_hosts(value)
+
+
+def _wrong_hosts(hosts: yaml.Node) -> Iterator[Mistake]:
+    """Yield each host that is no name with variables, and each that stands among the variables of another."""
+    for host, variables in entries(hosts):
+        if host.value == MERGE:
+            continue
+        if not _is_map(variables) or not host.tag.endswith(":str"):
+            yield line_of(host), "write a host as NAME:, in quotes if it is a number, and indent its variables below it"
+        for key, value in entries(variables):
+            if key.value != MERGE and any(inner.value == "ansible_host" for inner, __ in entries(value)):
+                yield line_of(key), f"{key.value} is read as a variable of the host {host.value}: indent it less"
