@@ -17,6 +17,7 @@ from builders.without import without
 
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._diagnose import engine
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._repair import registry
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._repair.consents import to_apply
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._repair.registry import StepKind
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._report import report
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._report.page.page import as_markdown, page_of
@@ -166,7 +167,8 @@ def _versions_added(kind: StepKind) -> dict[str, str]:
 def _example(kind: StepKind) -> str:
     """Render the options of the example task, with the consent that the repair's first finding needs."""
     lines = ["within: 60d"] if "within" in kind.options else []
-    if kind.cases and (consent := kind.cases[0].consent):
+    is_default = not kind.free and f"C({to_apply(kind.kind)})" in kind.doc
+    if consent := to_apply(kind.kind) if is_default else kind.cases[0].consent:
         lines.append(f"allow: [{consent}] # read in docs/consents.md what this consent allows")
     return "".join(f"\n    {line}" for line in lines)
 

@@ -125,6 +125,16 @@ def _consents() -> str:
     return _table(("name", "what yes means"), [(f"`{name}`", means) for name, means in sorted(CONSENTS.items())])
 
 
+def _free() -> str:
+    """Render the repairs that may run without a consent. Those with the same reason share a row."""
+    rows: dict[str, list[str]] = {}
+    for kind in sorted(registry.KINDS.values(), key=lambda kind: (registry.PHASES.index(kind.phase), kind.order)):
+        if kind.free:
+            mark = "\\*" if any(needs_consent(kind.kind, case.code) for case in kind.cases) else ""
+            rows.setdefault(kind.free, []).append(_linked(f"`{kind.kind}`", "..") + mark)
+    return _table(("repair", "why it needs no consent"), [(", ".join(names), why) for why, names in rows.items()])
+
+
 def _undo(*names: str) -> str:
     """Say which of a runbook's repairs are undone, and give the rollback command if that undoes any."""
     sentences = {
@@ -187,6 +197,7 @@ _PARTS: dict[str, Callable[..., str]] = {
     "consents": _consents,
     "entry_points": _entry_points,
     "findings": _findings,
+    "free": _free,
     "repairs": _repairs,
     "role": _role,
     "undo": _undo,

@@ -28,7 +28,10 @@ also:
   controller_backoff_reset: [m1, m2, m3]
   controller_restart: [m1, m2, m3]
   component_restart: [m1, m2, m3]
+# No consent is given, so swap is off, and its line stays in the site's fstab.
+leaves:
+  host.swap_on: [m3]
 prove:
   - {at: m2, sh: "[ $(df -P / | awk 'NR == 2 { print $5 + 0 }') -lt 90 ]"}
-  - {at: m3, sh: "[ -z \"$(swapon --show)\" ] && ! grep -q '^/swap.img' /etc/fstab"}
+  - {at: m3, sh: "[ -z \"$(swapon --show)\" ] && grep -q '^/swap.img' /etc/fstab"}
   - {at: w1, sh: "systemctl is-enabled kubelet && systemctl is-active kubelet"}

@@ -9,6 +9,7 @@ breaks:
   - {fault: host.history_beside_log}
   - {fault: host.time_service_failed}
   - {fault: host.dump_and_logs}
+allow: [repair.apply=service_start]
 finds:
   host.disk_full: [w1]
   host.service_disabled: [w1]

@@ -7,6 +7,7 @@ breaks:
   - {fault: kubelet.flags_cut, at: [w1]}
   - {fault: kubelet.host_name_changed, at: [w1]}
   - {fault: host.swap_on, at: [w1]}
+allow: [repair.apply=swap_off]
 finds:
   kubelet.config_missing: [w1]
   host.swap_on: [w1]

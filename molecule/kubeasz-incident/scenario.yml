@@ -24,6 +24,9 @@ steps:
 also:
   controller_restart: [m1, m2, m3]
   component_restart: [m1, m2, m3]
+# No consent is given, so swap is off, and its line stays in the site's fstab.
+leaves:
+  host.swap_on: [m3]
 prove:
   - {at: m2, sh: "openssl x509 -noout -checkend $((9 * 365 * 86400)) -in $API_CERT && [ ! -e /etc/kubernetes/admin.conf ]"}
   - at: w1

@@ -6,6 +6,7 @@ breaks:
   - {fault: rbac.controller_manager_role_deleted}
   - {fault: host.local_balancer_stopped}
 settle: 60 # then the leases are old
+allow: [repair.apply=service_start]
 finds:
   rbac.bootstrap_object_missing: [one]
   host.balancer_stopped: [w1]

@@ -9,6 +9,7 @@ breaks:
   - {fault: kubelet.client_cert_empty, at: [m3]}
   - {fault: kubelet.kubeconfig_missing, at: [m1]}
   - {fault: kubelet.endpoint_unresolved, at: [w1]}
+allow: [repair.apply=hosts_entry]
 finds:
   kubelet.endpoint_unresolved: [w1]
   kubelet.config_missing: [m2]

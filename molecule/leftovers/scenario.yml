@@ -8,6 +8,7 @@ breaks:
   - {fault: kubelet.embedded_admin_credential, at: [w1]}
   - {fault: controllers.unauthorized, at: [m1]}
   - {fault: host.ip_forward_off, at: [w1]}
+allow: [repair.apply=ip_forward]
 finds:
   pki.cert_unreadable: [m2]
   etcd.learner_stuck: [m3]

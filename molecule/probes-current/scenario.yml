@@ -9,6 +9,7 @@ breaks:
   - {fault: apiserver.anonymous_off, at: [m3]}
 playbook: fix-apiserver-probes
 served: true
+allow: [repair.apply=apiserver_probes]
 finds:
   apiserver.probe_unauthorized: [m1, m2, m3]
 steps:

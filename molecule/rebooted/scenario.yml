@@ -10,6 +10,7 @@ breaks:
   - {fault: kubelet.flag_rejected, at: [m1]}
   - {fault: runtime.cri_disabled, at: [w1]}
   - {fault: kubelet.network_config_empty, at: [w1]}
+allow: [repair.apply=bridge_netfilter, repair.apply=host_name]
 finds:
   runtime.config_empty: [w1]
   host.bridge_unfiltered: [w1]

@@ -1,7 +1,7 @@
 says: The role of each layer, applied alone as its README shows, repairs a fault of that layer, and changes nothing the second time.
 profile: v1.31
 topology: 1+1
-allow: [addon.missing, pki.admin_conf_missing, rbac.join_access]
+allow: [addon.missing, pki.admin_conf_missing, rbac.join_access, repair.apply=ip_forward]
 roles:
   - {role: host, fault: host.ip_forward_off, at: w1, works: "grep -qx 1 /proc/sys/net/ipv4/ip_forward"}
   - {role: runtime, fault: runtime.stopped, at: w1, works: "systemctl is-active containerd"}

@@ -5,6 +5,7 @@ breaks:
   - {fault: kubelet.endpoint_unresolved, at: [m2]}
   - {fault: host.image_shim_stopped}
 settle: 45
+allow: [repair.apply=hosts_entry]
 finds:
   kubelet.endpoint_unresolved: [m2]
   host.service_disabled: [w1]

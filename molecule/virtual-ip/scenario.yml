@@ -4,6 +4,7 @@ topology: 2+1
 breaks:
   - {fault: host.balancer_stopped}
 settle: 65 # then the leases are old
+allow: [repair.apply=service_start]
 finds:
   host.balancer_stopped: [m1, m2]
 evidence:

@@ -7,7 +7,7 @@ topology: 1+1
 vm: [w1]
 breaks:
   - {fault: incident.power_loss_with_a_machine}
-allow: [host.clock_set]
+allow: [host.clock_set, repair.apply=swap_off]
 finds:
   host.disk_full: [w1]
   host.swap_on: [w1]

@@ -8,6 +8,7 @@ vm: [w1]
 breaks:
   - {fault: host.set_up_by_hand}
 settle: 60
+allow: [repair.apply=swap_off, repair.apply=ip_forward, repair.apply=bridge_netfilter]
 finds:
   host.swap_on: [w1]
   host.ip_forward_off: [w1]

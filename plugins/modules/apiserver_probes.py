@@ -11,7 +11,8 @@ version_added: 0.1.0
 description:
   - Since 1.32, an AuthenticationConfiguration allows anonymous requests for C(/livez), C(/readyz) and C(/healthz) only.
     It is mounted and set with C(--authentication-config), and C(--anonymous-auth) is removed, because both flags cannot
-    be combined. An existing AuthenticationConfiguration is extended.
+    be combined. An existing AuthenticationConfiguration is extended. This needs the consent
+    C(repair.apply=apiserver_probes).
   - In older versions, the probes are changed to C(tcpSocket). They no longer detect an API server that hangs, but a
     probe without credentials cannot do more there. kubeadm's configuration has no probes, so a patch for C(kubeadm
     --patches) is written next to the manifests.

@@ -11,7 +11,8 @@ version_added: 1.0.0
 description:
   - Loads the kernel module C(br_netfilter) and sets C(net.bridge.bridge-nf-call-iptables) to 1, now and after a reboot
     (C(/etc/modules-load.d/kuberevive.conf), C(/etc/sysctl.d/zz-kuberevive.conf)). Refused if C(modprobe.d) forbids the
-    module.
+    module. Needs the consent C(repair.apply=bridge_netfilter), because the firewall then filters all bridges of the
+    node.
   - C(rollback.yml) undoes this repair only if C(kuberevive_undo) names it, because pods of this node could not connect
     to anything.
 options:
@@ -27,6 +28,7 @@ extends_documentation_fragment:
 EXAMPLES = r"""
 - name: Pass the traffic of a bridge between pods to iptables
   kuberevive.cluster.bridge_netfilter:
+    allow: [repair.apply=bridge_netfilter] # read in docs/consents.md what this consent allows
   register: repair
 
 - name: Show what was changed, and where the earlier files are
@@ -38,6 +40,7 @@ EXAMPLES = r"""
 
 - name: Only check whether the node needs this repair
   kuberevive.cluster.bridge_netfilter:
+    allow: [repair.apply=bridge_netfilter] # read in docs/consents.md what this consent allows
   check_mode: true
   register: preview
 

@@ -10,6 +10,7 @@ short_description: Restore the host name under which a node joined the cluster
 version_added: 1.0.0
 description:
   - Uses the name in the kubelet's client certificate, now and after a reboot. Refused if another host may have this
+    name. Needs the consent C(repair.apply=host_name). It writes C(/etc/hostname), and tells cloud-init to keep the
     name.
   - Stops the kubelet first, and starts it again if it was running; otherwise, use M(kuberevive.cluster.kubelet_start).
   - C(rollback.yml) undoes this repair only if C(kuberevive_undo) names it, because the kubelet's certificate is for the
@@ -27,6 +28,7 @@ extends_documentation_fragment:
 EXAMPLES = r"""
 - name: Restore the host name under which a node joined the cluster
   kuberevive.cluster.host_name:
+    allow: [repair.apply=host_name] # read in docs/consents.md what this consent allows
   register: repair
 
 - name: Show what was changed, and where the earlier files are
@@ -38,6 +40,7 @@ EXAMPLES = r"""
 
 - name: Only check whether the node needs this repair
   kuberevive.cluster.host_name:
+    allow: [repair.apply=host_name] # read in docs/consents.md what this consent allows
   check_mode: true
   register: preview
 

@@ -10,7 +10,8 @@ short_description: Add the API server's name to /etc/hosts
 version_added: 1.0.0
 description:
   - Uses the address that the other nodes have there. Refused if none of them has one, or if they differ. If each
-    control plane node uses its own API server by that name, as with sealos, so does this one.
+    control plane node uses its own API server by that name, as with sealos, so does this one. Needs the consent
+    C(repair.apply=hosts_entry).
   - If cloud-init writes C(/etc/hosts) again at every boot, the result says so.
   - C(rollback.yml) undoes this repair only if C(kuberevive_undo) names it, because the kubelet would not find the API
     server.
@@ -27,6 +28,7 @@ extends_documentation_fragment:
 EXAMPLES = r"""
 - name: Add the API server's name to /etc/hosts
   kuberevive.cluster.hosts_entry:
+    allow: [repair.apply=hosts_entry] # read in docs/consents.md what this consent allows
   register: repair
 
 - name: Show what was changed, and where the earlier files are
@@ -38,6 +40,7 @@ EXAMPLES = r"""
 
 - name: Only check whether the node needs this repair
   kuberevive.cluster.hosts_entry:
+    allow: [repair.apply=hosts_entry] # read in docs/consents.md what this consent allows
   check_mode: true
   register: preview
 

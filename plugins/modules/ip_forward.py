@@ -10,7 +10,7 @@ short_description: Turn on IPv4 forwarding, also after a reboot
 version_added: 1.0.0
 description:
   - Sets C(net.ipv4.ip_forward) to 1 now, and in C(/etc/sysctl.d/zz-kuberevive.conf), which is read after all other
-    files there. Files that set it to 0 are listed and not changed.
+    files there. Files that set it to 0 are listed and not changed. Needs the consent C(repair.apply=ip_forward).
   - C(rollback.yml) undoes this repair only if C(kuberevive_undo) names it, because pods of this node could not connect
     to anything.
 options:
@@ -26,6 +26,7 @@ extends_documentation_fragment:
 EXAMPLES = r"""
 - name: Turn on IPv4 forwarding, also after a reboot
   kuberevive.cluster.ip_forward:
+    allow: [repair.apply=ip_forward] # read in docs/consents.md what this consent allows
   register: repair
 
 - name: Show what was changed, and where the earlier files are
@@ -37,6 +38,7 @@ EXAMPLES = r"""
 
 - name: Only check whether the node needs this repair
   kuberevive.cluster.ip_forward:
+    allow: [repair.apply=ip_forward] # read in docs/consents.md what this consent allows
   check_mode: true
   register: preview
 

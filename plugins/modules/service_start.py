@@ -9,9 +9,10 @@ module: service_start
 short_description: Enable and start disabled services
 version_added: 0.1.0
 description:
-  - Enables disabled units, resets start limits, and starts the time service, the load balancer of the API servers (only
-    if its address does not answer), systemd-resolved (only if the kubelet needs its file) and the container runtime, in
-    this order.
+  - Enables the disabled units of Kubernetes, resets their start limits, and starts the container runtime.
+  - With the consent C(repair.apply=service_start), it also starts the site's services that the cluster needs. These are
+    a failed time service, the load balancer of the API servers (only if its address does not answer), and
+    systemd-resolved (only if the kubelet needs its file).
   - The kubelet is only enabled. It is started later in a run, once its requirements are repaired. It stays disabled
     while a reboot would let it start an etcd member that has lost its data.
   - Control plane components that are systemd units are enabled and started without waiting for them, except if etcd

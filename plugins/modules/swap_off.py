@@ -6,11 +6,11 @@ from __future__ import annotations
 
 DOCUMENTATION = r"""
 module: swap_off
-short_description: Disable swap, also after a reboot
+short_description: Disable swap
 version_added: 0.1.0
 description:
-  - Disables the swap areas of this node, comments out their lines in C(/etc/fstab) and masks the C(.swap) units that
-    would enable them again.
+  - Disables the swap areas of this node until the next boot. With the consent C(repair.apply=swap_off), it also
+    comments out their lines in C(/etc/fstab) and masks the C(.swap) units that would enable them again.
   - Refused if the available memory is not enough for the swapped pages.
   - Only planned if the kubelet does not start with swap (C(failSwapOn), its default), never if it is healthy with it.
   - C(rollback.yml) undoes this repair only if C(kuberevive_undo) names it, because the kubelet would not start again.
@@ -26,7 +26,7 @@ extends_documentation_fragment:
 """
 
 EXAMPLES = r"""
-- name: Disable swap, also after a reboot
+- name: Disable swap
   kuberevive.cluster.swap_off:
   register: repair
 

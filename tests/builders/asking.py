@@ -16,7 +16,7 @@ from ansible_collections.kuberevive.cluster.plugins.plugin_utils._repair import 
 __all__ = ["needs_consent"]
 
 # What refuses a step -> the position of its argument `consent`.
-_REFUSALS = {"Refuse": 1, "StepRefused": 2, "Part": 5}
+_REFUSALS = {"Refuse": 1, "StepRefused": 2, "Part": 5, "to_apply": 0}
 # Guards that every restart passes, each with the repair that the guard's consent is about.
 _GUARDS = {"plan_hold": "etcd_hold", "refuse_if_last_keys": "component_restart"}
 
@@ -24,7 +24,8 @@ _GUARDS = {"plan_hold": "etcd_hold", "refuse_if_last_keys": "component_restart"}
 def needs_consent(kind: str, code: str) -> bool:
     """Tell whether the repair of a finding with that code needs a consent, in some or all cases."""
     cases = [case for case in registry.KINDS[kind].cases if case.code == code]
-    return any(case.consent for case in cases) or _can_ask(kind, *(case.when for case in cases))
+    is_named = not registry.KINDS[kind].free or any(case.consent for case in cases)
+    return is_named or _can_ask(kind, *(case.when for case in cases))
 
 
 @cache

@@ -17,6 +17,7 @@ __all__ = [
     "exclusion",
     "expected_down",
     "gone_consent",
+    "gone_consents",
     "is_blank",
     "is_critical",
     "is_gone",
@@ -40,6 +41,11 @@ MAX_SKEW = 30.0  # Seconds. With more skew between nodes, a new certificate is "
 def briefly(names: Sequence[str]) -> str:
     """Join up to three names, or two and a count of the rest, so that messages do not grow with the cluster."""
     return ", ".join(names) if len(names) <= 3 else f"{', '.join(names[:2])} and {len(names) - 2} more"
+
+
+def gone_consents(cluster: Cluster) -> str:
+    """Return the consents by which the operator has declared machines of the control plane gone."""
+    return " ".join(gone_consent(node.name) for node in cluster.control_plane if is_gone(node, cluster))
 
 
 def gone_consent(name: str) -> str:

@@ -6,6 +6,7 @@ import re
 from collections.abc import Collection
 
 __all__ = [
+    "APPLY",
     "CONSENTS",
     "OF_THE_HOST",
     "RUN_ID",
@@ -14,9 +15,11 @@ __all__ = [
     "names_in",
     "removal_consent",
     "removals",
+    "to_apply",
 ]
 
 RUN_ID = r"\d{8}T\d{6}Z-[0-9a-f]{8}"
+APPLY = "repair.apply=KIND"
 _REMOVAL = "backup.remove=RUN"
 
 CONSENTS: dict[str, str] = {
@@ -244,6 +247,10 @@ CONSENTS: dict[str, str] = {
         "write the new administrator credentials to old copies of admin.conf that belong to users other than root: "
         "check first whether these users should still have them"
     ),
+    APPLY: (
+        "let the repair of that name make the shown change, although the site may want its own files, services, kernel "
+        "settings or access rules as they are"
+    ),
     "runtime.cgroup_driver": (
         "give containerd and the kubelet the same cgroup driver, and start all pods of the node again, one node at a "
         "time and without regard to disruption budgets. With one or two members of etcd, the API is down meanwhile"
@@ -297,6 +304,11 @@ def meaning(name: str) -> str:
 def names_in(consent: str) -> list[str]:
     """Split space-separated consents into names, keeping a path that contains spaces whole."""
     return re.split(rf" +(?=(?:{_KNOWN})(?:[=@ ]|$))", consent) if consent else []
+
+
+def to_apply(kind: str) -> str:
+    """Return the consent for a kind of repair that has no more specific one."""
+    return APPLY.replace("KIND", kind)
 
 
 def removal_consent(run: str) -> str:

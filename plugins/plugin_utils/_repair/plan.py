@@ -12,7 +12,7 @@ from .._inspect.distributions import foreign
 from ..model import Cluster, Finding, Node, Refusal, Step, once
 from . import edited_objects, pod_counts, registry
 from .binding import bind, for_host, is_covered, name_of
-from .consents import names_in
+from .consents import names_in, to_apply
 from .prerequisites import skip_futile_steps
 from .registry import Refuse
 
@@ -171,15 +171,25 @@ def _decide(kind: registry.StepKind, node: Node, cluster: Cluster, findings: tup
         raise
     except Exception as error:  # a bug in one repair must not hide the others
         raise Refuse(f"{kind.kind} could not be planned: {type(error).__name__}: {error}") from error
-    asked = [f.consent for f in findings if f.consent]
-    if missing := next((each for each in asked if each not in cluster.allow), ""):
-        raise Refuse(f"{planned.title}: this needs consent", missing)
+    used = _given_consent(kind, planned, cluster, findings)
     seen = node.seen_at.isoformat() if node.seen_at else ""
-    used = planned.consent or next(iter(asked), "")
     phase = planned.phase or kind.phase
     args = {**planned.args, "keeps_kubelet": True} if cluster.asks_next_boot else planned.args
     step = Step(kind.kind, phase, node.name, planned.title, _codes(findings), args, used, seen)
     return replace(step, warnings=edited_objects.warnings(cluster, step)) if kind.edits else step
+
+
+def _given_consent(
+    kind: registry.StepKind, planned: registry.Planned, cluster: Cluster, findings: tuple[Finding, ...]
+) -> str:
+    """Return the consent that covers the step, or "" if the step is free. Raise Refuse if a consent is missing."""
+    needed = [consent for consent in (planned.consent, *(finding.consent for finding in findings)) if consent]
+    if not needed and not kind.free:
+        needed = [to_apply(kind.kind)]
+    for name in (name for consent in needed for name in names_in(consent)):
+        if name not in cluster.allow:
+            raise Refuse(f"{planned.title}: this needs consent", name)
+    return next(iter(needed), "")
 
 
 def _check_allowed(kind: registry.StepKind, node: Node, cluster: Cluster) -> None:

@@ -13,7 +13,8 @@ from .._diagnose.nodes.backups import RESTORE
 from .._diagnose.object_edits import CHANGE
 from .._diagnose.sizes import grouped
 from .._repair.binding import name_of
-from .._repair.consents import CONSENTS, removal_consent, removals
+from .._repair.consents import APPLY, CONSENTS, removal_consent, removals
+from .._repair.registry import KINDS, load
 from .._transport.time_factor import TIME_FACTOR
 from .groups import ROLES, hosts_of
 from .rerun import mention
@@ -143,6 +144,13 @@ def _consents(allow: Collection[str], groups: Mapping[str, Collection[str]]) -> 
         if forms.get(word) == CHANGE:
             if not re.fullmatch(r"[a-z]+(/[a-z0-9.:-]+){1,2}", value):
                 found.append(f"kuberevive_allow contains {name!r}: write {CHANGE} as KIND/NAME or KIND/NAMESPACE/NAME")
+            continue
+        if forms.get(word) == APPLY:
+            load()
+            if value not in KINDS:
+                meant = nearest(value, KINDS)
+                advice = f"did you mean {word}={meant}?" if meant else f"write {APPLY} as the refusal shows it"
+                found.append(f"kuberevive_allow contains {name!r}, which names no repair; {advice}")
             continue
         named = re.fullmatch(_VALUES[forms[word].partition("=")[2]], value) if word in forms else None
         among: tuple[str, ...] = (

@@ -238,7 +238,7 @@ def bootstrap_kubeconfig_missing(node: Node, cluster: Cluster) -> Verdict:
         "kubelet.drop_in_missing",
         "kubelet.checkpoint_broken",
         "kubelet.serving_cert_unusable",
-        "host.swap_on",
+        "host.swap_on@critical",
         "host.service_disabled",
         "runtime.config_empty",
         "runtime.cri_not_loaded",

@@ -9,7 +9,7 @@ from ..._diagnose.addons.addons import restorable
 from ..._diagnose.addons.workloads import PROXY_MAP
 from ..._diagnose.controllers.leases import heartbeats
 from ..._diagnose.node_gates import expected_down
-from ..._diagnose.rbac.rbac import begins_anew
+from ..._diagnose.rbac.rbac import START_EMPTY, begins_anew
 from ..._diagnose.unfinished import OF_ADDONS, unfinished
 from ..._inspect.controllers.controllers import ControllersFacts
 from ..._inspect.runtime.runtime import RuntimeFacts
@@ -39,6 +39,7 @@ def _plan_restore(node: Node, cluster: Cluster, findings: tuple[Finding, ...]) -
     return Planned(
         f"create {' and '.join(names)} again with kubeadm",
         {**args, "advertised": args["address"], "socket": facts_of(node, RuntimeFacts).socket, "addons": names},
+        START_EMPTY if begins_anew(cluster) else "",
     )
 
 

@@ -7,6 +7,7 @@ from collections.abc import Iterable
 
 from ..._diagnose.etcd.etcd_access import no_reference
 from ..._diagnose.etcd.etcd_membership import reference
+from ..._diagnose.node_gates import gone_consents
 from ..._diagnose.nodes.gone_hosts import gone_servers
 from ..._inspect.apiserver.apiserver import ApiserverFacts
 from ...model import Cluster, Finding, Node, facts_of
@@ -40,7 +41,8 @@ def _plan(node: Node, cluster: Cluster, findings: tuple[Finding, ...]) -> Planne
     text = without_servers(manifest.content, gone)
     if text == manifest.content:
         raise Refuse(f"{manifest.path} does not have them in one list: {title}")
-    return Planned(title, {"gone": gone, "working": True}, sh=replacing_args(node, cluster, manifest, text))
+    sh = replacing_args(node, cluster, manifest, text)
+    return Planned(title, {"gone": gone, "working": True}, gone_consents(cluster), sh=sh)
 
 
 StepKind[ServersArgs](

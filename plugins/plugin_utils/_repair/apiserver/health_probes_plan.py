@@ -14,6 +14,7 @@ from ..._inspect.rbac.rbac_defaults import minor_of
 from ..._inspect.records import FileFact
 from ..._inspect.text.flags import flag_value
 from ...model import Cluster, Finding, Node, facts_of
+from ..consents import to_apply
 from ..kubelet.manifests import manifest_edit as edit
 from ..registry import Option, Planned, Refuse, Restarts, StepKind, Undoing
 from .apiserver_manifest import replacing_args, rewritable, sha256
@@ -67,7 +68,10 @@ def _plan(node: Node, cluster: Cluster, findings: tuple[Finding, ...]) -> Planne
     except edit.ManifestError as error:
         raise Refuse(f"{manifest.path}: {error}") from None
     kubeadm: KubeadmChange = {"remove": list(change.remove), "add": change.add, "mount": change.mount}
-    return Planned("; ".join(change.says), {"kubeadm": kubeadm}, sh=_args(node, cluster, api, manifest, change))
+    # The site has closed its API server to anonymous requests, so even the health endpoints are not opened unasked.
+    consent = to_apply("apiserver_probes") if change.authn else ""
+    sh = _args(node, cluster, api, manifest, change)
+    return Planned("; ".join(change.says), {"kubeadm": kubeadm}, consent, sh=sh)
 
 
 def _named(kinds: tuple[str, ...]) -> str:
@@ -175,7 +179,8 @@ StepKind[ProbesArgs](
 
 Since 1.32, an AuthenticationConfiguration allows anonymous requests for C(/livez), C(/readyz) and C(/healthz) only.
 It is mounted and set with C(--authentication-config), and C(--anonymous-auth) is removed, because both flags cannot
-be combined. An existing AuthenticationConfiguration is extended.
+be combined. An existing AuthenticationConfiguration is extended. This needs the consent
+C(repair.apply=apiserver_probes).
 
 In older versions, the probes are changed to C(tcpSocket). They no longer detect an API server that hangs, but a probe
 without credentials cannot do more there. kubeadm's configuration has no probes, so a patch for C(kubeadm --patches) is

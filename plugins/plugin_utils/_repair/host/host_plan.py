@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 from dataclasses import replace
-from typing import NotRequired
+from typing import NotRequired, TypedDict
 
 from ..._diagnose.etcd import etcd_membership
 from ..._diagnose.host.units import failed_time_units, plane_units, startable
@@ -13,6 +13,7 @@ from ..._diagnose.pods.pod_needs import RESOLVER_UNIT, resolver_stopped
 from ..._diagnose.runtime.runtime import is_masked, is_off, is_restorable
 from ..._inspect.host.host import HostFacts, Unit
 from ...model import LAYERS, Cluster, Finding, Node, facts_of
+from ..consents import to_apply
 from ..edits.config_revert_plan import units_to_revert
 from ..etcd.etcd_start import unheld, unheld_of_kubelet
 from ..registry import Case, Conditions, Planned, Refuse, StepKind, Undoing
@@ -22,23 +23,35 @@ __all__ = ["with_running_runtime"]
 _STOPPED = ("inactive", "failed")
 
 
-def _plan_swap(node: Node, cluster: Cluster, findings: tuple[Finding, ...]) -> Planned:
-    host = facts_of(node, HostFacts)
+class _SwapArgs(TypedDict):
+    names: list[str]
+    # The step also changes what would turn swap on at the next boot.
+    lasting: bool
+
+
+def _plan_swap(node: Node, cluster: Cluster, findings: tuple[Finding, ...]) -> Planned[_SwapArgs]:
+    """Plan to turn swap off. fstab and the swap units are the site's, so the kubelet does not wait for that consent."""
+    host, consent = facts_of(node, HostFacts), to_apply("swap_off")
     names = list(host.swaps)
-    lasting = host.fstab_swaps or host.swap_units
-    title = f"disable swap ({', '.join(names)})" if names else "keep swap disabled after a reboot"
-    if names and lasting:
-        title += ", also after a reboot"
-    return Planned(title, {"names": names, "units": list(host.swap_units)})
+    edits = [f"comment out {name} in /etc/fstab" for name in host.fstab_swaps]
+    edits += [f"mask {unit}" for unit in host.swap_units]
+    now = f"disable swap ({', '.join(names)})"
+    if not edits:
+        return Planned(now, {"names": names, "lasting": False})
+    if names and consent not in cluster.allow and not cluster.asks_next_boot:
+        return Planned(f"{now} until the next boot", {"names": names, "lasting": False}, sh={"returns": True})
+    title = f"{now}, also after a reboot" if names else "keep swap disabled after a reboot"
+    args: _SwapArgs = {"names": names, "lasting": True}
+    return Planned(f"{title}: {', '.join(edits)}", args, consent, sh={"units": list(host.swap_units)})
 
 
-def _effect_swap(node: Node, args: object) -> Node:
-    host = facts_of(node, HostFacts)
-    return replace(node, host=replace(host, swaps=(), active_swaps=(), fstab_swaps=(), swap_units=()))
+def _effect_swap(node: Node, args: _SwapArgs) -> Node:
+    host = replace(facts_of(node, HostFacts), swaps=(), active_swaps=())
+    return replace(node, host=replace(host, fstab_swaps=(), swap_units=()) if args["lasting"] else host)
 
 
 # Swapped pages must be read back first.
-StepKind(
+StepKind[_SwapArgs](
     "swap_off",
     "host",
     20,
@@ -50,10 +63,10 @@ StepKind(
     limit=1800,
     free="the kubelet refuses to start with swap; swap stays off only until the next boot, and no file changes",
     undo=Undoing("if_named", "the kubelet would not start again"),
-    doc="""Disable swap, also after a reboot.
+    doc="""Disable swap.
 
-Disables the swap areas of this node, comments out their lines in C(/etc/fstab) and masks the C(.swap) units that
-would enable them again.
+Disables the swap areas of this node until the next boot. With the consent C(repair.apply=swap_off), it also comments
+out their lines in C(/etc/fstab) and masks the C(.swap) units that would enable them again.
 
 Refused if the available memory is not enough for the swapped pages.
 
@@ -63,9 +76,8 @@ Only planned if the kubelet does not start with swap (C(failSwapOn), its default
 
 
 def _plan_forwarding(node: Node, cluster: Cluster, findings: tuple[Finding, ...]) -> Planned:
-    return Planned(
-        "turn on IPv4 forwarding, also after a reboot", {"settings": ["net.ipv4.ip_forward 1"], "module": ""}
-    )
+    args = {"settings": ["net.ipv4.ip_forward 1"], "module": ""}
+    return Planned("turn on IPv4 forwarding (net.ipv4.ip_forward), also after a reboot", args)
 
 
 StepKind(
@@ -81,7 +93,7 @@ StepKind(
     doc="""Turn on IPv4 forwarding, also after a reboot.
 
 Sets C(net.ipv4.ip_forward) to 1 now, and in C(/etc/sysctl.d/zz-kuberevive.conf), which is read after all other files
-there. Files that set it to 0 are listed and not changed.
+there. Files that set it to 0 are listed and not changed. Needs the consent C(repair.apply=ip_forward).
 """,
 ).register()
 
@@ -91,7 +103,7 @@ def _plan_bridge(node: Node, cluster: Cluster, findings: tuple[Finding, ...]) ->
     if why:
         raise Refuse(f"the kernel module br_netfilter is not loaded, and {why}: {advice}")
     args = {"settings": ["net.bridge.bridge-nf-call-iptables 1"], "module": "br_netfilter"}
-    return Planned("pass the traffic between pods to iptables, also after a reboot", args)
+    return Planned("pass the traffic of all bridges to iptables (br_netfilter), also after a reboot", args)
 
 
 StepKind(
@@ -108,7 +120,7 @@ StepKind(
 
 Loads the kernel module C(br_netfilter) and sets C(net.bridge.bridge-nf-call-iptables) to 1, now and after a reboot
 (C(/etc/modules-load.d/kuberevive.conf), C(/etc/sysctl.d/zz-kuberevive.conf)). Refused if C(modprobe.d) forbids the
-module.
+module. Needs the consent C(repair.apply=bridge_netfilter), because the firewall then filters all bridges of the node.
 """,
 ).register()
 
@@ -122,10 +134,9 @@ class _ServiceArgs(Conditions):
 
 
 def _plan_services(node: Node, cluster: Cluster, findings: tuple[Finding, ...]) -> Planned[_ServiceArgs]:
-    host = facts_of(node, HostFacts)
-    attempt = [u.name for u in failed_time_units(host) if not u.masked]
-    attempt += [u.name for u in stopped_balancers(node, cluster)]
-    start = [RESOLVER_UNIT] if resolver_stopped(node) else []
+    """Plan to start the units of Kubernetes, and with consent those of the site. The first never wait for that."""
+    host, consent = facts_of(node, HostFacts), to_apply("service_start")
+    start: list[str] = []
     enable: list[str] = []
     failing = units_to_revert(node, cluster)
     runtime = host.unit(host.runtime_unit) if host.runtime_unit else None
@@ -140,6 +151,11 @@ def _plan_services(node: Node, cluster: Cluster, findings: tuple[Finding, ...]) 
     begin = _plane_units_to_start(node, cluster)
     enable += [u.name for u in plane_units(node) if u.name in begin and u.name in failing and u.enabled == "disabled"]
     begin = [name for name in begin if name not in failing]
+    attempt, resolver = [], []
+    if consent in cluster.allow or not (start or enable or begin):
+        attempt = [u.name for u in (*failed_time_units(host), *stopped_balancers(node, cluster)) if not u.masked]
+        resolver = [RESOLVER_UNIT] if resolver_stopped(node) else []
+    start = [*resolver, *start]
     done = [f"enable and start {name}" for name in (*start, *begin)]
     done += [f"start {name}" for name in attempt]
     done += [f"enable {name}" for name in enable if name != "kubelet" or not limit]
@@ -149,7 +165,8 @@ def _plan_services(node: Node, cluster: Cluster, findings: tuple[Finding, ...]) 
     waits = unheld(node, cluster) if {host.runtime_unit, RESOLVER_UNIT} & set(start) else ""
     args: _ServiceArgs = {"start": start, "enable": enable, "begin": begin, "attempt": attempt}
     args |= {"unheld": waits, "lost": unheld_of_kubelet(node, cluster)}
-    return Planned(", ".join(done), args, sh={"failing": list(failing)} if failing else {})
+    sh = {"failing": list(failing)} if failing else {}
+    return Planned(", ".join(done), args, consent if attempt or resolver else "", sh=sh)
 
 
 def _may_start(finding: Finding, node: Node, cluster: Cluster) -> bool:
@@ -232,9 +249,11 @@ StepKind[_ServiceArgs](
     undo=Undoing("if_named", "its services would not start after the next boot"),
     doc="""Enable and start disabled services.
 
-Enables disabled units, resets start limits, and starts the time service, the load balancer of the API servers (only if
-its address does not answer), systemd-resolved (only if the kubelet needs its file) and the container runtime, in this
-order.
+Enables the disabled units of Kubernetes, resets their start limits, and starts the container runtime.
+
+With the consent C(repair.apply=service_start), it also starts the site's services that the cluster needs. These are a
+failed time service, the load balancer of the API servers (only if its address does not answer), and systemd-resolved
+(only if the kubelet needs its file).
 
 The kubelet is only enabled. It is started later in a run, once its requirements are repaired. It stays disabled while
 a reboot would let it start an etcd member that has lost its data.

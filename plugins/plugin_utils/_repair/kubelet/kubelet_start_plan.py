@@ -207,6 +207,7 @@ _WhileStopped[HostNameArgs](
     doc="""Restore the host name under which a node joined the cluster.
 
 Uses the name in the kubelet's client certificate, now and after a reboot. Refused if another host may have this name.
+Needs the consent C(repair.apply=host_name). It writes C(/etc/hostname), and tells cloud-init to keep the name.
 
 Stops the kubelet first, and starts it again if it was running; otherwise, use M(kuberevive.cluster.kubelet_start).
 """,

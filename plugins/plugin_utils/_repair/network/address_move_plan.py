@@ -266,7 +266,6 @@ StepKind[MoveArgs](
     signs=True,
     restarts=Restarts("kubelet"),
     visits=Visits(everyone=AFTER_KEYS[1:]),
-    free="only finishes a move that was begun with consent",
     undo=Undoing("never", "the node does not have its old address, and the etcd member list has the new one"),
     doc="""Move a node to its new IP address.
 

@@ -49,7 +49,7 @@ def _plan(node: Node, cluster: Cluster, findings: tuple[Finding, ...]) -> Planne
         )
     others = [n.name for n in (*(n for n in alike if n.is_master), *alike) if n.reachable and n.name != node.name]
     args = {"name": name, "address": address, "others": list(dict.fromkeys(others))[:_ASKED], "single": single}
-    return Planned(f"add {name} to /etc/hosts, as the other nodes have it", args)
+    return Planned(f"add {f'{address} {name}'.strip()} to /etc/hosts, as the other nodes have it", args)
 
 
 def _uses_ipvs(cluster: Cluster) -> bool:
@@ -75,7 +75,8 @@ StepKind[HostsEntryArgs](
     doc="""Add the API server's name to /etc/hosts.
 
 Uses the address that the other nodes have there. Refused if none of them has one, or if they differ. If each control
-plane node uses its own API server by that name, as with sealos, so does this one.
+plane node uses its own API server by that name, as with sealos, so does this one. Needs the consent
+C(repair.apply=hosts_entry).
 
 If cloud-init writes C(/etc/hosts) again at every boot, the result says so.
 """,

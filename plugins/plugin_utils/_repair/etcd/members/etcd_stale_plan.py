@@ -6,6 +6,7 @@ from dataclasses import replace
 
 from ...._diagnose.etcd import etcd_membership as view
 from ...._diagnose.etcd.etcd_stale_members import gone_hosts, nodes_at, stale_entries
+from ...._diagnose.node_gates import gone_consents
 from ...._inspect.etcd.etcd import EtcdFacts
 from ....model import Cluster, Finding, Node, facts_of
 from ...lists import need_lists
@@ -34,8 +35,8 @@ def _plan_stale(node: Node, cluster: Cluster, findings: tuple[Finding, ...]) -> 
         )
     urls = [url for m in entries for url in (*m.client_urls, *m.peer_urls)]
     args: MemberArgs = {**member_args(node, node), "ids": [m.id for m in entries]}
-    sh = {"urls": urls}
-    return Planned(f"remove {', '.join(m.name or m.id for m in entries)} from the etcd member list", args, sh=sh)
+    title = f"remove {', '.join(m.name or m.id for m in entries)} from the etcd member list"
+    return Planned(title, args, gone_consents(cluster) if gone else "", sh={"urls": urls})
 
 
 def _is_unexpected(finding: Finding, node: Node, cluster: Cluster) -> bool:
