@@ -1,12 +1,13 @@
 ---
 says: >-
-  A log has put the only worker under DiskPressure, and deleted images hide that the disk was full. The log is named and
-  emptied, nothing beside it is deleted, and the worker takes pods again at once.
+  A log has put the only worker under DiskPressure, and deleted images hide that the disk was full. The log is named and, with
+  consent, emptied; nothing beside it is deleted, and the worker takes pods again at once.
 profile: v1.31
 topology: 1+1
 breaks:
   - {fault: host.log_overgrown}
   - {fault: host.history_beside_log}
+allow: [host.delete_files]
 finds:
   host.disk_full: [w1]
 evidence:

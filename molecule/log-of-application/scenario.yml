@@ -6,7 +6,6 @@ says: >-
 breaks:
   - {fault: host.application_log_overgrown}
   - {fault: host.history_beside_log}
-allow: [host.delete_files]
 evidence:
   host.disk_full: /var/log/shop/orders.log
 prove:

@@ -9,13 +9,14 @@ module: disk_space
 short_description: Free space on a full disk
 version_added: 0.1.0
 description:
-  - Frees package caches, then the logs that have filled the disk, then rotated logs, archived journal files and
-    container logs, and stops at the target. If an etcd member is lost, the target includes the room that its
-    replacement needs. Under DiskPressure on a disk that has room, only the logs that the finding names are emptied.
-  - Logs of applications, core dumps, and a journal that is the only record of logins need the consent
-    C(host.delete_files) unless the disk is full. Security logs always need it. Nothing is deleted unless that can help,
-    and the step fails if the finding stays.
-  - The result lists every file with its size. Only files are removed, selected by pattern and age, never directories.
+  - The plan lists the files, and the node frees no others. On a full disk, package caches go first, then the logs that
+    have filled it, then the logs of the system and of pods, until the target is reached. Other files of the site go
+    only until the finding ends, the oldest first. If an etcd member is lost, its replacement gets the room that it
+    needs. Under DiskPressure on a disk that has room, only the logs that the finding names are emptied.
+  - Unless the disk is full, only logs of the kubelet, the runtime and the control plane go without the consent
+    C(host.delete_files). Security logs always need it. Nothing is deleted unless that can help, and the step fails if
+    the finding stays.
+  - The result lists every file with its size. Only files are removed, never directories.
   - Never touches images, volumes, data of pods, the storage of the container runtime, etcd data, audit logs, or the
     buffers of log shippers.
   - "C(rollback.yml) never undoes this repair: the files that it removed were not saved."

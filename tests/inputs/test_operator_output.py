@@ -96,7 +96,7 @@ def test_a_repair_is_one_line_a_node(tmp_path: Path) -> None:
     seen = [line for line in lines if line.startswith("host  ")]
     assert rc == 2
     assert sorted(seen) == [
-        "host         m2: done: free about 2.0 GiB on /",
+        "host         m2: done: free about 2.4 GiB on / (/var/log/vmware-1.log, /var/log/vmware-2.log,",
         "host         m3: done: disable swap (/swap.img), also after a reboot",
         "host         w1: failed: enable kubelet: no such unit; saved files:",
     ]
@@ -146,7 +146,7 @@ def test_what_a_killed_run_left_is_told_once_by_the_next(tmp_path: Path, monkeyp
     _, lines = play(second, "diagnose")
     (first / "begun").unlink()
     assert re.fullmatch(r"An earlier run \(\w+-\w+\) was killed. What it did:", lines[0])
-    assert lines[1].startswith("  m2: interrupted: free about 2.0 GiB on /")
+    assert lines[1].startswith("  m2: interrupted: free about 2.4 GiB on /")
     assert play(third, "diagnose")[1][0] == "inspect      inspecting the nodes"
 
 

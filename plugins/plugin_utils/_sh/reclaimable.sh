@@ -1,9 +1,7 @@
 # shellcheck shell=sh
-# Lists what may be freed on a full file system, for the probe's estimate and for the repair. The "ladder" is the list
-# of categories ("rungs"), safest first. Selects only files, by pattern and age, below fixed roots, never across a
-# mount; audit logs, images, volumes and etcd stay.
+# Lists what could be freed on a full file system, by category ("rung"). Selects only files, by pattern and age, below
+# fixed roots, never across a mount; audit logs, images, volumes and etcd stay. disk_choice.py chooses from this list.
 # KR_ARG_AUDIT is the path of kube-apiserver's audit log, which may have any name, or "-" for its standard output.
-# disk_plan.py decides which rungs a repair may use.
 # Optional: audit
 KR_LADDER_ROOTS='/var/log /var/log/journal /var/log/pods /var/lib/docker/containers /var/cache/apt /var/cache/yum
 /var/cache/dnf /var/cache/zypp /var/lib/systemd/coredump /var/crash /var/lib/apport/coredump'
@@ -35,9 +33,8 @@ kr_pod_links() {
   ls -ld /var/log/pods/*/*/*.log 2>/dev/null | sed 's,^[^/]*,pod ,; s, -> , ,'
 }
 
-# kr_ladder MOUNT SECONDS [BYTES FILES]: print each candidate as RUNG TAB BYTES TAB HOW TAB PATH, sorted by rung, then
-# biggest first. A log that has so many BYTES or FILES with its rotated files has filled the disk: it comes directly
-# after the caches, before the history of others. A search that timed out ends with "9 unfinished".
+# kr_ladder MOUNT SECONDS: print each candidate as RUNG TAB BYTES TAB WRITTEN TAB PATH. A search that timed out ends
+# with "9 unfinished".
 # The cluster's own packages stay: they may be the only way back to an older version.
 kr_ladder() {
   kr_roots=$(kr_ladder_roots "$1")
@@ -46,14 +43,8 @@ kr_ladder() {
   # shellcheck disable=SC2086 # fixed paths without blanks
   { kr_pod_links; kr_limit "$2" find -H $kr_roots -xdev -type f ! -path '*
 *' -exec stat -c '%b %Y %n' {} + 2>/dev/null; kr_unfinished $?; } |
-    awk -v now="$(date +%s)" -v mount="$1" -v much="${3:-0}" -v many="${4:-0}" -v audit="${KR_ARG_AUDIT:-}" '
-    function add(rung, how,   family) {
-      family = name
-      sub(/[._-]*[0-9.].*/, "", family)
-      family = rung ~ /journal|record|coredump/ ? rung : folder family
-      row[++rows] = sprintf("%s\t%.0f\t%s\t%s", rung, size, how, path)
-      of[rows] = family; bytes[family] += size; files[family]++
-    }
+    awk -v now="$(date +%s)" -v mount="$1" -v audit="${KR_ARG_AUDIT:-}" '
+    function add(rung) { printf "%s\t%.0f\t%s\t%s\n", rung, size, at[i], path }
     function logs(base) {
       return base ~ /(^|[._-])log$|\.(err|out)$/ ||
         base ~ /^(syslog|messages|debug|kern|daemon|user|mail|maillog|cron|boot|dmesg)$/
@@ -90,7 +81,7 @@ kr_ladder() {
         text ~ /[^a-z](firewall|ip6?tables|nftables|shorewall|ulog|apparmor|selinux|clam(av|d)|krb5|kadmin|modsec)/ ||
         text ~ /[^a-z](openvpn|strongswan|(free)?radius|teleport|keycloak|dirsrv|kubearmor|neuvector)/ ||
         text ~ /[^a-z](ufw|sshd?|sudo|auth|security|snort|zeek|tracee|aide|lynis|ipsec|waf|ids)[^a-z]/ ||
-        text ~ /^\/var\/log\/(remote|hosts)[^a-z]/
+        text ~ /^\/var\/log\/((remote|hosts)[^a-z]|(r?syslog|syslog-ng)\/[^\/]+\/[^\/])/
     }
     function named() { return (folder in pod) ? pod[folder] : path }
     function split_path() { name = folder = path; sub(/.*\//, "", name); sub(/[^\/]*$/, "", folder) }
@@ -116,8 +107,8 @@ kr_ladder() {
     function judge(  mine, is_old, is_large) {
       size = blocks[i] * 512; age = now - at[i]; path = all[i]
       split_path()
-      if (path ~ /^\/var\/log\/journal\//) { # journalctl does not vacuum the journals of other machines
-        if (folder !~ /\/remote\//) { journal += size; if (name ~ /@/) archived += size }
+      if (path ~ /^\/var\/log\/journal\//) { # the journals of other machines stay
+        if (folder !~ /\/remote\//) { journal += size; if (name ~ /@.*\.journal~?$/) archived[i] }
         return
       }
       if (size == 0 || (path ".meta") in there || spared()) return
@@ -125,29 +116,33 @@ kr_ladder() {
       is_old = mine && rotated()
       is_large = mine && size > big && name ~ /(\.log|^syslog|^messages|^debug)$/
       if (mine && guards()) {
-        if (is_large || is_old && size > big) add("8 security", is_old ? "remove" : "empty")
+        if (is_large || is_old && size > big) add(is_old ? "8 archive" : "8 security")
       }
-      else if (is_old) add(age > day ? "1 rotated" : "4 recent", "remove")
-      else if (is_large) add(path ~ /^\/var\/(log\/pods|lib\/docker)\// ? "3 container" : "5 system", "empty")
+      else if (is_old) add(age > day ? "1 rotated" : "4 recent")
+      else if (is_large) add(path ~ /^\/var\/(log\/pods|lib\/docker)\// ? "3 container" : "5 system")
       else if (path ~ /^\/var\/cache\// && name ~ /(\.deb|\.rpm|pkgcache\.bin)$/ &&
         name !~ /^(kube|containerd|docker|cri-|runc|etcd)/)
-        add("0 package", "remove")
+        add("0 package")
       else if (path ~ /^\/var\/(lib\/systemd\/coredump|crash|lib\/apport\/coredump)\// && age > day)
-        add("6 coredump", "remove")
+        add("6 coredump")
+    }
+    # Add the archived files of the journal, the oldest first, as long as 200 MiB of it remain.
+    function add_journal(  other) {
+      while (1) {
+        i = 0
+        for (other in archived) if (!i || at[other] all[other] < at[i] all[i]) i = other + 0
+        size = blocks[i] * 512; path = all[i]
+        if (!i || (journal -= size) < 209715200) return
+        delete archived[i]
+        # Without a syslog daemon, the journal is the only record of logins.
+        add(has_logins ? "2 journal" : "7 record")
+      }
     }
     END {
       for (i = 1; i <= n; i++) judge()
-      size = journal - 209715200
-      if (size > archived) size = archived
-      path = "/var/log/journal"
-      # Without a syslog daemon, the journal is the only record of logins.
-      if (size > 0 && !in_journal) add(has_logins ? "2 journal" : "7 record", "vacuum")
-      for (i = 1; i <= rows; i++) {
-        is_cause = much > 0 && bytes[of[i]] >= much + 0 || many > 0 && files[of[i]] >= many + 0
-        print (row[i] ~ /^0/ ? 0 : is_cause ? 1 : 2) row[i]
-      }
-      if (unfinished) printf "39 unfinished\t0\tlook\t%s\n", mount
-    }' | sort -t "$(printf '\t')" -k1,1 -k2,2nr | sed 's/^.//'
+      if (!in_journal) add_journal()
+      if (unfinished) printf "9 unfinished\t0\t0\t%s\n", mount
+    }'
 }
 
 # The programs that may have a log open while it is emptied: log writers and shippers, which go on at the new end.
@@ -183,16 +178,37 @@ kr_open_by() {
   KR_HOLDER=$(printf '%s\n' "$KR_OPEN" | awk -v want="${1#"$NL"}" 'index($0, want) == 1 && !n++ { print $3 }')
 }
 
-# kr_ladder_largest MOUNT <CANDIDATES: print the 30 largest above 10 MiB as RUNG BYTES HOLDER MOUNT PATH. HOLDER is "-"
-# unless another program than a logger is seen to have the file open.
+# kr_ladder_largest MOUNT <CANDIDATES: print the 30 largest above 10 MiB as RUNG BYTES WRITTEN HOLDER MOUNT PATH. HOLDER
+# is "-" unless another program than a logger is seen to have the file open. Readers of the journal do not count.
 kr_ladder_largest() {
-  kr_largest=$(awk -F '\t' '$2 > 10485760 { print $2, substr($1, 3), $4 }' | sort -rn | head -n 30)
+  kr_largest=$(awk -F '\t' '$2 > 10485760 && $1 !~ /journal|record/ { print $2, $3, substr($1, 3), $4 }' | sort -rn |
+    head -n 30)
   [ -n "$kr_largest" ] || return 0
   KR_OPEN=$(kr_open_files 2)
-  printf '%s\n' "$kr_largest" | while read -r kr_bytes kr_rung kr_file; do
+  printf '%s\n' "$kr_largest" | while read -r kr_bytes kr_written kr_rung kr_file; do
     kr_open_by "$kr_file" other
-    printf '%s %s %s %s %s\n' "$kr_rung" "$kr_bytes" "$KR_HOLDER" "$1" "$kr_file"
+    printf '%s %s %s %s %s %s\n' "$kr_rung" "$kr_bytes" "$kr_written" "$KR_HOLDER" "$1" "$kr_file"
   done
+}
+
+# kr_ladder_oldest MOUNT <CANDIDATES: print them as kr_ladder_largest does, but without holders. Of the small, the
+# medium and the large files, at most the 20,000 oldest each. awk counts by day: sort would want a temporary file.
+kr_ladder_oldest() {
+  awk -F '\t' -v mount="$1" -v most=20000 '
+    $2 > 0 {
+      row[++n] = substr($1, 3) " " $2 " " $3 " - " mount " " $4
+      class[n] = ($2 > 1048576) + ($2 > 104857600); day[n] = $3 > 0 ? int($3 / 86400) : 0
+      count[class[n], day[n]]++
+      if (day[n] > last) last = day[n]
+    }
+    END {
+      for (c = 0; c < 3; c++) {
+        left[c] = most
+        for (d = 0; d < last && d < 99999 && count[c, d] < left[c]; d++) left[c] -= count[c, d]
+        until[c] = d
+      }
+      for (i = 1; i <= n; i++) if (day[i] < until[c = class[i]] || day[i] == until[c] && left[c]-- > 0) print row[i]
+    }'
 }
 
 # kr_ladder_mail MOUNT SECONDS: print an overgrown mail queue as RUNG TAB FILES TAB HOW TAB PATH. Helps only if inodes

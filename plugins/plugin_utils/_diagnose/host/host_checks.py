@@ -33,6 +33,7 @@ _FREEABLE = {
     "coredump": "{size} of core dumps",
     "record": "{size} of archived journal files, which are the only record of logins",
     "security": "{size} of security logs, with consent",
+    "archive": "{size} of rotated security logs, with consent",
     "mail": "the inodes of {files} undelivered mails",
     "unfinished": "unknown, because the search took too long",
 }
@@ -56,7 +57,7 @@ def _merge_verdicts(verdicts: Iterable[Verdict]) -> Verdict:
 def _disk_full(node: Node, cluster: Cluster) -> Verdict:
     """A file system of Kubernetes is full or almost full, or logs cause DiskPressure.
 
-    Repair: `disk_space`: frees caches, then the logs that fill the disk, then older logs; never etcd data or images.
+    Repair: `disk_space`: frees caches, then the logs that fill the disk, then the oldest; never etcd data or images.
     """
     host = facts_of(node, HostFacts)
     return _merge_verdicts(_full(node, host)) if host.disks else CouldNotTell("df did not answer")

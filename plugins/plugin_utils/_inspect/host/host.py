@@ -59,6 +59,8 @@ class Disk:
     last_error: int = 0
     # the kernel's names of its device, and of all devices below that one
     devices: tuple[str, ...] = ()
+    # bytes that are neither used nor free: what is left of the reserve for root
+    reserve: int = 0
 
 
 @dataclass(frozen=True)
@@ -83,8 +85,8 @@ class Freeable:
     """What one cleanup level (rung, see reclaimable.sh) would free on one nearly full file system."""
 
     mount: str
-    # package | rotated | journal | container | recent | system | coredump | record | security | mail, or "unfinished"
-    # if the search took too long
+    # package | rotated | journal | container | recent | system | coredump | record | security | archive (a rotated
+    # security log) | mail, or "unfinished" if the search took too long
     rung: str
     files: int
     # bytes
@@ -166,10 +168,8 @@ class HostFacts:
     active_swaps: tuple[Swap, ...] = ()
     # only looked for if a disk is nearly full
     freeable: tuple[Freeable, ...] = ()
-    # the largest of those files
+    # those files, the largest first; of very many, only the oldest
     candidates: tuple[Candidate, ...] = ()
-    # the path of kube-apiserver's audit log on the node, or "-" for its standard output
-    audit_log: str = ""
     # the directory of the container runtime's images
     images: str = ""
     # only looked for if inodes are nearly used up
@@ -231,7 +231,6 @@ def parse(section: Section) -> HostFacts:
         freeable=tuple(_freeable(line) for line in sorted(section.all("freeable"))),
         candidates=candidates(section.all("candidate")),
         images=section.value("images"),
-        audit_log=section.value("audit_log"),
         crowded_directories=tuple(CrowdedDirectory(name, count) for count, name in _counted(section.all("crowd"))),
         absent_mounts=_absent_mounts(section),
         mount_hints=tuple(MissingMount(*_pair(line), "", "its name") for line in section.all("mount_hint")),
@@ -257,7 +256,7 @@ def _disks(section: Section) -> tuple[Disk, ...]:
     if len(space) != len(paths):
         return ()
     disks: dict[str, Disk] = {}  # by device: bind mounts and subvolumes share their room
-    for number, (path, (source, size, free, mount)) in enumerate(zip(paths, space, strict=True)):
+    for number, (path, (source, size, free, mount, used)) in enumerate(zip(paths, space, strict=True)):
         __, device, fstype, mode = mounts.get(mount, [mount, source, source, "rw"])
         device = mount if mount == _RUN else device  # each tmpfs has the same name
         known = disks.get(device)
@@ -267,8 +266,9 @@ def _disks(section: Section) -> tuple[Disk, ...]:
         image = mode == "ro" and fstype not in _DEVICE_TYPES
         if image or (fstype.startswith(_OTHER_TYPES) and mount != _RUN) or not size:
             continue
-        nodes = inodes[number] if len(inodes) == len(paths) else ("", 0, 0, "")
-        disks[device] = Disk(mount, device, fstype, size * 1024, free * 1024, nodes[1], nodes[2], mode == "ro", (path,))
+        nodes = inodes[number] if len(inodes) == len(paths) else ("", 0, 0, "", 0)
+        disk = Disk(mount, device, fstype, size * 1024, free * 1024, nodes[1], nodes[2], mode == "ro", (path,))
+        disks[device] = replace(disk, reserve=max(0, size - used - free) * 1024)
     return tuple(_with_errors(disk, section) for disk in disks.values())
 
 
@@ -285,13 +285,13 @@ def _with_errors(disk: Disk, section: Section) -> Disk:
     return disk
 
 
-def _df(output: Output | None) -> list[tuple[str, int, int, str]]:
-    """Parse df's output into rows of device, size, available and mount point."""
+def _df(output: Output | None) -> list[tuple[str, int, int, str, int]]:
+    """Parse df's output into rows of device, size, available, mount point and used."""
     rows = []
     for line in output.text.splitlines() if output else ():
         match = _OF_DF.match(line)
         if match:
-            rows.append((match[1], to_int(match[2]), max(0, to_int(match[4])), match[5]))
+            rows.append((match[1], to_int(match[2]), max(0, to_int(match[4])), match[5], to_int(match[3])))
     return rows
 
 

@@ -176,15 +176,14 @@ kr_host_datasets() {
     awk -F '\t' '$2 ~ /^\/./ && $3 == "no" && $4 == "on" { printf "val\tdataset_missing\t%s %s\n", $2, $1 }'
 }
 
-kr_host_audit() {
-  kr_audit_log
-  kr_val audit_log "$KR_ARG_AUDIT"
-}
-
 # kr_host_full MOUNT: report what could be freed on the file system, and its largest files.
 kr_host_full() {
-  kr_rows=$(kr_ladder "$1" 3)
-  printf '%s\n' "$kr_rows" | kr_ladder_largest "$1" | while IFS= read -r kr_w; do kr_val candidate "$kr_w"; done
+  kr_progress
+  kr_audit_log
+  kr_rows=$(kr_ladder "$1" 8) # a repair frees only what this search finds
+  kr_progress
+  for kr_lister in kr_ladder_oldest kr_ladder_largest; do printf '%s\n' "$kr_rows" | "$kr_lister" "$1"; done |
+    awk '{ print "val\tcandidate\t" $0 }'
   printf '%s\n' "$kr_rows" | awk -F '\t' -v mount="$1" '
     NF { count[$1]++; sum[$1] += $2 }
     END { for (rung in count) printf "val\tfreeable\t%s %d %.0f %s\n", rung, count[rung], sum[rung], mount }'
@@ -276,7 +275,6 @@ kr_section_host() {
   kr_host_errors
   kr_host_units
   kr_kernel
-  kr_host_audit
   kr_host_low "$KR_DF" | while read -r kr_m; do kr_host_full "$kr_m"; done
   kr_host_low "$KR_DF_INODES" | while read -r kr_m; do
     kr_host_inodes "$kr_m"

@@ -2,15 +2,18 @@
 
 from __future__ import annotations
 
+import re
 from collections.abc import Iterable
 from dataclasses import dataclass
 
 __all__ = ["Candidate", "candidates"]
 
+_ROW = re.compile(r"(\w+) ([0-9]+) (-?[0-9]+) (\S+) (\S+) (.+)")
+
 
 @dataclass(frozen=True)
 class Candidate:
-    """A large file that could be emptied or deleted."""
+    """A file that could be emptied or deleted."""
 
     # bytes
     size: int
@@ -20,9 +23,20 @@ class Candidate:
     rung: str = "system"
     # NAME[PID] of a program that has the file open and is no logger.
     holder: str = ""
+    # epoch seconds of the last write
+    written: int = 0
+
+    @property
+    def is_live(self) -> bool:
+        """Tell whether the file is a log that is still written, and so can only be emptied."""
+        return self.rung in ("container", "system", "security")
 
 
 def candidates(lines: Iterable[str]) -> tuple[Candidate, ...]:
-    """Parse the lines of kr_ladder_largest, which has sorted them by size."""
-    rows = (fields for fields in (line.split(" ", 4) for line in lines) if len(fields) == 5 and fields[1].isdecimal())
-    return tuple(Candidate(int(size), mount, path, rung, by.removeprefix("-")) for rung, size, by, mount, path in rows)
+    """Parse the lines of kr_ladder_oldest and kr_ladder_largest, the largest file first. A later line wins."""
+    found = {
+        row[6]: Candidate(int(row[2]), row[5], row[6], row[1], row[4].removeprefix("-"), int(row[3]))
+        for row in map(_ROW.fullmatch, lines)
+        if row
+    }
+    return tuple(sorted(found.values(), key=lambda file: (-file.size, file.path)))

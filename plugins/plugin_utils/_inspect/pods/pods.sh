@@ -91,7 +91,7 @@ kr_pods_overgrown() {
   # The kubelet may bind its directory onto itself, so devices are compared, and not mount points.
   kr_mount=$(kr_limit 2 df -P "$KR_PICK" /var/log | awk 'NR == 3 && $1 == device { print $6 } { device = $1 }')
   kr_audit_log
-  kr_ladder "$kr_mount" 3 | awk -F '\t' '$3 == "empty"' | kr_ladder_largest "$kr_mount"
+  kr_ladder "$kr_mount" 3 | awk -F '\t' '$1 ~ /container|system|security/' | kr_ladder_largest "$kr_mount"
 }
 
 # kr_pods_log: print the recent start errors of the running kubelet only: a repair of the cause restarts it.

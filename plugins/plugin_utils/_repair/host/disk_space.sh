@@ -1,16 +1,18 @@
 # shellcheck shell=sh
-# Free space, safest files first, until each target is reached.
+# Free the files of the plan, in its order, and no others.
 # As an exception, logs and caches are deleted instead of moved: a copy would need the room that is missing.
-# KR_ARG_WANTS has a line for each shortage: BYTES INODES LEAST ENOUGH RUNGS MOUNT.
-#   BYTES, INODES  the target, of which at most one is not 0
-#   LEAST          nothing is deleted unless that can leave so many bytes free
-#   ENOUGH         with fewer free bytes the finding stays, and the step fails
-#   RUNGS          the rungs of the ladder that may be used, separated by commas
-# KR_ARG_ALSO lists files of other rungs that may go. KR_ARG_BLAMED lists the logs that the finding names as its cause:
-# those that may go are all emptied first, and the step fails if any stays.
+# KR_ARG_WANTS has a line for each shortage: UNIT LEAST ENOUGH MAIL MOUNT.
+#   UNIT    bytes or inodes, in which all amounts of this shortage count
+#   LEAST   nothing is deleted unless that can leave so much free
+#   ENOUGH  with less, the finding stays, and the step fails
+#   MAIL    the mail queue is packed unless so many inodes are free
+# KR_ARG_FILES has a line for each file, with tabs: WANT UNTIL BYTES WRITTEN RUNG PATH.
+#   WANT    the number of its line in KR_ARG_WANTS
+#   UNTIL   the file stays if so much is free by then; with 0, it goes in any case
+# KR_ARG_BLAMED lists the logs that the finding names as its cause: the step fails if any stays.
 # Needs: reclaimable.sh
-# Requires: wants
-# Optional: stop blamed also
+# Requires: wants files
+# Optional: stop blamed
 KR_BIG=10485760
 
 kr_free() { df -P -k "$1" 2>/dev/null | awk 'NR == 2 { printf "%.0f", $4 * 1024 }'; }
@@ -23,8 +25,8 @@ kr_human() {
   }'
 }
 
-# kr_enough BYTES INODES MOUNT: succeed if that much is free.
-kr_enough() { [ "$(kr_free "$3")" -ge "$1" ] && { [ "$2" -eq 0 ] || [ "$(kr_ifree "$3")" -ge "$2" ]; }; }
+# kr_room: print what is free on $kr_mount, in $kr_unit.
+kr_room() { if [ "$kr_unit" = bytes ]; then kr_free "$kr_mount"; else kr_ifree "$kr_mount"; fi; }
 
 # kr_listed LIST LINE: succeed if the list has that line.
 kr_listed() { case $NL$1$NL in *"$NL$2$NL"*) ;; *) return 1 ;; esac; }
@@ -52,107 +54,88 @@ kr_empty() (
     { [ "$(readlink /proc/self/fd/8)" = "$KR_HERE/${1##*/}" ] && true >/proc/self/fd/8; } 8<"./${1##*/}"
 )
 
-# kr_take BYTES HOW PATH: remove, empty or vacuum PATH, and set KR_GOT to the bytes freed. Fail if PATH is left alone.
+# kr_take RUNG WRITTEN PATH: remove or empty PATH, or else fail. Set KR_VERB to what was done, or to the reason.
 kr_take() {
+  KR_VERB="it is no longer there"
   case $3 in
-    /var/log | /var/log/* | /var/cache/* | /var/lib/docker/containers/*) ;;
+    /var/log/* | /var/cache/* | /var/lib/docker/containers/*) ;;
     /var/lib/systemd/coredump/* | /var/crash/* | /var/lib/apport/coredump/*) ;;
     *) return 1 ;;
   esac
-  if [ "$2" = vacuum ]; then
-    KR_VERB=vacuumed
-    kr_was=$(du -sk "$3" | cut -f1)
-    # Only the oldest files go: as much as is missing, and at most BYTES.
-    kr_less=$((kr_want - $(kr_free "$kr_mount")))
-    [ "$kr_less" -le "$1" ] || kr_less=$1
-    kr_own=$(du -sk "$3/remote" 2>/dev/null | cut -f1)
-    kr_limit 60 journalctl --vacuum-size=$((kr_was - ${kr_own:-0} - kr_less / 1024 - 1))K >/dev/null 2>&1
-    KR_GOT=$(((kr_was - $(du -sk "$3" | cut -f1)) * 1024))
-    [ "$KR_GOT" -gt 0 ]
-    return
-  fi
   [ -f "$3" ] && [ ! -L "$3" ] || return 1
-  if kr_open_by "$3" other; then return 1; fi
-  KR_GOT=$1 KR_VERB=removed
-  if [ "$2" = remove ] && ! kr_open_by "$3" logger; then
-    (kr_go_to "${3%/*}" && rm -f "./${3##*/}")
-    return
-  fi
-  case $3 in *.gz | *.xz | *.bz2 | *.zst) return 1 ;; esac # it is being written just now
+  case $1 in
+    journal | record) kr_remove "$2" "$3"; return ;; # its readers map it into memory, and let go when it is deleted
+  esac
+  if kr_open_by "$3" other; then KR_VERB="$KR_HOLDER has it open"; return 1; fi
+  case $1 in
+    container | system | security) ;;
+    *) kr_open_by "$3" logger || { kr_remove "$2" "$3"; return; } ;;
+  esac
+  case $3 in *.gz | *.xz | *.bz2 | *.zst) KR_VERB="it is being written"; return 1 ;; esac
   if [ -n "$KR_KEEP" ]; then # the last log lines may still be needed
     mkdir -p "$KR_KEEP${3%/*}" && tail -c 262144 "$3" >"$KR_KEEP$3.tail" 2>/dev/null
   fi
-  KR_VERB=emptied
-  kr_empty "$3"
+  KR_VERB="it could not be emptied"
+  kr_empty "$3" && KR_VERB=emptied
 }
 
-# kr_allowed <CANDIDATES: print those that the plan allows, the blamed logs first.
-kr_allowed() {
-  KR_FILES=${KR_ARG_ALSO:-} KR_BLAMED=${KR_ARG_BLAMED:-} awk -F '\t' -v rungs=",$kr_rungs," -v inodes="$kr_iwant" '
-    function has(list) { return !inodes && index("\n" ENVIRON[list] "\n", "\n" $4 "\n") }
-    has("KR_BLAMED") && has("KR_FILES") { print; next }
-    $3 == "look" || has("KR_FILES") || index(rungs, "," substr($1, 3) ",") { rest[++n] = $0 }
-    END { for (i = 1; i <= n; i++) print rest[i] }'
+# kr_remove WRITTEN PATH: remove the file, unless a rotation has given its name to another one since the plan.
+kr_remove() {
+  KR_VERB="it has changed since the plan"
+  [ "$(stat -c %Y "$2")" = "$1" ] || return 1
+  KR_VERB="it could not be removed"
+  (kr_go_to "${2%/*}" && rm -f "./${2##*/}") && KR_VERB=removed
 }
 
-# kr_in_vain <CANDIDATES: print why freeing all of them would not help, if so. A search that timed out may find more.
+# kr_planned: print the lines of KR_ARG_FILES for the shortage number $kr_want.
+kr_planned() { printf '%s\n' "$KR_ARG_FILES" | awk -F '\t' -v want="$kr_want" '$1 == want'; }
+
+# kr_in_vain <FILES: print why freeing all of them would not help, if so.
 kr_in_vain() {
-  kr_bytes_left=$((kr_least - $(kr_free "$kr_mount"))) kr_files_left=0 kr_held=
-  [ "$kr_iwant" -eq 0 ] || kr_files_left=$((kr_iwant / 5 + 1 - $(kr_ifree "$kr_mount")))
-  while IFS='	' read -r _ kr_bytes kr_how kr_file; do
-    [ "$kr_how" != look ] || return 0
-    if [ "${kr_bytes:-0}" -ge "$KR_BIG" ] && kr_open_by "$kr_file" other; then
+  kr_lacking=$((kr_least - $(kr_room))) kr_held=
+  while IFS='	' read -r _ kr_until kr_bytes _ kr_rung kr_file; do
+    case $kr_rung in journal | record) kr_large=0 ;; *) kr_large=$((kr_bytes >= KR_BIG)) ;; esac
+    if [ "$kr_large" = 1 ] && kr_open_by "$kr_file" other; then
       kr_held=${kr_held:-"; $KR_HOLDER has $kr_file open"}
-      if [ "$kr_rungs" = - ] && kr_listed "${KR_ARG_BLAMED:-}" "$kr_file"; then
+      if [ "$kr_until$kr_least" = 00 ]; then
         echo "$kr_file is not emptied, because $KR_HOLDER has it open"
         return
       fi
-    elif [ -n "$kr_file" ]; then
-      kr_bytes_left=$((kr_bytes_left - kr_bytes)) kr_files_left=$((kr_files_left - 1))
-      [ "$kr_rungs" = - ] || [ "$kr_bytes_left" -gt 0 ] || [ "$kr_files_left" -gt 0 ] || return 0
+    elif [ -f "$kr_file" ]; then
+      [ "$kr_unit" = bytes ] || kr_bytes=1
+      kr_lacking=$((kr_lacking - kr_bytes))
     fi
   done
-  [ "$kr_bytes_left" -le 0 ] && [ "$kr_files_left" -le 0 ] ||
+  [ "$kr_lacking" -le 0 ] ||
     echo "nothing is deleted on $kr_mount, because all that may go would not free enough$kr_held"
 }
 
-# kr_free_mount: free one candidate after the other, or set KR_WHY to the reason why that would not help.
-kr_free_mount() {
-  kr_much=$(df -P -k "$kr_mount" | awk -v on="$kr_want" 'NR == 2 { printf "%.0f", (on > 0) * $2 * 102.4 }')
-  kr_rows=$(kr_ladder "$kr_mount" 30 "$kr_much" "$kr_iwant" | kr_allowed)
-  KR_WHY=$(printf '%s\n' "$kr_rows" 2>/dev/null | kr_in_vain)
-  [ -z "$KR_WHY" ] && [ -n "$kr_rows" ] || return 0
-  KR_BEGAN=yes kr_sum=0 kr_count=0 kr_next=0 kr_inext=0 kr_small=0 kr_few=0 kr_seen=
-  printf '%s\n' "$kr_rows" 2>/dev/null | kr_walk
-}
-
-# kr_walk <CANDIDATES: free the files until the target is reached. Ask df again whenever the sums should be enough.
+# kr_walk <FILES: free each file that is still needed. Ask df again whenever the sums should be enough.
 kr_walk() {
-  while IFS='	' read -r kr_rung kr_bytes kr_how kr_file; do
-    if [ "$kr_how" = look ]; then
-      kr_note "searching $kr_file took too long: there may be more"
+  kr_now=$(kr_room) kr_guessed='' kr_small=0 kr_few=0 kr_seen='' kr_spared=0 kr_skipped=0
+  while IFS='	' read -r _ kr_until kr_bytes kr_written kr_rung kr_file; do
+    if [ -n "$kr_guessed" ] && [ "$kr_now" -ge "$kr_until" ]; then kr_now=$(kr_room) kr_guessed=; fi
+    if [ "$kr_until" -gt 0 ] && [ "$kr_now" -ge "$kr_until" ]; then
+      kr_spared=$((kr_spared + 1))
       continue
     fi
-    if [ "$kr_rung" != "$kr_seen" ]; then
-      kr_small_line
-      kr_seen=$kr_rung kr_next=0 kr_inext=0
+    [ "$kr_rung" = "$kr_seen" ] || { kr_small_line; kr_seen=$kr_rung; }
+    if ! kr_take "$kr_rung" "$kr_written" "$kr_file"; then
+      [ "$((kr_skipped += 1))" -gt 10 ] || kr_note "not freed: $kr_file, because $KR_VERB"
+      continue
     fi
-    if [ "$kr_sum" -ge "$kr_next" ] && [ "$kr_count" -ge "$kr_inext" ] && ! kr_listed "${KR_ARG_BLAMED:-}" "$kr_file"
-    then
-      kr_enough "$kr_want" "$kr_iwant" "$kr_mount" && break
-      kr_next=$((kr_sum + kr_want - $(kr_free "$kr_mount")))
-      kr_inext=$((kr_count + kr_iwant - $(kr_ifree "$kr_mount")))
-    fi
-    kr_take "$kr_bytes" "$kr_how" "$kr_file" || continue
-    kr_sum=$((kr_sum + KR_GOT)) kr_count=$((kr_count + 1))
-    kr_note_freed "$KR_VERB $kr_file $KR_GOT"
-    if [ "$KR_GOT" -ge "$KR_BIG" ]; then
-      kr_did "$KR_VERB $(kr_label "$kr_rung") $kr_file ($(kr_human "$KR_GOT"))"
+    if [ "$kr_unit" = bytes ]; then kr_now=$((kr_now + kr_bytes)); else kr_now=$((kr_now + 1)); fi
+    kr_guessed=yes
+    kr_note_freed "$KR_VERB $kr_file $kr_bytes"
+    if [ "$kr_bytes" -ge "$KR_BIG" ]; then
+      kr_did "$KR_VERB $(kr_label "$kr_rung") $kr_file ($(kr_human "$kr_bytes"))"
     else
-      kr_few=$((kr_few + 1)) kr_small=$((kr_small + KR_GOT))
+      kr_few=$((kr_few + 1)) kr_small=$((kr_small + kr_bytes))
     fi
   done
   kr_small_line
+  [ "$kr_skipped" -le 10 ] || kr_note "not freed: $((kr_skipped - 10)) more files of the plan"
+  [ "$kr_spared" -eq 0 ] || kr_note "kept $kr_spared of the planned files, because $kr_mount had enough room by then"
 }
 
 kr_mail_copy() {
@@ -219,9 +202,9 @@ kr_small_line() {
 
 kr_label() {
   case $1 in
-    0*) echo "cached package" ;; 1*) echo "rotated log" ;; [27]*) echo "archived journal" ;;
-    3*) echo "container log" ;; 4*) echo "log rotated today" ;; 5*) echo "overgrown log" ;;
-    6*) echo "core dump" ;; 8*) echo "security log" ;;
+    package) echo "cached package" ;; rotated) echo "rotated log" ;; journal | record) echo "archived journal" ;;
+    container) echo "container log" ;; recent) echo "log rotated today" ;; system) echo "overgrown log" ;;
+    coredump) echo "core dump" ;; security | archive) echo "security log" ;;
   esac
 }
 
@@ -264,13 +247,10 @@ kr_move_backups() {
 
 # kr_what_stays: print why the finding about this file system is still there, if it is.
 kr_what_stays() {
-  kr_left=$(kr_free "$kr_mount")
-  # A fifth of the target is the limit of the check.
-  if [ "$kr_iwant" -gt 0 ] && [ "$(($(kr_ifree "$kr_mount") * 5))" -le "$kr_iwant" ]; then
-    echo "only $(kr_ifree "$kr_mount") inodes are free on $kr_mount, and nothing else may be removed"
-  elif [ "$kr_left" -lt "$kr_floor" ]; then
-    echo "only $(kr_human "$kr_left") are free on $kr_mount, and nothing else may be removed"
-  fi
+  kr_left=$(kr_room)
+  [ "$kr_left" -lt "$kr_floor" ] || return 0
+  if [ "$kr_unit" = bytes ]; then kr_left=$(kr_human "$kr_left"); else kr_left="$kr_left inodes"; fi
+  echo "only $kr_left are free on $kr_mount, and the plan has nothing else to remove"
 }
 
 # kr_blamed_left: print a blamed log that is still large.
@@ -282,16 +262,15 @@ kr_blamed_left() {
 
 # kr_free_mounts <WANTS: free each file system, also if another one stays full. Fail unless all findings are gone.
 kr_free_mounts() {
-  kr_stays='' KR_BEGAN=${KR_ARG_STOP:-}
-  while read -r kr_want kr_iwant kr_least kr_floor kr_rungs kr_mount; do
-    [ -n "$kr_mount" ] || continue
-    KR_WHY=
-    kr_enough 0 "$kr_iwant" "$kr_mount" || { KR_BEGAN=yes; kr_pack_mail "$kr_mount" </dev/null; }
-    if [ -n "${KR_ARG_BLAMED:-}" ] || ! kr_enough "$kr_want" "$kr_iwant" "$kr_mount"; then kr_free_mount </dev/null; fi
+  kr_stays='' KR_BEGAN=${KR_ARG_STOP:-} kr_want=0
+  while read -r kr_unit kr_least kr_floor kr_pack kr_mount; do
+    kr_want=$((kr_want + 1))
+    [ "$(kr_room)" -ge "$kr_pack" ] || { KR_BEGAN=yes; kr_pack_mail "$kr_mount" </dev/null; }
+    KR_WHY=$(kr_planned | kr_in_vain)
+    [ -n "$KR_WHY" ] || { KR_BEGAN=yes; kr_planned | kr_walk; }
     kr_left=$(kr_what_stays)
     [ -z "$kr_left" ] || kr_name_rest "$kr_mount" </dev/null
     kr_note "$kr_mount has $(kr_human "$(kr_free "$kr_mount")") and $(kr_ifree "$kr_mount") inodes free now"
-    [ "$kr_rungs" = - ] || [ -n "$kr_left" ] || continue
     kr_left=${KR_WHY:-$kr_left}
     [ -z "$kr_left" ] || kr_stays="${kr_stays:+$kr_stays; }$kr_left"
   done

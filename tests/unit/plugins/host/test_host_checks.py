@@ -24,6 +24,7 @@ from ansible_collections.kuberevive.cluster.plugins.plugin_utils._inspect.host.h
     Unit,
 )
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._inspect.host.kernel import KernelFacts, KernelLine
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._inspect.host.reclaimable import Candidate
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._inspect.host.units import HOLD
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._inspect.kubelet.kubelet import KubeletFacts
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._repair import registry
@@ -98,7 +99,6 @@ RECORDS = [
     "val\tfstab_missing\t/var/lib/etcd UUID=x ext4 nofail",
     "val\tfreeable\t6 recent 9 4548587520 /",
     "val\tfreeable\t1 rotated 2 100 /",
-    "val\taudit_log\t/var/log/kubernetes/who.log",
     "val\teater\t631021568 /var/log/with blank.log",
     "end=0",
 ]
@@ -179,11 +179,11 @@ def test_disk_levels(free: int, severity: str) -> None:
 
 
 def test_disk_step_says_what_it_frees_and_its_effect_is_seen() -> None:
-    audit = parsed(RECORDS).audit_log
-    full = replace(disk(free=0), freeable=(Freeable("/", "rotated", 3, 30 * GIB),), audit_log=audit)
+    logs = tuple(Candidate(3 * GIB, "/", f"/var/log/syslog.{number}", "rotated") for number in (1, 2, 3))
+    full = replace(disk(free=0), freeable=(Freeable("/", "rotated", 3, 9 * GIB),), candidates=logs)
     steps, refusals = plan(cluster(node(full)), tuple(found(node(full))))
-    assert [s.title for s in steps] == ["free about 6.0 GiB on /"]
-    assert steps[0].args["audit"] == "/var/log/kubernetes/who.log"
+    spare = "if needed, also /var/log/syslog.1"
+    assert [s.title for s in steps] == [f"free about 6.0 GiB on / (/var/log/syslog.3, /var/log/syslog.2; {spare})"]
     assert refusals == ()
     after = registry.KINDS["disk_space"].after(node(full), steps[0].args)
     assert found(after) == []
@@ -202,6 +202,7 @@ def test_the_finding_says_in_words_what_each_cleanup_level_frees() -> None:
         "1.0 GiB of overgrown logs",
         "1.0 GiB of core dumps",
         "1.0 GiB of archived journal files, which are the only record of logins",
+        "1.0 GiB of rotated security logs, with consent",
         "the inodes of 20000 undelivered mails",
         "1.0 GiB of security logs, with consent",
         "unknown, because the search took too long",
@@ -215,16 +216,21 @@ def test_nothing_that_may_go_is_a_refusal_with_names() -> None:
     assert "30.0 GiB in /srv/dump" in refusals[0].reason
 
 
-@pytest.mark.parametrize(("lacks", "wants"), [({"free": 0}, "6442450944 0"), ({"inodes_free": 0}, "0 200000")])
-def test_a_search_that_did_not_end_is_not_nothing_that_may_go(lacks: dict[str, int], wants: str) -> None:
-    full = replace(disk(**lacks), freeable=(Freeable("/", "unfinished", 1, 0),))
-    steps, refusals = plan(cluster(node(full)), tuple(found(node(full))))
-    assert [s.title for s in steps] == ["free as much as possible on /"]
-    assert [line.split()[:2] for line in steps[0].args["wants"]] == [wants.split()]
-    assert refusals == ()
-    # Nobody knows how much that is, so nobody says that it will do.
-    after = registry.KINDS["disk_space"].after(node(full), steps[0].args)
-    assert [f.severity for f in found(after)] == ["critical"]
+def test_a_search_that_did_not_end_frees_what_it_has_found_and_no_more() -> None:
+    full = replace(disk(free=0), freeable=(Freeable("/", "unfinished", 1, 0),))
+    steps, (refusal,) = plan(cluster(node(full)), tuple(found(node(full))))
+    assert (steps, refusal.later) == ((), True)
+    assert "took too long" in refusal.reason
+    full = replace(full, candidates=(Candidate(4096, "/", "/var/log/syslog.1", "rotated"),))
+    (step,), _ = plan(cluster(node(full)), tuple(found(node(full))))
+    assert step.title == "free about 4 KiB on / (/var/log/syslog.1)"
+    assert [f.severity for f in found(registry.KINDS["disk_space"].after(node(full), step.args))] == ["critical"]
+
+
+def test_a_mail_queue_that_could_not_be_counted_is_packed() -> None:
+    full = replace(disk(inodes_free=0), freeable=(Freeable("/", "unfinished", 1, 0),))
+    (step,), _ = plan(cluster(node(full)), tuple(found(node(full))))
+    assert (step.title, step.args["files"]) == ("free inodes on / (pack the mail queue)", [])
 
 
 def test_inodes() -> None:
@@ -232,7 +238,7 @@ def test_inodes() -> None:
     got = found(node(full))
     assert [f.code for f in got] == ["host.inodes_exhausted"]
     steps, _ = plan(cluster(node(full)), tuple(got))
-    assert steps[0].args["wants"] == ["0 200000 0 0 package,rotated,recent /"]
+    assert steps[0].args["wants"] == ["inodes 40001 40001 200000 /"]
     assert found(registry.KINDS["disk_space"].after(node(full), steps[0].args)) == []
     assert found(node(disk(inodes=0, inodes_free=0))) == []  # btrfs, xfs without a fixed number
 

@@ -14,13 +14,12 @@ def wanted(situation, host, size):
     """Bytes that are to be free on the disk of that host, which is as full as that of m2 after the power loss."""
     full = captured("current", "power-loss").node("m2").host
     disks = tuple(replace(disk, size=100 * GIB) for disk in full.disks)
-    logs = tuple(replace(each, size=50 * GIB) for each in full.freeable)
-    cluster = changed(captured("current", situation), host, "host", disks=disks, freeable=logs)
+    logs = tuple(replace(log, size=6 * GIB) for log in full.candidates)
+    cluster = changed(captured("current", situation), host, "host", disks=disks, candidates=logs)
     cluster = changed(cluster, "m3", "etcd", db_size=size)
     registry.load()
     planned = registry.KINDS["disk_space"].plan(cluster.node(host), cluster, ())
-    (line,) = [each for each in planned.args["wants"] if each.endswith(" /")]
-    return int(line.split()[0])
+    return int(planned.args["files"][0].split()[1])
 
 
 @pytest.mark.parametrize(

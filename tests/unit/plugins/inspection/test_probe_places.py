@@ -78,9 +78,9 @@ def test_where_a_pods_directory_lies_on_the_node(shell: list[str], tmp_path: Pat
 )
 def test_where_the_audit_log_lies_on_the_node(shell: list[str], tmp_path: Path, flag: str, at: str) -> None:
     (tmp_path / "api.yaml").write_text(PLACES)
-    script = f"APISERVER_TEXT='--v=2 --audit-log-path={flag}' APISERVER_MANIFEST={tmp_path}/api.yaml; kr_host_audit"
+    script = f"APISERVER_TEXT='--v=2 --audit-log-path={flag}' APISERVER_MANIFEST={tmp_path}/api.yaml; kr_audit_log; kr_val audit_log $KR_ARG_AUDIT"
     assert probe_section(shell, script).value("audit_log") == at
-    unit = f"APISERVER_TEXT='--audit-log-path {flag}' APISERVER_MANIFEST=; kr_host_audit"
+    unit = f"APISERVER_TEXT='--audit-log-path {flag}' APISERVER_MANIFEST=; kr_audit_log; kr_val audit_log $KR_ARG_AUDIT"
     assert probe_section(shell, unit).value("audit_log") == flag
 
 

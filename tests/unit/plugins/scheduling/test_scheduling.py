@@ -133,7 +133,7 @@ def test_the_log_is_the_cause_although_deleted_images_have_made_room():
     result = judged(pressed(0.17))
     assert [each.code for each in result.critical] == ["host.disk_full", "node.takes_no_pods"]
     assert "/var/log/fluentd.log" in result.critical[0].summary
-    assert result.steps[0].id == "disk_space@w1"
+    assert (result.refusals[0].kind, result.refusals[0].consent) == ("disk_space", "host.delete_files")
 
 
 def test_pressure_that_lingers_counts_only_if_no_other_node_takes_pods():

@@ -71,6 +71,10 @@ def ladder(shell: list[str], names: tuple[str, ...], age: int = 0, audit: str = 
     return {row[3].removeprefix("/var/log/"): row[0] for row in rows}
 
 
+def take(how: str, log: Path) -> str:
+    return f"kr_take {'rotated' if how == 'remove' else 'system'} {int(log.stat().st_mtime)} {log}"
+
+
 def test_what_rotation_made_is_removed_and_nothing_else(shell: list[str]) -> None:
     found = ladder(shell, ROTATED + KEPT)
     assert {n for n, rung in found.items() if rung == "1 rotated"} == set(ROTATED) - {"vmware-vmsvc-root.log"}
@@ -119,9 +123,7 @@ def test_what_another_process_has_open_is_left_alone(shell: list[str], tmp_path:
     seen.hardlink_to(log)
     text = sh_text("reclaimable.sh").replace("KR_LOGGERS='", "KR_LOGGERS='tail|" if by == "logger" else "KR_LOGGERS='")
     text += sh_text("disk_space.sh").replace("kr_disk_space </dev/null", "").replace("/var/crash/*", f"{tmp_path}/*")
-    script = (
-        f"KR_KEEP= KR_OPEN=$(kr_open_files 60)\nif kr_take 1000 {how} {log}; then echo $KR_VERB; else echo left; fi"
-    )
+    script = f"KR_KEEP= KR_OPEN=$(kr_open_files 60)\nif {take(how, log)}; then echo $KR_VERB; else echo left; fi"
     lib = sh_text("lib.sh")
     holder = subprocess.Popen(["tail", "-f", str(seen)], stdout=subprocess.PIPE) if by != "nobody" else None
     try:
@@ -164,7 +166,7 @@ def test_a_link_that_was_put_there_since_the_search_leads_to_no_loss(
     text = text.replace("/var/crash/*", f"{tmp_path}/*")
     script = f"""KR_LADDER_ROOTS='/nowhere {tmp_path}/logs' KR_KEEP=
     kr_open_by() {{ {swap or ":"}; return 1; }}
-    if kr_take 1000 {how} {logs}/app.log.1; then echo $KR_VERB; else echo left; fi"""
+    if {take(how, logs / "app.log.1")}; then echo $KR_VERB; else echo left; fi"""
     lib = sh_text("lib.sh")
     text = confined("\n".join(["KR_RUN=r", "KR_STEP=s", lib, text, script]), tmp_path)
     done = subprocess.run([*shell, "-s"], input=text, capture_output=True, text=True, check=False)
@@ -187,11 +189,11 @@ def test_nothing_is_removed_where_not_all_open_files_are_known(
     kr_free() {{ echo 1; }}
     kr_ifree() {{ echo 1; }}
     kr_name_rest() {{ :; }}
-    kr_ladder() {{ printf '1 rotated\\t1\\tremove\\t{tmp_path}/app.log.1\\n'; }}
+    KR_ARG_FILES='1\t2\t1\t{int((tmp_path / "app.log.1").stat().st_mtime)}\trotated\t{tmp_path}/app.log.1'
     kr_disk_space </dev/null"""
     text = sh_text("disk_space.sh").replace("kr_disk_space </dev/null", stand_ins)
     text = text.replace("/var/crash/*", f"{tmp_path}/*")
-    head = ["KR_RUN=r", "KR_STEP=s", "KR_ARG_WANTS='2 0 2 2 rotated /'", *map(sh_text, ("lib.sh", "reclaimable.sh"))]
+    head = ["KR_RUN=r", "KR_STEP=s", "KR_ARG_WANTS='bytes 2 2 0 /'", *map(sh_text, ("lib.sh", "reclaimable.sh"))]
     done = subprocess.run(
         [*shell, "-s"],
         input=confined("\n".join([*head, text]), tmp_path),
