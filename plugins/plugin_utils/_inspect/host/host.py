@@ -198,6 +198,8 @@ class HostFacts:
     unfiltered_bridge: str = ""
     # The system UUID from the firmware; empty if the machine has none.
     hardware: str = ""
+    # hwclock is installed.
+    has_hwclock: bool = True
 
     def unit(self, name: str) -> Unit | None:
         """Return the unit of that name (without .service), or None if the probe did not ask for it."""
@@ -214,6 +216,7 @@ def parse(section: Section) -> HostFacts:
         node_time=node_time,
         hostname=section.value("hostname"),
         machine=machine if len((machine := section.value("machine")).split()) == 3 else "",
+        has_hwclock="hwclock" not in section.all("lacks"),
         hardware=section.value("hardware").lower(),
         disks=tuple(disk for disk in disks if disk.mount != _RUN),
         run=next((disk for disk in disks if disk.mount == _RUN), None),

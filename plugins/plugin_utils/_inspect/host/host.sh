@@ -247,6 +247,7 @@ kr_host_marks() {
 
 kr_section_host() {
   date "+val${TAB}node_time$TAB%s.%N"
+  kr_have hwclock || kr_val lacks hwclock
   read -r kr_w </proc/sys/kernel/hostname
   kr_val hostname "$kr_w"
   read -r kr_w </proc/sys/net/ipv4/ip_forward

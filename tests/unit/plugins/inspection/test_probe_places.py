@@ -9,6 +9,8 @@ from builders.probe_functions import probe_output, probe_section, tool
 
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._sh.files import script_path
 
+AUDIT = "kr_audit_log; kr_val audit_log $KR_ARG_AUDIT"
+
 
 def test_a_mount_point_behind_a_link_is_mounted(shell: list[str], tmp_path: Path) -> None:
     (tmp_path / "real").mkdir()
@@ -78,9 +80,9 @@ def test_where_a_pods_directory_lies_on_the_node(shell: list[str], tmp_path: Pat
 )
 def test_where_the_audit_log_lies_on_the_node(shell: list[str], tmp_path: Path, flag: str, at: str) -> None:
     (tmp_path / "api.yaml").write_text(PLACES)
-    script = f"APISERVER_TEXT='--v=2 --audit-log-path={flag}' APISERVER_MANIFEST={tmp_path}/api.yaml; kr_audit_log; kr_val audit_log $KR_ARG_AUDIT"
+    script = f"APISERVER_TEXT='--v=2 --audit-log-path={flag}' APISERVER_MANIFEST={tmp_path}/api.yaml; {AUDIT}"
     assert probe_section(shell, script).value("audit_log") == at
-    unit = f"APISERVER_TEXT='--audit-log-path {flag}' APISERVER_MANIFEST=; kr_audit_log; kr_val audit_log $KR_ARG_AUDIT"
+    unit = f"APISERVER_TEXT='--audit-log-path {flag}' APISERVER_MANIFEST=; {AUDIT}"
     assert probe_section(shell, unit).value("audit_log") == flag
 
 
