@@ -1,4 +1,5 @@
 ---
+# Generated from plugins/plugin_utils/_repair/phases.py: change it there, then `make generated`.
 # Repairs probes that fail although the API server is healthy, for example because anonymous requests are disabled.
 - name: Diagnose every node and plan the repairs
   ansible.builtin.import_playbook: kuberevive.cluster.plan

@@ -1,6 +1,7 @@
 ---
-# Frees space on full disks by removing rotated logs, caches and the like. Also disables swap and starts disabled services,
-# and repairs the rest of a host: IP forwarding, damaged units, and with consent its firewall and a lost address.
+# Generated from plugins/plugin_utils/_repair/phases.py: change it there, then `make generated`.
+# Repairs the machines themselves: full disks, swap, disabled services and damaged units, and with consent clocks, kernel settings, firewalls
+# and lost addresses.
 - name: Diagnose every node and plan the repairs
   ansible.builtin.import_playbook: kuberevive.cluster.plan
 

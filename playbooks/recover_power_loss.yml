@@ -1,10 +1,11 @@
 ---
-# Repairs a cluster that did not come back after a power loss: all repairs, in order of dependency, verified at the end.
-# --check prints the steps without running them. The exit code describes the state of the cluster.
+# Generated from plugins/plugin_utils/_repair/phases.py: change it there, then `make generated`.
+# Repairs a cluster that did not come back after a power loss: all repairs, in order of dependency, verified at the end. --check prints the
+# steps without running them. The exit code describes the state of the cluster.
 - name: Diagnose every node and plan the repairs
   ansible.builtin.import_playbook: kuberevive.cluster.plan
-  vars: &after_power_loss
-    kuberevive_etcd_compare: true # however long ago it was
+  vars:
+    kuberevive_etcd_compare: true # however long ago the power loss was
     survey_is_recovery: true # always ends with the canaries, and repairs what they reveal
 
 - name: "Rebuild nodes that were reset or installed again"
@@ -12,7 +13,7 @@
   gather_facts: false
   tags: [rebuild]
   tasks:
-    - name: Give the node its files
+    - name: Run the due repairs
       ansible.builtin.import_role:
         name: kuberevive.cluster.host
         tasks_from: rebuild
@@ -24,7 +25,7 @@
   gather_facts: false
   tags: [etcd]
   tasks:
-    - name: Keep etcd and its API server from starting
+    - name: Run the due repairs
       ansible.builtin.import_role:
         name: kuberevive.cluster.etcd
         tasks_from: hold
@@ -45,7 +46,7 @@
   gather_facts: false
   tags: [etcd]
   tasks:
-    - name: Keep etcd and its API server from starting
+    - name: Run the due repairs
       ansible.builtin.import_role:
         name: kuberevive.cluster.etcd
         tasks_from: hold
@@ -128,7 +129,7 @@
   gather_facts: false
   tags: [encryption]
   tasks:
-    - name: Install the encryption configuration that decrypts the records
+    - name: Run the due repairs
       ansible.builtin.import_role:
         name: kuberevive.cluster.apiserver
         tasks_from: encryption
@@ -168,11 +169,13 @@
   gather_facts: false
   tags: [kubelet]
   tasks:
-    - name: Approve the node's own request
+    - name: Run the due repairs
       ansible.builtin.import_role:
         name: kuberevive.cluster.kubelet
         tasks_from: serving
 
 - name: Verify and report
   ansible.builtin.import_playbook: kuberevive.cluster.verify
-  vars: *after_power_loss
+  vars:
+    kuberevive_etcd_compare: true # however long ago the power loss was
+    survey_is_recovery: true # always ends with the canaries, and repairs what they reveal

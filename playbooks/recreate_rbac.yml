@@ -1,6 +1,7 @@
 ---
-# Recreates deleted default roles and bindings. Symptom: all pods are Running, but nothing is scheduled or updated.
-# Also repairs admission webhooks, controllers, CoreDNS, kube-proxy, Node objects and the network plugin.
+# Generated from plugins/plugin_utils/_repair/phases.py: change it there, then `make generated`.
+# Recreates deleted default roles and bindings. Symptom: all pods are Running, but nothing is scheduled or updated. Also repairs admission
+# webhooks, controllers, CoreDNS, kube-proxy, Node objects and the network plugin.
 - name: Diagnose every node and plan the repairs
   ansible.builtin.import_playbook: kuberevive.cluster.plan
 

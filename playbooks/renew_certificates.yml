@@ -1,15 +1,18 @@
 ---
+# Generated from plugins/plugin_utils/_repair/phases.py: change it there, then `make generated`.
 # Renews certificates that have expired or expire soon, restarts what does not reload them, and approves serving CSRs of kubelets.
 - name: Diagnose every node and plan the repairs
   ansible.builtin.import_playbook: kuberevive.cluster.plan
+  vars:
+    survey_leaves_calendar: true # for the metrics of kuberevive-run
 
-# With a valid certificate, an empty member could start, or be filled by a surviving one. Skipped if no certificate has to be renewed.
+# With a valid certificate, an empty member could start, or be filled by a surviving one.
 - name: "Keep etcd members without data from starting"
   hosts: "{{ groups['kr_etcd_hold'] | default([]) if 'kr_pki' in groups else [] }}"
   gather_facts: false
   tags: [etcd]
   tasks:
-    - name: Keep etcd and its API server from starting
+    - name: Run the due repairs
       ansible.builtin.import_role:
         name: kuberevive.cluster.etcd
         tasks_from: hold
@@ -57,7 +60,7 @@
   gather_facts: false
   tags: [kubelet]
   tasks:
-    - name: Approve the node's own request
+    - name: Run the due repairs
       ansible.builtin.import_role:
         name: kuberevive.cluster.kubelet
         tasks_from: serving
@@ -65,4 +68,4 @@
 - name: Verify and report
   ansible.builtin.import_playbook: kuberevive.cluster.verify
   vars:
-    survey_leaves_calendar: true # for kuberevive-run's metrics
+    survey_leaves_calendar: true # for the metrics of kuberevive-run

@@ -1,14 +1,16 @@
 ---
+# Generated from plugins/plugin_utils/_repair/phases.py: change it there, then `make generated`.
 # Repairs lost, removed or stuck etcd members, one at a time, after verifying the quorum.
 - name: Diagnose every node and plan the repairs
   ansible.builtin.import_playbook: kuberevive.cluster.plan
 
+# Before anything is started, because a surviving member that starts again could fill an empty one and form a quorum with it.
 - name: "Keep etcd members without data from starting"
   hosts: "{{ groups['kr_etcd_hold'] | default([]) }}"
   gather_facts: false
   tags: [etcd]
   tasks:
-    - name: Keep etcd and its API server from starting
+    - name: Run the due repairs
       ansible.builtin.import_role:
         name: kuberevive.cluster.etcd
         tasks_from: hold

@@ -1,4 +1,5 @@
 ---
+# Generated from plugins/plugin_utils/_repair/phases.py: change it there, then `make generated`.
 # Repairs encryption at rest: finds the configuration that decrypts the records in etcd, and installs it where it is missing.
 - name: Diagnose every node and plan the repairs
   ansible.builtin.import_playbook: kuberevive.cluster.plan
@@ -8,7 +9,7 @@
   gather_facts: false
   tags: [encryption]
   tasks:
-    - name: Install the encryption configuration that decrypts the records
+    - name: Run the due repairs
       ansible.builtin.import_role:
         name: kuberevive.cluster.apiserver
         tasks_from: encryption

@@ -1,4 +1,4 @@
-"""Writes the files that follow from the code: modules' documentation and routing, tables of the manual, reports.
+"""Writes the files that follow from the code: modules' documentation and routing, plays, tables of the manual, reports.
 
 `make generated` writes the files; a test says when one is stale.
 """
@@ -10,6 +10,7 @@ import textwrap
 from pathlib import Path
 
 import generated_docs
+import generated_plays
 import yaml
 from builders.captured import captured
 from builders.situations import crowd, refusing
@@ -110,7 +111,7 @@ def files() -> dict[Path, str]:
     made[routing] = f"{head}  action:\n" + "".join(
         f"    {kind.kind}: {{redirect: kuberevive.cluster.step}}\n" for kind in kinds
     )
-    made |= generated_docs.pages()
+    made |= generated_docs.pages() | generated_plays.plays()
     made[ROOT / "molecule" / "README.md"] = scenario_index()
     for profile, situation in (("current", "power-loss"), ("legacy", "power-loss"), ("current", "units")):
         made |= _report(f"{profile}-{situation}.txt", captured(profile, situation))

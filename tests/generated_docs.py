@@ -19,6 +19,7 @@ from ansible_collections.kuberevive.cluster.plugins.plugin_utils._diagnose impor
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._diagnose.runbooks import section_of
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._repair import registry
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._repair.consents import CONSENTS
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._repair.phases import PHASES
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._repair.registry import StepKind
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._repair.undo.undo import title_of
 
@@ -128,7 +129,7 @@ def _consents() -> str:
 def _free() -> str:
     """Render the repairs that may run without a consent. Those with the same reason share a row."""
     rows: dict[str, list[str]] = {}
-    for kind in sorted(registry.KINDS.values(), key=lambda kind: (registry.PHASES.index(kind.phase), kind.order)):
+    for kind in sorted(registry.KINDS.values(), key=lambda kind: (PHASES.index(kind.phase), kind.order)):
         if kind.free:
             mark = "\\*" if any(needs_consent(kind.kind, case.code) for case in kind.cases) else ""
             rows.setdefault(kind.free, []).append(_linked(f"`{kind.kind}`", "..") + mark)
@@ -169,7 +170,7 @@ def _role(role: str) -> str:
     }
     rows = [
         (f"`{entry_points[phase]}`", _title(kind), _UNDO[undone_when(kind)])
-        for phase in sorted(entry_points, key=registry.PHASES.index)
+        for phase in sorted(entry_points, key=PHASES.index)
         for _, kind in sorted(registry.KINDS.items())
         if phase in (kind.phase, *_LATER_PHASES.get(kind.kind, ()))
     ]

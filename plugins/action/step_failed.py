@@ -7,6 +7,7 @@ from typing import Any
 
 from ansible.plugins.action import ActionBase
 
+from ..plugin_utils._repair.plan import rounds_after_failure
 from ..plugin_utils._repair.step_report import StepReport
 from ..plugin_utils._run.options import check_options
 from ..plugin_utils._run.store import RunStore
@@ -19,19 +20,18 @@ class ActionModule(ActionBase):
     _supports_async = False
 
     def run(self, tmp: str | None = None, task_vars: dict[str, Any] | None = None) -> dict[str, Any]:
-        """Record a failure that no step reported itself."""
+        """Record a failure that no step reported itself, and return the rounds of steps that the host still runs."""
         check_options("step_failed", self._task.args)
         result: dict[str, Any] = super().run(tmp, task_vars)
         # Do not template these variables: the failed task's arguments contain templates that are undefined here.
         variables = task_vars or {}
         task = variables.get("ansible_failed_task") or {}
-        failed = self._task.args.get("result") or variables.get("ansible_failed_result") or {}
-        step = self._task.args.get("step") or {}
+        failed = variables.get("ansible_failed_result") or {}
         message = str(failed.get("msg") or "failed without a message")
-        kind = str((failed.get("kuberevive") or step).get("kind") or str(task.get("action") or "?").rpartition(".")[2])
+        kind = str((failed.get("kuberevive") or {}).get("kind") or str(task.get("action") or "?").rpartition(".")[2])
         if "kuberevive" not in failed:
             host = str(variables.get("inventory_hostname", ""))
-            title = str(step.get("title") or task.get("name") or "a repair")
-            codes = tuple(str(code) for code in step.get("codes") or ())
-            RunStore.of_this_run().add_step(StepReport(kind, host, title, codes, "failed", msg=message))
-        return {**result, "changed": False, "kind": kind, "msg": message}
+            title = str(task.get("name") or "a repair")
+            RunStore.of_this_run().add_step(StepReport(kind, host, title, (), "failed", msg=message))
+        rounds = rounds_after_failure(self._task.args.get("rounds") or [], kind)
+        return {**result, "changed": False, "kind": kind, "msg": message, "rounds": rounds}

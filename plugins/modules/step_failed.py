@@ -10,13 +10,11 @@ description:
   - Used in the rescue of every layer's role, so that the repairs of other nodes continue.
   - Reads C(ansible_failed_task) and C(ansible_failed_result), which a rescue has.
 options:
-  step:
-    description: The step that failed, for its kind, title and codes. By default, the action and the name of the failed
-      task are reported.
-    type: dict
-  result:
-    description: The result of the failed task; C(ansible_failed_result) by default.
-    type: dict
+  rounds:
+    description: The kinds of the planned steps, in the rounds that M(kuberevive.cluster.judge) returns.
+    type: list
+    elements: list
+    version_added: 2.0.0
 attributes:
   check_mode:
     description: Runs the same in check mode.
@@ -45,6 +43,11 @@ kind:
   type: str
   returned: always
   sample: disk_space
+rounds:
+  description: The rounds that the node still runs after this failure.
+  type: list
+  elements: list
+  returned: always
 msg:
   description: The failure's message.
   type: str

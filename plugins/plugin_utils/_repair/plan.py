@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from collections.abc import Iterable, Iterator
+from collections.abc import Iterable, Iterator, Sequence
 from dataclasses import asdict, replace
 
 from .._diagnose.etcd.etcd_split import wrong_cluster
@@ -13,14 +13,14 @@ from ..model import Cluster, Finding, Node, Refusal, Step, once
 from . import edited_objects, pod_counts, registry
 from .binding import bind, for_host, is_covered, name_of
 from .consents import names_in, to_apply
+from .phases import PHASE, PHASES
 from .prerequisites import skip_futile_steps
 from .registry import Refuse
 
-__all__ = ["if_allowed", "plan", "rounds"]
+__all__ = ["if_allowed", "plan", "rounds", "rounds_after_failure"]
 
 # These consents change the findings themselves, so planning again with the same findings says nothing about them.
 _CHANGE_FINDINGS = ("host.gone=", "pki.keys_from=", "host.address_move=", "etcd.start_empty", "pki.new_keys")
-_OF_KUBELETS = ("kubelet", "controllers", "kubelet_serving")  # phases whose steps may start a kubelet
 
 
 def plan(cluster: Cluster, findings: tuple[Finding, ...]) -> tuple[tuple[Step, ...], tuple[Refusal, ...]]:
@@ -58,6 +58,17 @@ def rounds(steps: Iterable[Step]) -> list[list[str]]:
         else:
             found.append([kind])
     return found
+
+
+def rounds_after_failure(planned: Sequence[Sequence[str]], failed: str) -> list[list[str]]:
+    """Return the rounds that a host still runs after its step of that kind has failed."""
+    registry.load()
+    at = next((number for number, kinds in enumerate(planned, 1) if failed in kinds), 0)
+    if failed in registry.KINDS and registry.KINDS[failed].may_fail:
+        return [list(kinds) for kinds in planned[at:]]
+    # An earlier step, or the failed one, may have stopped what such a step starts again.
+    starting = {kind.then for kind in registry.KINDS.values()}
+    return [[kind] for kinds in planned[at:] for kind in kinds if kind in starting]
 
 
 def _decide_all(
@@ -209,7 +220,7 @@ def _check_allowed(kind: registry.StepKind, node: Node, cluster: Cluster) -> Non
         raise Refuse(f"no node is changed: {names} are the same machine: remove one of them from the inventory")
     if why := exclusion(node, holds=kind.holds) and exclusion(today, holds=kind.holds):
         raise Refuse(f"this node is not changed: {why}")
-    if kind.phase in _OF_KUBELETS and not _may_precede_restore(kind, node) and (why := wrong_cluster(cluster)):
+    if PHASE[kind.phase].starts_kubelets and not _may_precede_restore(kind, node) and (why := wrong_cluster(cluster)):
         raise Refuse(f"{why}, so a kubelet that starts would stop its pods: restore etcd first", later=True)
     if kind.signs and (why := clock_problem(today, cluster.before_boot or cluster)):
         raise Refuse(f"{why}: new certificates would not be valid on all nodes; correct the clock first")
@@ -245,4 +256,4 @@ def _by_step(findings: tuple[Finding, ...]) -> dict[tuple[str, str], tuple[Findi
 def _rank(step: Step) -> tuple[int, int, str]:
     """Return the step's sort key: its phase, the order of its kind, its host."""
     kind = registry.KINDS[step.kind]
-    return (registry.PHASES.index(step.phase), kind.order, step.host)
+    return (PHASES.index(step.phase), kind.order, step.host)

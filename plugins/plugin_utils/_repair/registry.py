@@ -14,11 +14,10 @@ from .._inspect.edits.history import BLANKED
 from ..model import Args_co, Cluster, Finding, Node
 from .binding import for_host
 from .consents import OF_THE_HOST
+from .phases import PHASES
 
 __all__ = [
-    "AFTER_KEYS",
     "KINDS",
-    "PHASES",
     "WITHOUT_RESTART",
     "Case",
     "Conditions",
@@ -39,14 +38,6 @@ __all__ = [
     "with_sh",
 ]
 
-# The order of the repair plays. A phase is a layer, or a part of a layer that must come earlier: before anything is
-# started again, lost etcd members must be kept from starting.
-PHASES = (
-    *("rebuild", "etcd_hold", "host", "runtime", "pki_identity", "pki_trust", "pki", "kubelet", "etcd"),
-    *("apiserver_encryption", "apiserver", "rbac", "controllers", "kubelet_serving"),
-)
-# The phases in which any host may need a repair after a change of keys, because the old keys signed its credentials.
-AFTER_KEYS = ("pki_trust", "pki", "kubelet", "etcd", "apiserver", "rbac", "controllers")
 # The repairs of the next boot. These restart nothing, or not with the argument keeps_kubelet.
 WITHOUT_RESTART = frozenset(
     (
@@ -284,6 +275,8 @@ class StepKind(Generic[Args_co]):
     urgent: Literal["", "always", "after_change"] = ""
 
     # --- What follows a step ---
+    # The host's other steps still run after a step has failed. Otherwise only those run that start what is stopped.
+    may_fail: bool = False
     # The kind that must follow on the same host, because this one leaves something stopped.
     then: str = ""
     # A step mends only the connections that were tried, so a second one may follow for those of the canary pods.

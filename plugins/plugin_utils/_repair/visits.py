@@ -6,22 +6,9 @@ from collections.abc import Collection
 
 from ..model import Judgement
 from . import registry
+from .phases import PHASE
 
 __all__ = ["order"]
-
-# Code prefixes of the findings that bring a host into a phase, if they differ from the phase's name.
-_CODES_OF = {
-    "etcd_hold": ("etcd.",),
-    "host": ("host.", "network."),
-    "pki_identity": ("pki.ca_", "pki.account_key_differs", "pki.shared_key_damaged"),
-    "pki_trust": ("pki.ca_copy_",),
-    "apiserver_encryption": ("apiserver.encryption_",),
-    "kubelet_serving": ("kubelet.serving_csr_",),
-    "rbac": ("rbac.", "apiserver.extension_auth_config", "apiserver.aggregated_api_down"),
-    "controllers": ("controllers.", "node."),
-}
-
-_OF_MASTERS = ("pki", "etcd", "apiserver", "rbac")  # phases to which no step leads a worker
 
 _NOT_VISITED = ("host.unreachable", "host.distribution")  # hosts that no repair ever visits
 
@@ -37,14 +24,14 @@ def order(judgement: Judgement, leaders: Collection[str] = (), workers: Collecti
     visits: dict[str, list[str]] = {}
     steps = [(step, registry.KINDS[step.kind].visits) for step in judgement.steps]
     repairs = [(f.host, registry.KINDS[f.repair]) for f in judgement.findings if f.repair]
-    for phase in registry.PHASES:
-        codes = _CODES_OF.get(phase, (f"{phase}.",))
+    for phase, declared in PHASE.items():
+        codes = declared.codes or (f"{phase}.",)
         hosts = [s.host for s in judgement.steps if s.phase == phase]
         led = [step.host for step, leads in steps if phase in leads.own]
         led += [host for s, leads in steps if s.phase == phase and leads.others for host in leads.others(s.args)]
         if any(phase in leads.everyone and leads.when(step.args) for step, leads in steps):
             led += [o.host for o in judgement.outcomes]
-        hosts += [host for host in led if phase not in _OF_MASTERS or host not in workers]
+        hosts += [host for host in led if not declared.is_of_masters or host not in workers]
         hosts += [host for host, kind in repairs if kind.phase == phase]
         hosts += [f.host for f in judgement.findings if f.code.startswith(codes) and f.code not in _NOT_VISITED]
         hosts += [o.host for o in judgement.unknown if o.code.startswith(codes)]

@@ -2,21 +2,17 @@
 
 from __future__ import annotations
 
-import re
 from collections.abc import Collection, Mapping
 from dataclasses import replace
-from functools import cache
-from pathlib import Path
 
 from .._diagnose.causes import causes_of
+from .._repair.phases import PHASES, RECOVERY
 from .._repair.predict import predict
-from .._repair.registry import KINDS, PHASES
+from .._repair.registry import KINDS
 from ..model import Cluster, Finding, Forecast, Judgement, Refusal, Step
 from .judgement import judged
 
-__all__ = ["after_check", "before_run", "turns"]
-
-_PLAYBOOK = Path(__file__).parents[3] / "playbooks" / "recover_power_loss.yml"
+__all__ = ["after_check", "before_run"]
 
 
 def before_run(now: Judgement, cluster: Cluster, inside: Collection[str] = ()) -> Judgement:
@@ -32,7 +28,7 @@ def before_run(now: Judgement, cluster: Cluster, inside: Collection[str] = ()) -
     known = {_key(step): step for step in now.steps}
     order: dict[tuple[str, str], Step] = {}
     then = now
-    for phase in turns():
+    for phase in (turn.phase for turn in RECOVERY):
         refused |= {_key(r): r for r in then.refusals if _key(r) in refused and KINDS[r.kind].phase == phase}
         due = [s for s in then.steps if s.phase == phase and _key(s) not in order]
         for step in due:
@@ -50,13 +46,6 @@ def before_run(now: Judgement, cluster: Cluster, inside: Collection[str] = ()) -
         refusals=(*(r for r in stay if not r.later), *(r for r in now.refusals if r.consent)),
         undecided=tuple(r for r in stay if r.later),
     )
-
-
-@cache
-def turns() -> tuple[str, ...]:
-    """Return the phases in the order of the plays of recover-power-loss.yml, which visits some twice."""
-    groups = re.findall(r"groups\['kr_(\w+)'\]", _PLAYBOOK.read_text(encoding="utf-8"))
-    return tuple(name.removesuffix("_again") for name in groups)
 
 
 def _in_order(planned: Collection[Step], order: Mapping[tuple[str, str], Step]) -> tuple[Step, ...]:

@@ -16,6 +16,7 @@ from typing import Any
 import yaml
 from ansible import context
 
+from .._repair.phases import PHASE
 from .._repair.registry import KINDS
 from . import call
 
@@ -36,17 +37,6 @@ _REPAIR = "recover-power-loss.yml"
 DEFAULT = ("ansible-playbook", "-i inventory/my.yml", f"playbooks/{_REPAIR}")
 # The playbooks whose plan recover-power-loss does not carry out -> the one that does.
 _OWN_REPAIRS = {"restore-etcd": "restore-etcd", "check-reboot": "repair-reboot", "repair-reboot": "repair-reboot"}
-# Phase -> the playbook that runs little else. The other phases run only in recover-power-loss.
-_SINGLE = {
-    "host": "free-disk-space.yml",
-    "pki": "renew-certificates.yml",
-    "kubelet": "repair-kubelet.yml",
-    "kubelet_serving": "repair-kubelet.yml",
-    "etcd_hold": "repair-etcd-member.yml",
-    "etcd": "repair-etcd-member.yml",
-    "apiserver_encryption": "sync-encryption-config.yml",
-    "rbac": "recreate-rbac.yml",
-}
 # Options of ansible-playbook that decide which nodes are reached, and how. Of -e, only our own variables are repeated:
 # the others may be secrets.
 _WITH_VALUE = {
@@ -119,8 +109,8 @@ def playbook_for(kind: str) -> str:
     """Return the playbook that runs this kind of repair and the fewest others, or "" for an unknown kind."""
     if kind not in KINDS:
         return ""
-    name = "fix-apiserver-probes.yml" if kind == "apiserver_probes" else _SINGLE.get(KINDS[kind].phase, _REPAIR)
-    return f"playbooks/{name}"
+    name = "fix-apiserver-probes" if kind == "apiserver_probes" else PHASE[KINDS[kind].phase].playbook
+    return f"playbooks/{name}.yml" if name else f"playbooks/{_REPAIR}"
 
 
 def allowing(command: Collection[str], names: Collection[str]) -> tuple[str, ...]:

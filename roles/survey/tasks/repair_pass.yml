@@ -2,5 +2,3 @@
 - name: Inspect the nodes and run the due repairs
   ansible.builtin.include_tasks: repair.yml
   when: survey_pass == 1 or survey_judgement.kinds | length > 0
-  vars:
-    survey_phases: [host, pki_identity, pki_trust, pki, kubelet, controllers]

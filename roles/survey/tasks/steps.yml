@@ -12,29 +12,29 @@
   rescue:
     - name: Record the failed step
       kuberevive.cluster.step_failed:
+        rounds: "{{ survey_judgement.rounds }}"
       register: survey_failed
 
-    # A disk that stays short of space may still have room for the other repairs, and each of them checks that.
-    - name: Go on if only the disk could not be freed
-      when: survey_failed.kind == 'disk_space'
+    - name: Go on as far as that failure allows
       block:
-        - name: Run the other planned steps
+        - name: Run the steps that remain
           ansible.builtin.include_tasks: step.yml
-          loop: "{{ survey_judgement.rounds | map('difference', ['disk_space']) | select | list }}"
+          loop: "{{ survey_failed.rounds }}"
           loop_control:
             loop_var: survey_round
       rescue:
-        - name: Record the other failed step
+        - name: Record the second failed step
           kuberevive.cluster.step_failed:
+            rounds: "{{ survey_failed.rounds }}"
+          register: survey_failed_again
 
-    # Steps that change the files of a kubelet stop it. The last step starts it again, after checking whether it may.
-    - name: Start the kubelet if the failed step stopped it
-      when: survey_failed.kind != 'kubelet_start'
-      vars:
-        survey_round: [kubelet_start]
-      block:
-        - name: Start the kubelet if the plan includes it
-          ansible.builtin.include_tasks: step.yml
-      rescue:
-        - name: Record that the kubelet does not start
-          kuberevive.cluster.step_failed:
+        - name: Go on as far as the second failure allows
+          block:
+            - name: Run the last steps
+              ansible.builtin.include_tasks: step.yml
+              loop: "{{ survey_failed_again.rounds }}"
+              loop_control:
+                loop_var: survey_round
+          rescue:
+            - name: Record the last failed step
+              kuberevive.cluster.step_failed:

@@ -36,10 +36,11 @@ from ..apiserver.apiserver_plan import refuse_if_last_keys
 from ..etcd.etcd_args import MemberArgs, member_args, member_of
 from ..etcd.etcd_plan import quorum_peer
 from ..etcd.etcd_start import check_etcd_start, unheld
+from ..phases import AFTER_KEYS
 from ..pki.certificate_rows import own_name_problem, rows_with_address
 from ..pki.pki_plan import signing_args
 from ..rbac.rbac_plan import admin_args
-from ..registry import AFTER_KEYS, Planned, Refuse, Restarts, StepKind, Undoing, Visits
+from ..registry import Planned, Refuse, Restarts, StepKind, Undoing, Visits
 
 __all__ = ["MOVE_SCRIPTS", "MembersArgs", "MoveArgs"]
 

@@ -14,8 +14,9 @@ from ..._diagnose.pki.lost_keys import TO_NEW
 from ..._inspect.kubelet.kubelet import KubeletFacts
 from ..._inspect.text.manifests import CONTROL_PLANE
 from ...model import Cluster, Finding, Node, facts_of
+from ..phases import PHASES
 from ..predict import uninspected
-from ..registry import PHASES, Case, Planned, Refuse, StepKind, Undoing, Visits
+from ..registry import Case, Planned, Refuse, StepKind, Undoing, Visits
 
 __all__ = ["DirectoryArgs"]
 

@@ -9,6 +9,7 @@ import pytest
 from ansible.plugins.action import ActionBase
 
 from ansible_collections.kuberevive.cluster.plugins.action.step_failed import ActionModule
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._repair.plan import rounds_after_failure
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._repair.step_report import StepReport
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._run.store import RunStore
 
@@ -41,12 +42,15 @@ def test_a_failure_is_kept_once(
     assert result["kind"] == ("swap_off" if kept else "encryption_config_sync")
 
 
-def test_the_step_and_its_result_can_be_given(monkeypatch: pytest.MonkeyPatch) -> None:
-    steps: list[StepReport] = []
-    monkeypatch.setattr(RunStore, "of_this_run", lambda: SimpleNamespace(add_step=steps.append))
-    monkeypatch.setattr(ActionBase, "run", lambda *arguments: {})
-    action = ActionModule.__new__(ActionModule)
-    step = {"kind": "swap_off", "title": "disable swap", "codes": ["host.swap_on"]}
-    action._task = SimpleNamespace(args={"step": step, "result": {"failed": True, "msg": "it broke"}})
-    assert action.run(task_vars={"inventory_hostname": "m1"})["msg"] == "it broke"
-    assert steps == [StepReport("swap_off", "m1", "disable swap", ("host.swap_on",), "failed", msg="it broke")]
+@pytest.mark.parametrize(
+    ("failed", "left"),
+    [
+        ("disk_space", [["swap_off", "ip_forward"], ["kubelet_config"], ["kubelet_start"]]),
+        ("swap_off", [["kubelet_start"]]),
+        ("step", [["kubelet_start"]]),
+        ("kubelet_start", []),
+    ],
+)
+def test_after_a_failure_only_the_kubelet_is_started_unless_the_step_may_fail(failed, left):
+    planned = [["clock_set"], ["disk_space"], ["swap_off", "ip_forward"], ["kubelet_config"], ["kubelet_start"]]
+    assert rounds_after_failure(planned, failed) == left

@@ -18,6 +18,7 @@ from ansible_collections.kuberevive.cluster.plugins.plugin_utils._repair import 
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._repair.network import (
     host_address_apply as host_address,
 )
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._repair.phases import PHASES
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._repair.plan import plan
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._repair.predict import predict
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._repair.undo import run_undo
@@ -203,7 +204,7 @@ def test_the_endpoint_in_the_admin_conf_of_another_node_follows_the_move() -> No
 def predicted(subject: Cluster) -> list[str]:
     """The steps of a move, phase by phase."""
     taken = []
-    for phase in registry.PHASES:
+    for phase in PHASES:
         steps = [
             s
             for s in plan(subject, judge(subject)[0])[0]

@@ -12,21 +12,22 @@ from builders import etcd_nodes
 from builders.captured import FIXTURES, captured, changed
 from builders.situations import refusing
 
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._repair.phases import PHASES, RECOVERY
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._repair.predict import predict
-from ansible_collections.kuberevive.cluster.plugins.plugin_utils._repair.registry import PHASES
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._report import report
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._report.report_text import as_text
-from ansible_collections.kuberevive.cluster.plugins.plugin_utils._run.forecast import after_check, before_run, turns
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._run.forecast import after_check, before_run
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._run.judgement import judged
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils.model import Cluster, Finding, Judgement, Node, Refusal
 
+TURNS = [turn.phase for turn in RECOVERY]
 PROFILES = sorted(path.parent.name for path in FIXTURES.glob("*/power-loss"))
 
 
 def checked(cluster: Cluster) -> tuple[Judgement, Cluster]:
     """As --check of recover-power-loss.yml ends."""
     observed = judged(cluster)
-    for phase in turns():
+    for phase in TURNS:
         cluster = predict(cluster, [step for step in judged(cluster).steps if step.phase == phase])
     return after_check(judged(cluster), observed), cluster
 
@@ -45,8 +46,8 @@ def test_what_an_earlier_step_makes_possible_is_a_step_and_not_refused(profile: 
 
 
 def test_the_playbook_visits_the_phases_in_their_order_and_two_of_them_again() -> None:
-    assert tuple(dict.fromkeys(turns())) == PHASES
-    assert [phase for phase in PHASES if turns().count(phase) > 1] == ["etcd_hold", "etcd"]
+    assert tuple(dict.fromkeys(TURNS)) == PHASES
+    assert [phase for phase in PHASES if TURNS.count(phase) > 1] == ["etcd_hold", "etcd"]
 
 
 def test_it_stays_refused_if_that_step_is_outside_the_limit() -> None:

@@ -17,9 +17,10 @@ from ...._inspect.pki.certificates import Cert, is_signed_by, names_issuers_seri
 from ...._inspect.pki.pki import PkiFacts
 from ....codec import from_plain, to_plain
 from ....model import Cluster, Finding, Node, facts_of
+from ...phases import AFTER_KEYS
 from ...pod_counts import of_addons
 from ...rbac.rbac_plan import admin_args
-from ...registry import AFTER_KEYS, Case, Planned, Refuse, StepKind, Undoing, Visits
+from ...registry import Case, Planned, Refuse, StepKind, Undoing, Visits
 from .keys_reload_plan import READERS, with_unloaded
 
 __all__ = ["CaRenewArgs", "CaUpdateArgs"]

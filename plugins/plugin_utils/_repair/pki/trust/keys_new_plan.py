@@ -13,7 +13,8 @@ from ...._diagnose.unfinished import NEW_KEYS, with_mark
 from ....codec import to_plain
 from ....model import Cluster, Finding, Node
 from ...etcd.etcd_start import unheld, unheld_of_etcd
-from ...registry import AFTER_KEYS, Case, Conditions, Planned, Refuse, StepKind, Undoing, Visits
+from ...phases import AFTER_KEYS
+from ...registry import Case, Conditions, Planned, Refuse, StepKind, Undoing, Visits
 from .keys_reload_plan import READERS
 from .keys_restore_plan import beyond_restore
 

@@ -21,7 +21,8 @@ from ...._inspect.records import FileFact
 from ....codec import from_plain, to_plain
 from ....model import Cluster, Finding, Node, facts_of
 from ...etcd.etcd_start import unheld, unheld_of_etcd
-from ...registry import AFTER_KEYS, Case, Conditions, Planned, Refuse, StepKind, Undoing, Visits
+from ...phases import AFTER_KEYS
+from ...registry import Case, Conditions, Planned, Refuse, StepKind, Undoing, Visits
 from .keys_reload_plan import READERS, with_unloaded
 
 __all__ = ["KeysArgs", "RestoredFile", "beyond_restore"]

@@ -21,6 +21,7 @@ from ansible_collections.kuberevive.cluster.plugins.plugin_utils._inspect.host.u
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._inspect.kubelet.kubelet import KubeletFacts
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._inspect.records import FileFact
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._repair import registry
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._repair.phases import PHASES
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._repair.plan import plan
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils.model import Cluster, Finding, Node, Refusal, Step
 
@@ -62,9 +63,7 @@ def test_a_kubelet_is_started_only_behind_the_hold_of_its_lost_member() -> None:
     )
     _, steps, _ = decide(subject)
     assert kinds(steps) == ["etcd_hold@m2", "etcd_hold@m3"]
-    assert registry.PHASES[:2] == ("rebuild", "etcd_hold"), (
-        "only a rebuild, which holds its own member, comes before it"
-    )
+    assert PHASES[:2] == ("rebuild", "etcd_hold"), "only a rebuild, which holds its own member, comes before it"
 
 
 @pytest.mark.parametrize("kubelet", [{"running": True}, {"active": "activating"}, {}], ids=["runs", "tries", "stopped"])
