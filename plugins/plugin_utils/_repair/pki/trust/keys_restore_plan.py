@@ -329,6 +329,7 @@ StepKind[KeysArgs](
     ),
     limit=120,
     visits=Visits(everyone=AFTER_KEYS),
+    free="brings back the cluster's own keys, which are proven to be the right ones",
     undo=Undoing("never", "the earlier keys were damaged or not those of the cluster; they are in the run directory"),
     doc="""Restore the CAs and service account keys of the cluster on a control plane node.
 
