@@ -195,6 +195,7 @@ StepKind[_DiskArgs](
     free="takes the logs of Kubernetes, and other files only as far as a full disk needs that now",
     scripts="disk_space.sh",
     urgent="always",
+    may_fail=True,  # a disk that stays low may still have room for the other repairs, and each of them checks that
     touches=LAYERS,
     limit=1200,
     undo=Undoing("never", "the files that it removed were not saved"),
