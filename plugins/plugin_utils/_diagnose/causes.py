@@ -19,7 +19,7 @@ from dataclasses import replace
 from ..model import LAYERS, Cluster, Finding, Node, Severity, once
 from .complaints.following import with_error_causes
 from .edits.failure import RUNTIME, Failure, failure_of
-from .etcd.etcd_membership import places
+from .etcd.etcd_unused import places, runs_elsewhere
 from .etcd.etcd_volume import unmounted
 from .functions.functions import with_breakers
 from .host.clock_effects import wrong_clock_behind
@@ -112,6 +112,7 @@ _BELOW_A_MOUNT: dict[str, Callable[[Node], tuple[str, ...]]] = {
     "kubelet.client_cert_empty": _kubelet_files,
     "etcd.data_dir_empty": _etcd_places,
     "etcd.member_data_lost": _etcd_places,
+    "etcd.cluster_empty": _etcd_places,
 }
 
 # Findings that say that a component does not work.
@@ -315,9 +316,11 @@ def _cause(finding: Finding, first: dict[tuple[str, str, str], str], cluster: Cl
 
 @once
 def _runs_empty(cluster: Cluster) -> bool:
-    """Tell whether etcd has a single member, which runs with its data directory on no host mount."""
+    """Tell whether etcd has a single member, which runs empty outside its volume."""
     members = [m for m in cluster.etcd_hosts if m.etcd is not None and m.etcd.here]
-    return len(members) == 1 and unmounted(members[0]) is not None
+    if len(members) != 1:
+        return False
+    return unmounted(members[0]) is not None or bool(runs_elsewhere(members[0]) and started_empty(cluster))
 
 
 def _is_outage(finding: Finding) -> bool:

@@ -7,6 +7,7 @@ from typing import NamedTuple
 
 from ..model import Cluster, Node
 from .edits.failure import RUNTIME
+from .etcd.etcd_unused import runs_elsewhere
 from .file_problems import FILE_PROBLEMS
 from .host.limits import unmet_demands
 from .kubelet.kubelet_exit import needed_to_start
@@ -148,3 +149,5 @@ def _of_settings(node: Node, cluster: Cluster, component: str) -> Iterator[Lack]
         yield from _file(encryption.file.path, encryption.file.state, "encryption_config_sync")
     for path in node.etcd.empty_files if component == "etcd" and node.etcd and not node.etcd.parses else ():
         yield from _file(path, "empty", "unit_restore")
+    if component == "etcd" and (why := runs_elsewhere(node)):
+        yield Lack(why, ("etcd_volume",))

@@ -50,7 +50,7 @@ _MORE = {
     "clients": ("changes", "balancers"),
     "pki": ("identity",),
     "kubelet": ("churn",),
-    "etcd": ("etcd_files", "etcd_content"),
+    "etcd": ("etcd_files", "etcd_content", "etcd_unseen"),
     "boot": ("packets", "boot_units", "boot_machine", "boot_network", "boot_starts"),
 }
 

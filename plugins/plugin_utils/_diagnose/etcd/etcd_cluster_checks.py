@@ -7,6 +7,7 @@ from functools import partial
 
 from ..._inspect.etcd.etcd import EtcdFacts
 from ..._inspect.etcd.etcd_content import NEARLY_FULL
+from ..._inspect.etcd.etcd_unseen import OtherData
 from ..._inspect.text.scalars import boolean
 from ...model import Cluster, Node, facts_of
 from ..engine import CouldNotTell, Found, NotApplicable, Ok, Verdict, check
@@ -20,6 +21,7 @@ from .etcd_corruption import agreement, alarmed, must_be_compared, why_not_compa
 from .etcd_sources import sources
 from .etcd_split import clusters, differences
 from .etcd_stale_members import gone_hosts, stale_entries
+from .etcd_unused import runs_elsewhere, unused_data
 from .etcd_volume import unmounted
 
 __all__ = ["data_corrupt", "learner_stuck", "member_stale_entry", "members_disagree", "no_space", "quorum_lost"]
@@ -190,7 +192,7 @@ def _named_backup(cluster: Cluster) -> Node | None:
     on="control_plane",
     needs=("etcd",),
     reported_by=_named_backup,
-    explained_by=("etcd.data_not_kept@master",),
+    explained_by=("etcd.data_not_kept@master", "host.mount_missing@mount"),
 )
 def cluster_empty(node: Node, cluster: Cluster) -> Verdict:
     """etcd started without its data: the API server answers, but all objects are gone.
@@ -213,6 +215,7 @@ def cluster_empty(node: Node, cluster: Cluster) -> Verdict:
         (
             f"the CA of the cluster was created at {authority}",
             "none of the objects that kubeadm creates exist",
+            *unused_data(cluster),
             *map(str, sources(cluster, snapshot_only=True)[:6]),
         ),
     )
@@ -273,7 +276,13 @@ def _to_continue_with(cluster: Cluster) -> Node | None:
     )
 
 
-@check("etcd.members_disagree", on="control_plane", needs=("etcd",), reported_by=_to_continue_with)
+@check(
+    "etcd.members_disagree",
+    on="control_plane",
+    needs=("etcd",),
+    reported_by=_to_continue_with,
+    explained_by=("etcd.data_not_kept@master",),
+)
 def members_disagree(node: Node, cluster: Cluster) -> Verdict:
     """The members belong to different clusters, for example after each restored a snapshot alone. The evidence shows
     how they differ.
@@ -298,9 +307,10 @@ def members_disagree(node: Node, cluster: Cluster) -> Verdict:
 
 @check("etcd.data_not_kept", on="control_plane", needs=("etcd",))
 def data_not_kept(node: Node, cluster: Cluster) -> Verdict:
-    """etcd would lose its data at its next start: `--data-dir` is in no volume, or its files were deleted.
+    """etcd would have other data after its next start: it started before its disk was mounted, `--data-dir` is in no
+    volume, or its files were moved or deleted.
 
-    Repair: `etcd_volume`, with consent: the flag names the volume again. Deleted files are reported only.
+    Repair: `etcd_volume`, with consent: etcd returns to the data on its disk, unless it runs on better data.
     """
     facts = facts_of(node, EtcdFacts)
     save = "before it is restarted, save what it has now: etcdctl snapshot save"
@@ -317,6 +327,8 @@ def data_not_kept(node: Node, cluster: Cluster) -> Verdict:
             f"(line {found.line} of {found.manifest}) is in none of the pod's volumes",
             (volumes, *unused, *copies, f"mount the directory, or correct the flag; {save}"),
         )
+    if why := runs_elsewhere(node):
+        return Found("critical", why, _both_copies(facts, save))
     # A unit may run it in a container, where its paths mean something else.
     is_known = facts.manifest is not None and facts.parses and facts.data_flag and not facts.data_unreadable
     if facts.status is not None and is_known and not facts.wal_files and not facts.manifest_held:
@@ -326,6 +338,20 @@ def data_not_kept(node: Node, cluster: Cluster) -> Verdict:
         )
         return Found("critical", summary, (f"{facts.wal_dir} has no *.wal file", save))
     return Ok()
+
+
+def _both_copies(facts: EtcdFacts, save: str) -> tuple[str, ...]:
+    """Describe the data that the process has open, and the data that its directory shows."""
+    other = facts.other_data or OtherData()
+    running = f"is at revision {facts.status.revision}" if facts.status else "does not answer"
+    running += "" if facts.objects is None else f", and has {facts.objects} objects"
+    if not facts.wal_files:
+        return (f"the running etcd {running}", f"{facts.wal_dir} has no *.wal file: etcd would start empty", save)
+    return (
+        f"the running etcd {running}",
+        f"{facts.data_dir} has a database at revision {other.shown_revision or 'unknown'}, which is not in use",
+        save if other.is_deleted else "nothing is lost: both copies are on the node",
+    )
 
 
 @check(

@@ -27,6 +27,7 @@ from .etcd_log import (
     shown,
 )
 from .etcd_servers import hosts_of, own_names, uses_others
+from .etcd_unused import missing_mounts, runs_elsewhere
 
 __all__ = [
     "LOST",
@@ -39,12 +40,12 @@ __all__ = [
     "fillable",
     "has_no_member",
     "is_first",
+    "is_rogue",
     "kubelet_is_running",
     "may_start_empty",
     "namesake",
     "never_started",
     "not_of_cluster",
-    "places",
     "quorum",
     "quorum_members",
     "reference",
@@ -166,6 +167,8 @@ def _by_disk(node: Node, facts: EtcdFacts, cluster: Cluster) -> Condition:
         return Condition(
             node, "unknown", (f"{facts.source} has no --data-dir, so the location of the data is unknown",)
         )
+    if line := runs_elsewhere(node):  # its answers say nothing about its files
+        return Condition(node, "unknown", (line,))
     if (facts.status is not None or facts.listening) and facts.wal_files == 0:
         line = (
             f"etcd answers, but {facts.wal_dir} is empty: its data is elsewhere, "
@@ -302,16 +305,7 @@ def elsewhere(node: Node, facts: EtcdFacts) -> tuple[str, ...]:
     """Return evidence of a dangling link or missing mount that may hide the data behind an empty directory."""
     link = (f"{facts.dangling}: a dangling link",) if facts.dangling else ()
     mounts = (*node.host.absent_mounts, *node.host.mount_hints) if node.host is not None else ()
-    return link + tuple(
-        f"{m.mount} is not mounted; according to {m.source}, {m.device} should be mounted there"
-        for m in mounts
-        if any(f"{place}/".startswith(f"{m.mount.rstrip('/')}/") for place in places(facts))
-    )
-
-
-def places(facts: EtcdFacts) -> tuple[str, ...]:
-    """Return all known paths of the member's data."""
-    return tuple(path for path in (facts.data_dir, facts.data_flag, facts.wal_dir, facts.data_real) if path)
+    return link + missing_mounts(facts, mounts)
 
 
 def _answering(node: Node, facts: EtcdFacts, cluster: Cluster) -> Condition:
@@ -324,6 +318,11 @@ def _answering(node: Node, facts: EtcdFacts, cluster: Cluster) -> Condition:
     if revision < _ROGUE_REVISION and is_first(facts):
         return Condition(node, "rogue", (line,))
     return Condition(node, "unknown", (f"{line}: an operator must decide which one is the real cluster",))
+
+
+def is_rogue(node: Node, cluster: Cluster) -> bool:
+    """Return whether the member's process has begun a new cluster beside the real one, whatever its files are."""
+    return node.etcd is not None and _answering(node, node.etcd, cluster).state == "rogue"
 
 
 def runs_alone(node: Node, cluster: Cluster) -> bool:

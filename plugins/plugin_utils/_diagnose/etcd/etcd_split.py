@@ -11,6 +11,7 @@ from ..nodes.node_names import named_twice
 from ..rbac.rbac import started_empty
 from .etcd_corruption import by_cluster
 from .etcd_membership import condition, runs_alone
+from .etcd_unused import runs_elsewhere
 
 __all__ = ["clusters", "differences", "wrong_cluster"]
 
@@ -39,7 +40,7 @@ def wrong_cluster(cluster: Cluster) -> str:
 
 def _is_apart(node: Node, cluster: Cluster) -> bool:
     """Return whether the node's member runs alone and its condition in this cluster is unknown."""
-    return runs_alone(node, cluster) and condition(node, cluster).state == "unknown"
+    return runs_alone(node, cluster) and condition(node, cluster).state == "unknown" and not runs_elsewhere(node)
 
 
 def differences(cluster: Cluster) -> Iterator[str]:

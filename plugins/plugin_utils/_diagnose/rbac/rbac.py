@@ -11,6 +11,7 @@ from ..._inspect.rbac.rbac import RbacFacts, RbacObject
 from ..._inspect.rbac.rbac_defaults import OLDEST, Defaults, Meaning, atoms, defaults_of, minor_of, opens, uncovered
 from ...model import Cluster, Node, once
 from ..controllers.leases import heartbeats, kubelet_version, names_of
+from ..etcd.etcd_unused import runs_elsewhere, unused_data
 from ..etcd.etcd_volume import unmounted
 from ..witnesses import disregarded, witnesses
 from .rbac_evidence import doubt, expected, undecided
@@ -206,7 +207,12 @@ def _is_set_up_by_kubeadm(cluster: Cluster) -> bool:
 
 def begins_anew(cluster: Cluster) -> bool:
     """Return whether the operator gave up a kubeadm cluster's etcd data, so that all kubeadm objects are due."""
-    return START_EMPTY in cluster.allow and _is_set_up_by_kubeadm(cluster)
+    return _is_given_up(cluster) and _is_set_up_by_kubeadm(cluster)
+
+
+def _is_given_up(cluster: Cluster) -> bool:
+    """Return whether the operator has given up the earlier data. That consent is only for data that is not found."""
+    return START_EMPTY in cluster.allow and not unused_data(cluster)
 
 
 @once
@@ -217,7 +223,7 @@ def started_empty(cluster: Cluster) -> tuple[datetime, datetime] | None:
     CA or shows otherwise that it had more.
     """
     seen = view(cluster)
-    if START_EMPTY in cluster.allow:  # the operator has given up what was there before
+    if _is_given_up(cluster):
         return None
     if isinstance(seen, str) or seen.facts.oldest is None or _knows_kubeadm(seen.defaults, seen.facts):
         return None
@@ -234,12 +240,12 @@ def started_empty(cluster: Cluster) -> tuple[datetime, datetime] | None:
 
 
 def _had_objects(master: Node) -> bool:
-    """Return whether a master shows that etcd once had kubeadm's objects, or has an unmounted etcd volume.
+    """Return whether a master shows that etcd once had kubeadm's objects, or has an etcd outside its volume.
 
     Only after creating its objects does kubeadm make kubelet.conf name a certificate file.
     """
     is_finished = master.kubelet is not None and master.kubelet.kubeconfig_cert == master.kubelet.current_pem
-    return is_finished or unmounted(master) is not None
+    return is_finished or unmounted(master) is not None or bool(runs_elsewhere(master))
 
 
 def forbids_probes(cluster: Cluster) -> bool:

@@ -21,6 +21,7 @@ from .etcd_gateway import Member, Status
 from .etcd_log import Blocked, blocked, log_words, once_each, user_of
 from .etcd_metrics import Fsyncs, read_fsyncs
 from .etcd_snapshots import Snapshot, as_noted, failed_to_restore, snapshots
+from .etcd_unseen import OtherData, Unseen, unseen
 
 __all__ = ["EtcdFacts", "Member", "Status", "parse", "wal_of"]
 
@@ -158,7 +159,10 @@ class EtcdFacts:
     newest: Newest | None = None
     # bytes that its database may not exceed
     quota: int = _QUOTA
-    # Backups on this node, the newest first; only looked for if it does not read with a quorum.
+    # None: no process runs, or it runs on what data_dir shows
+    other_data: OtherData | None = None
+    unseen: Unseen = field(default_factory=Unseen)
+    # Backups on this node, the newest first; only looked for if it does not read with a quorum, or is new.
     snapshots: tuple[Snapshot, ...] = ()
     # the operator has named the snapshot
     snapshot_named: bool = False
@@ -344,14 +348,18 @@ def _with_data(facts: EtcdFacts, section: Section) -> EtcdFacts:
     db = section.file(f"{directory}/member/snap/db")
     db_used, db_page = used(section.value("db_meta"))
     times = [f.mtime for path, f in section.files.items() if _inside(path, f"{directory}/member") or _inside(path, wal)]
+    not_looked_at = _not_looked_at(facts, directory, wal)
+    other_data, found = unseen(section)
     return replace(
         facts,
+        other_data=None if not_looked_at else other_data,
+        unseen=found,
         data_dir=directory,
         wal_dir=wal,
         data_real=section.value("data_real"),
         dangling=section.value("dangling"),
         data_there=states[1] == "ok",
-        data_unreadable=_not_looked_at(facts, directory, wal) or unreadable,
+        data_unreadable=not_looked_at or unreadable,
         wal_files=section.number("wal_files"),
         wal_end=position(section.value("position")),
         db_size=db.size,

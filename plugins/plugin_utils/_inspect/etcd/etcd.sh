@@ -2,11 +2,12 @@
 # Section etcd: the manifest, the data on disk, what the member answers, and its last log lines if it
 # is unhealthy.
 
-# kr_etcd_ask: ask the member's gateway in one connection for its status, the member list, a linearizable read, and the
-# number of objects (/registry/ up to /registry0). Set kr_said to the answers, each followed by its HTTP code. The first
-# inspection of a run also fetches the metrics (150 kB), and keeps those about disk, leader and start time.
+# kr_etcd_ask: ask the member's gateway in one connection for its status, the member list, a linearizable read (whether
+# the ConfigMap kubeadm-config exists), and the number of objects (/registry/ up to /registry0). Set kr_said to the
+# answers, each followed by its HTTP code. The first inspection of a run also fetches the metrics (150 kB), and keeps
+# those about disk, leader and start time.
 kr_etcd_ask() {
-  kr_etcd_read='{"key":"L2t1YmVyZXZpdmUvY2FuYXJ5"}'
+  kr_etcd_read='{"key":"L3JlZ2lzdHJ5L2NvbmZpZ21hcHMva3ViZS1zeXN0ZW0va3ViZWFkbS1jb25maWc=","count_only":true}'
   kr_etcd_count='{"key":"L3JlZ2lzdHJ5Lw==","range_end":"L3JlZ2lzdHJ5MA==","count_only":true,"serializable":true}'
   set -- -sS -m $((3 * KR_FACTOR)) --noproxy '*' --cacert "$kr_etcd_ca" --cert "$kr_etcd_cert" --key "$kr_etcd_key" \
     -w '\n@http=%{http_code}\n'
@@ -210,6 +211,26 @@ kr_etcd_unit_log() {
   printf '%s\n' "$kr_lines" | tail -n 30
 }
 
+# kr_etcd_is_new: succeed if a member that reads with a quorum lacks what kubeadm stores, as after a start without data.
+kr_etcd_is_new() {
+  [ -z "$APISERVER_UNIT" ] || return 1
+  kr_w=${KR_ETCD_SAID#*@http=*@http=}
+  case ${kr_w%%@http=*} in *'"count"'*) return 1 ;; esac
+}
+
+# kr_etcd_search healthy|unhealthy: look for other data of etcd, unless the member works with the cluster's own.
+kr_etcd_search() {
+  kr_is_due=
+  case $kr_db_state in ok | missing) kr_etcd_runs_on "$kr_db" || kr_is_due=yes ;; esac
+  [ "$kr_is_due$kr_db_state" != yesok ] || kr_val shown_revision "$(kr_etcd_revision "$kr_db")"
+  if [ "$1" = unhealthy ] || kr_etcd_is_new; then kr_is_due=yes; fi
+  [ -z "$kr_is_due$KR_SET_SNAPSHOT" ] || kr_etcd_snapshots
+  case $kr_is_due$kr_db_state in yesok | yesmissing) ;; *) return 0 ;; esac
+  kr_progress
+  kr_etcd_below "$kr_dir"
+  [ "$1" = unhealthy ] || ! kr_etcd_is_new || kr_idle_disks "$kr_dir" # section host does so for an empty directory
+}
+
 kr_section_etcd() {
   for kr_f in "$ETCD_MANIFEST" "$KR_HELD/kube-apiserver.yaml"; do
     [ -n "$kr_f" ] && [ -e "$kr_f" ] || continue
@@ -261,6 +282,6 @@ kr_section_etcd() {
     kr_progress # it reads 64 MB, on a node that crash loops keep busy
     kr_val position "$(kr_etcd_position "$kr_wal")"
   fi
-  [ "$kr_how$KR_SET_SNAPSHOT" = healthy ] || kr_etcd_snapshots
+  kr_etcd_search "$kr_how"
   return 0
 }

@@ -1,4 +1,4 @@
-"""Stops an etcd that runs outside its volume, and corrects its manifest while that is held."""
+"""Stops an etcd that runs outside its volume, and corrects its manifest, if that is the cause."""
 
 from __future__ import annotations
 
@@ -17,11 +17,15 @@ __all__ = ["apply"]
 
 
 def apply(work: Work, step: Step[VolumeArgs]) -> Iterator[Part]:
-    """Save a snapshot, hold etcd, and correct --data-dir in the held manifest.
+    """Hold etcd. If its data ends with its container, save a snapshot first, and correct the held manifest.
 
     If the run is killed before the manifest is written, the next one releases etcd and finds the same fault.
     """
     args = step.args
+    if stays := args.get("stays"):
+        yield _hold(work, step)
+        yield Part(lines=(stays,))
+        return
     flag = re.compile(rf"(--data-dir[= ][\"']?){re.escape(args['old'])}(?![\w./-])")
     text, count = flag.subn(lambda found: found[1] + args["new"], read(work, args["manifest"], "", secret=True))
     if count != 1:
@@ -29,7 +33,11 @@ def apply(work: Work, step: Step[VolumeArgs]) -> Iterator[Part]:
             "manifest", f"{args['manifest']} does not have --data-dir={args['old']} exactly once: correct it manually"
         )
     yield snapshot(work, args)
-    # The hold finds the process by its old --data-dir.
-    yield work.outcome(work.pipe(MEMBER_SCRIPTS, {**args, "data_dir": args["old"]}), step.title)
+    yield _hold(work, step)
     held = f"{args['held_dir']}/{args['manifest'].rpartition('/')[2]}"
     yield written(work, text, held, f"its own text, with --data-dir={args['new']}", step.title, "600")
+
+
+def _hold(work: Work, step: Step[VolumeArgs]) -> Part:
+    """Stop etcd. The script finds the process by the --data-dir that it was started with."""
+    return work.outcome(work.pipe(MEMBER_SCRIPTS, {**step.args, "data_dir": step.args["old"]}), step.title)
