@@ -8,6 +8,7 @@ from typing import Literal
 
 from ..._diagnose.etcd import etcd_membership as view
 from ..._diagnose.etcd.etcd_log import inconsistent_consent
+from ..._diagnose.etcd.etcd_unused import runs_elsewhere
 from ..._diagnose.host.file_systems import disk_with
 from ..._diagnose.network.lost_addresses import lost
 from ..._diagnose.node_gates import is_short_of_room
@@ -74,11 +75,18 @@ def quorum_peer(node: Node, cluster: Cluster) -> Node:
     return peer
 
 
+def _check_own_files(node: Node) -> None:
+    """Refuse if the member's process runs on other files: the step would judge one copy, and give up the other."""
+    if why := runs_elsewhere(node):
+        raise Refuse(f"{why}; resolve that first (etcd.data_not_kept)", later=True)
+
+
 def _plan_replace(node: Node, cluster: Cluster, findings: tuple[Finding, ...]) -> Planned[ReplaceMemberArgs]:
     if started_empty(cluster):
         raise Refuse(
             "the other etcd members belong to a new, empty cluster (etcd.cluster_empty): restore its data first"
         )
+    _check_own_files(node)
     facts = member_of(node)
     if not facts.parses or not facts.data_dir or not facts.peer_urls or not facts.name:
         raise Refuse(f"{facts.source} does not specify the member's name, data directory and peer URL")
@@ -185,6 +193,7 @@ def plan_hold(node: Node, cluster: Cluster, findings: tuple[Finding, ...]) -> Pl
             f"it is unknown whose data is right: decide whether that of {node.name} is to be given up",
             inconsistent_consent(node.name),
         )
+    _check_own_files(node)
     facts = member_of(node)
     if not facts.parses or not facts.held_dir:
         raise Refuse(f"{facts.source} could not be read")

@@ -10,6 +10,7 @@ from ...._diagnose.etcd.etcd_servers import hosts_of, users_of
 from ...._diagnose.etcd.etcd_sources import CONSENT, Source, revision_known, sources
 from ...._diagnose.etcd.etcd_split import clusters
 from ...._diagnose.etcd.etcd_stale_members import gone_hosts
+from ...._diagnose.etcd.etcd_unused import below_mounts, runs_elsewhere, unsearched, unused_data
 from ...._diagnose.etcd.salvage_text import losses, saved
 from ...._diagnose.network.lost_addresses import moves
 from ...._diagnose.node_gates import gone_consent
@@ -95,6 +96,8 @@ class RestoreArgs(HoldArgs, PeerArgs):
 
 def _plan(node: Node, cluster: Cluster, findings: tuple[Finding, ...]) -> Planned[RestoreArgs]:
     count, codes = view.quorum(cluster), {f.code for f in findings}
+    if why := next(filter(None, map(runs_elsewhere, cluster.etcd_hosts)), ""):
+        raise Refuse(f"{why}; resolve that first (etcd.data_not_kept)", later=True)
     is_split = "etcd.members_disagree" in codes
     apart = {name for names in clusters(cluster) for name in names} if is_split else set()
     if unknown := [cluster.node(name) for name in count.unknown if name not in apart]:
@@ -286,20 +289,26 @@ def _best(node: Node, cluster: Cluster, snapshot_only: bool) -> Source:
             f"{named} (kuberevive_etcd_snapshot) is a snapshot of etcd on no control plane node: correct the path"
         )
     if found is not None:
+        is_chosen = named or (snapshot_only and started_empty(cluster) is None)
+        if not is_chosen and (newer := below_mounts(cluster, found.written)):
+            raise Refuse(f"there is newer data than {found.path}: {'; '.join(newer)}")
         return found
     is_empty = snapshot_only and started_empty(cluster) is not None
     unread = "".join(f"; {path} of {host}: {each.why}" for (host, path), each in cluster.salvages.items() if each.why)
-    why = (
-        "no snapshot was named: set kuberevive_etcd_snapshot to the path of a snapshot on a control plane node"
-        if snapshot_only
-        else f"no etcd member has data with which it starts, and no snapshot was found{unread}: "
-        "copy one to a control plane node, and set kuberevive_etcd_snapshot to its path"
-    )
     if snapshot_only and not is_empty:
+        why = "no snapshot was named: set kuberevive_etcd_snapshot to the path of a snapshot on a control plane node"
         raise Refuse(f"{why}{backup_hint(cluster)}", wants_backup=True)
+    if unused := unused_data(cluster):
+        raise Refuse(f"the data of etcd may not be lost: {'; '.join(unused)}", wants_backup=True)
     if START_EMPTY not in cluster.allow:
+        places = "; ".join(unsearched(cluster))
+        why = (
+            f"no etcd member has {'the earlier data' if is_empty else 'data with which it starts'}, and no snapshot "
+            f"was found{unread}: copy one to a control plane node, and set kuberevive_etcd_snapshot to its path"
+            f"{backup_hint(cluster)}{places and f'. Not searched: {places}'}"
+        )
         raise Refuse(
-            f"{why}{backup_hint(cluster)}. If nothing is left anywhere, the cluster can begin anew, without any object",
+            f"{why}. If nothing is left anywhere, the cluster can begin anew, without any object",
             START_EMPTY,
             wants_backup=True,
         )
