@@ -1,6 +1,7 @@
 says: >-
   The only etcd member started before its disk was mounted, and runs as a new, empty cluster on the directory below the mount. Nobody is told
   that the data is lost. etcd starts again on its disk, and the other copy stays below the mount.
+profile: v1.31
 topology: 1+1
 breaks:
   - {fault: etcd.disk_mounted_late}

@@ -6,13 +6,15 @@ from __future__ import annotations
 
 DOCUMENTATION = r"""
 module: etcd_volume
-short_description: Let an etcd that has its data only inside its container return to its volume
+short_description: Let an etcd that runs outside its volume return to the data on its disk
 version_added: 1.1.0
 description:
-  - Saves a verified snapshot of what it has, stops it and the API server, and sets C(--data-dir) to the path of its
-    volume. A later phase starts it if the data there is usable; otherwise it offers the best copy that it finds.
+  - If etcd started before its disk was mounted, stops it and the API server. What it has written stays below the mount.
+  - If its data is only inside its container, saves a verified snapshot of that, stops it and the API server, and sets
+    C(--data-dir) to the path of its volume.
+  - A later phase starts it if the data there is usable; otherwise it offers the best copy that it finds.
   - Refused if the running etcd has newer data than the volume, and is not a new, empty cluster. Needs the consent
-    C(etcd.data_not_kept).
+    C(etcd.data_not_kept), unless etcd has begun a new cluster beside the real one.
   - "C(rollback.yml) never undoes this repair: etcd would start without its data again."
 options:
   allow:
@@ -25,7 +27,7 @@ extends_documentation_fragment:
 """
 
 EXAMPLES = r"""
-- name: Let an etcd that has its data only inside its container return to its volume
+- name: Let an etcd that runs outside its volume return to the data on its disk
   kuberevive.cluster.etcd_volume:
   register: repair
 
