@@ -25,7 +25,7 @@ from .functions.functions import with_breakers
 from .host.clock_effects import wrong_clock_behind
 from .host.witness import cause_in_kernel
 from .node_gates import is_critical, lacks_inodes
-from .rbac.rbac import forbids_probes
+from .rbac.rbac import forbids_probes, started_empty
 
 __all__ = [
     "CERT_UNUSABLE",
