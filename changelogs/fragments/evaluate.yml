@@ -5,3 +5,11 @@ bugfixes:
   - pki - the control plane nodes are searched for copies of a lost key before a new one is made, also if ``pki.new_keys``
     was allowed in advance.
   - apiserver - encrypted records that were never read give "could not tell".
+  - modules - a repair that is called as a module judges with the same facts as a recovery. It asks the pods, examines the
+    files of etcd, searches for lost keys, proves the encryption keys, and opens the backup of ``kuberevive_backup_key``.
+    ``boot_edit``, ``boot_restore`` and the ``encryption_*`` repairs work as their examples show.
+removed_features:
+  - 'judge - ``show: findings`` and the results ``blind`` and ``hopeless`` are removed. Use ``show: diagnosis``, ``unknown`` and
+    ``cannot_settle``.'
+  - encryption_proof - the options ``host`` and ``do`` are removed. Use one task without them, or none, because ``judge``
+    makes the proof itself.

@@ -13,7 +13,8 @@ description:
     to a temporary certificate of this run. The keys exist only in the memory of the process that runs the task.
   - Then reads the records of every covered resource from etcd, in pages, at one revision, and tries every known key on
     their first block. The first node whose etcd answers is enough.
-  - Only fingerprints, counts and names of records are kept, for M(kuberevive.cluster.judge).
+  - Only fingerprints, counts and names of records are kept. M(kuberevive.cluster.judge) and the repairs use this
+    result, and make their own if there is none.
   - If no API server uses encryption at rest, it does nothing and contacts no node.
 options:
   wait:
@@ -21,13 +22,6 @@ options:
     type: bool
     default: false
     version_added: 1.1.0
-  host:
-    description: Not needed. Accepted for tasks that loop over the control plane nodes; the module contacts them itself.
-    type: str
-  do:
-    description: Not needed. V(records) does all the work, as without this option. V(keys) does nothing.
-    type: str
-    choices: [keys, records]
   max_age:
     description: Seconds for which an earlier result of this run is reused, unless a step ran since.
     type: float

@@ -8,7 +8,8 @@ short_description: Evaluate the inspection results and plan the repairs
 version_added: 0.1.0
 description:
   - Reads what M(kuberevive.cluster.node_info) left in the run's store, and changes no node.
-  - On nodes with a problem, and on a peer of each, it reads the configuration files and when they changed.
+  - It reads what these facts call for, such as the answers of pods, the encrypted records in etcd, the backup that
+    C(kuberevive_backup_key) opens, and the configuration files of nodes with a problem.
   - Before it prints a request for consent, it asks that node whether the repair could run. That only reads.
   - In check mode, it evaluates the state predicted after the steps recorded so far.
 options:
@@ -23,9 +24,8 @@ options:
     description:
       - What to print. V(plan) is the problems and the planned repairs, V(diagnosis) the same with the command that
         repairs them, V(end) what was done and what is left.
-      - V(findings) is an alias of V(diagnosis).
     type: str
-    choices: [nothing, plan, diagnosis, end, findings]
+    choices: [nothing, plan, diagnosis, end]
     default: nothing
   ask_pods:
     description: Whether to test the pod network, DNS and logs, with questions that only read.
@@ -161,11 +161,6 @@ unknown:
   type: list
   elements: dict
   returned: always
-blind:
-  description: An alias of RV(unknown).
-  type: list
-  elements: dict
-  returned: always
 cannot_settle:
   description: Whether something is wrong that waiting does not cure.
   type: bool
@@ -180,8 +175,4 @@ awaits_api:
   type: bool
   returned: always
   version_added: 1.1.0
-hopeless:
-  description: An alias of RV(cannot_settle).
-  type: bool
-  returned: always
 """

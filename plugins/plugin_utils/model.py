@@ -31,8 +31,10 @@ from ._inspect.layout import Layout
 from ._inspect.network.traces import Traces
 from ._inspect.pki.pki import PkiFacts
 from ._inspect.pods.canary import PodCanary
+from ._inspect.precheck import Precheck
 from ._inspect.rbac.rbac import RbacFacts
 from ._inspect.runtime.runtime import RuntimeFacts
+from ._inspect.site.site import SiteResult
 from .codec import INTERNAL, from_plain
 
 __all__ = [
@@ -182,6 +184,12 @@ class Cluster:
     is_clock_synchronized: bool = False
     # Host -> what the repairs of this run have said about changes that end with its next boot.
     passing: dict[str, list[str]] = field(default_factory=dict)
+    # (host, consent) -> what the nodes say about a repair that lacks this consent. Only the report reads them.
+    prechecks: dict[tuple[str, str], Precheck] = field(default_factory=dict)
+    # Host -> the results of the site's own checks. Only the report reads them.
+    site_results: dict[str, list[SiteResult]] = field(default_factory=dict)
+    # The facts come from an evidence archive, so `now` is the time at which that was saved.
+    is_from_archive: bool = False
     # The run asks what the nodes will be after their next boot, not what they are now.
     asks_next_boot: bool = False
     # The cluster as it is now, if the nodes have the facts that are derived for their next boot.

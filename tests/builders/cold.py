@@ -6,7 +6,7 @@ import json
 from dataclasses import replace
 from urllib.parse import unquote
 
-from ansible_collections.kuberevive.cluster.plugins.plugin_utils._actions.cold_look import read_cold_facts
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._actions.reads.cold_read import read_cold_facts
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._inspect.records import Output, Section
 
 __all__ = ["daemonset", "limited", "pod", "service", "webhook", "with_objects"]

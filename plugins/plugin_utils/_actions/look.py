@@ -61,7 +61,7 @@ def look(
     An unreachable node is a fact, not an error. Facts up to max_age seconds old are reused (the size is then 0), except
     for layers that a step may have changed.
     """
-    if "host" in sections and RunStore.of_this_run().note(BOOT):
+    if "host" in sections and BOOT not in sections and RunStore.of_this_run().note(BOOT):
         sections = (*sections, BOOT)
     first = _all_at_once(hosts, partial(_inspect, action, task_vars, sections, max_age))
     masters = _masters(task_vars)

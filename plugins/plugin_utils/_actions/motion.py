@@ -1,61 +1,17 @@
-"""Measure whether a cluster that does not work yet advances, and leave that in the run store."""
+"""Tell whether a cluster that does not work yet is worth waiting for."""
 
 from __future__ import annotations
 
-import os
-from datetime import datetime, timedelta, timezone
+from datetime import datetime, timezone
 
-from ansible.errors import AnsibleError
-
-from .._inspect.host.motion import Motion
-from .._repair.work import Work
 from .._run import settling
 from .._run.judgement import judged
 from .._run.store import RunStore
 from ..model import Cluster, Judgement
-from .look import in_parallel
+from .reads.motion_read import FRESH, note_fewest_down
+from .step_base import StepBase
 
-__all__ = ["has_changed", "has_stalled", "measure_motion", "note_stillness", "was_still"]
-
-_FRESH = timedelta(seconds=5)  # for which a measurement, or a look of has_stalled, is used again
-_LIMIT = 30  # seconds
-
-
-def measure_motion(work: Work, store: RunStore, judgement: Judgement, cluster: Cluster) -> bool:
-    """Watch the nodes on which only a measurement can show progress. Return whether there is anything new to judge."""
-    known: dict[str, Motion] = dict(cluster.motions)
-    programs = settling.to_watch(judgement, cluster)
-    due = [host for host in programs if host not in known or cluster.now - known[host].measured_at > _FRESH]
-    parent = os.getpid()
-
-    def watch(host: str) -> None:
-        if os.getpid() != parent:
-            work.after_fork()
-        try:
-            answer = work.pipe("motion.sh", {"programs": programs[host]}, _LIMIT, host)
-            store.put_note(f"motion-{host}", answer.values.get("sign", "") if answer.done else None)
-        except AnsibleError:
-            store.put_note(f"motion-{host}", None)
-
-    in_parallel(due, watch)
-    now, recovered = datetime.now(timezone.utc), _has_fewer_down(store, judgement)
-    for host in due:
-        if (sign := store.note(f"motion-{host}")) is None:  # unmeasured is not still
-            known.pop(host, None)
-        elif sign := sign or recovered:
-            known[host] = Motion(now, sign, now)
-        else:
-            earlier = known.get(host, Motion(now))
-            known[host] = Motion(now, earlier.sign, earlier.sign_at)
-    store.put_note("motions", known)
-    return bool(due)
-
-
-def _has_fewer_down(store: RunStore, judgement: Judgement) -> str:
-    """Return a sign of progress if fewer components and nodes are down than ever before in this run, else ""."""
-    least, down = store.note("least-down"), settling.count_down(judgement)
-    store.put_note("least-down", down if least is None else min(least, down))
-    return "a component or a node has come back" if least is not None and down < least else ""
+__all__ = ["has_changed", "has_stalled", "note_stillness", "was_still"]
 
 
 def has_changed(store: RunStore) -> bool:
@@ -65,6 +21,8 @@ def has_changed(store: RunStore) -> bool:
 
 def note_stillness(store: RunStore, judgement: Judgement, cluster: Cluster) -> bool:
     """Remember and return whether nothing was repaired and nothing is on its way."""
+    if not cluster.predicted:
+        note_fewest_down(store, judgement)
     store.put_note("still", is_still := settling.is_still(judgement, cluster))
     return is_still
 
@@ -74,18 +32,14 @@ def was_still(store: RunStore) -> bool:
     return bool(store.note("still")) and not has_changed(store)
 
 
-def has_stalled(work: Work, store: RunStore) -> bool:
+def has_stalled(work: StepBase, store: RunStore) -> bool:
     """Inspect and measure again, and tell whether nothing is on its way. Hosts that wait at once share one look."""
     with store.locked("stalled"):
         at, is_stalled = store.note("stalled") or (None, False)
-        if at is None or datetime.now(timezone.utc) - at > _FRESH:
+        if at is None or datetime.now(timezone.utc) - at > FRESH:
             cluster = work.cluster_known()
-            awaited = {each.host for each in judged(cluster).findings if each.settling}
+            awaited = {finding.host for finding in judged(cluster).findings if finding.settling}
             work.look_again(node.name for node in cluster.hosts if node.reachable and node.name in awaited)
-            cluster = work.cluster_known()
-            judgement = judged(cluster)
-            if measure_motion(work, store, judgement, cluster):
-                cluster = work.cluster_known()
-            is_stalled = note_stillness(store, judgement, cluster)
+            is_stalled = note_stillness(store, *work.evaluate("wait"))
             store.put_note("stalled", (datetime.now(timezone.utc), is_stalled))
         return bool(is_stalled)

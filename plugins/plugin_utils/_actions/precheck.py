@@ -4,12 +4,13 @@ from __future__ import annotations
 
 from collections.abc import Mapping
 from dataclasses import replace
-from typing import NamedTuple, cast
+from typing import cast
 
 from ansible.errors import AnsibleError
 
 from .._diagnose.pods.pod_choice import Scope
 from .._inspect.pods.listed_pods import ListedPod
+from .._inspect.precheck import Precheck
 from .._repair.binding import bind_more, is_covered, parsed
 from .._repair.consents import names_in
 from .._repair.plan import if_allowed
@@ -26,20 +27,8 @@ __all__ = ["Obstacles", "obstacles", "with_obstacles", "without_unshown_pods"]
 _MOST = 10  # Nodes are asked one by one, so only this many repairs are checked; the rest ask for consent unchecked
 _LIMIT = 30  # seconds
 
-
-class _Found(NamedTuple):
-    # Why the node would refuse the repair in spite of the consent.
-    obstacle: str = ""
-    # The lines that list the pods for the question.
-    pods: tuple[str, ...] = ()
-    # How many of them restart, in words.
-    number: str = ""
-    # The pods that a consent to this list covers.
-    covered: tuple[str, ...] = ()
-
-
 # By host and consent.
-Obstacles = Mapping[tuple[str, str], _Found]
+Obstacles = Mapping[tuple[str, str], Precheck]
 
 
 def obstacles(work: Work, judgement: Judgement, cluster: Cluster) -> Obstacles:
@@ -54,7 +43,7 @@ def obstacles(work: Work, judgement: Judgement, cluster: Cluster) -> Obstacles:
     for refusal in [each for each in asking if KINDS[each.kind].precheck][:_MOST]:
         step = if_allowed(refusal, cluster, judgement.findings)
         if step is not None and (why := _refused(work, step)):
-            found[refusal.host, refusal.consent] = _Found(why)
+            found[refusal.host, refusal.consent] = Precheck(why)
     return found
 
 
@@ -63,7 +52,7 @@ def with_obstacles(judgement: Judgement, found: Obstacles) -> Judgement:
 
     def told(refusal: Refusal) -> Refusal:
         """Return the refusal with the node's obstacle in place of the question, or with the affected pods added."""
-        obstacle, pods, count, covered = found.get((refusal.host, refusal.consent), _Found())
+        obstacle, pods, count, covered = found.get((refusal.host, refusal.consent), Precheck())
         if obstacle:
             return replace(refusal, reason=obstacle, consent="", bound_consent="", diff=(), repeats=())
         bound = bind_more(refusal.bound_consent, refusal.kind, refusal.host, covered)
@@ -87,7 +76,7 @@ def without_unshown_pods(work: Work, judgement: Judgement, cluster: Cluster) -> 
     return judged(cluster), cluster
 
 
-def _pods(work: Work, step: Step, listed: dict[str, list[ListedPod] | str]) -> _Found:
+def _pods(work: Work, step: Step, listed: dict[str, list[ListedPod] | str]) -> Precheck:
     """List the step's pods; without a list there is no question. listed: the answers so far, by host."""
     host = _host(step)
     if host not in listed:
@@ -96,16 +85,16 @@ def _pods(work: Work, step: Step, listed: dict[str, list[ListedPod] | str]) -> _
         except AnsibleError as error:
             listed[host] = str(error)
     if isinstance(pods := listed[host], str):
-        return _Found(pods)
+        return Precheck(pods)
     try:
         choice = choice_of(pods, Scope(**_reading(step)["replaces"]))
     except StepRefused as refusal:
-        return _Found(str(refusal))
+        return Precheck(str(refusal))
     due = (*choice.due, *choice.postponed)
     # The successor of a DaemonSet's pod has another name, and is the same pod to the operator.
     covered = tuple(f"{pod.workload} {pod.node if pod.kind == 'DaemonSet' else pod.name}" for pod in due)
     count = restarting(len(choice.due)) + f", and {len(choice.postponed)} in a later run" * bool(choice.postponed)
-    return _Found("", choice.lines() or ("no pod is left to replace",), count, covered)
+    return Precheck("", choice.lines() or ("no pod is left to replace",), count, covered)
 
 
 def _refused(work: Work, step: Step) -> str:

@@ -19,7 +19,7 @@ from .._transport.waiting import adopt_factor, scaled
 from ..model import Cluster
 from .look import in_parallel, overrides_of, run_probe
 
-__all__ = ["load_site_checks", "run_site_checks", "undefined_acceptances"]
+__all__ = ["has_site_checks", "load_site_checks", "run_site_checks", "undefined_acceptances"]
 
 _NOTE = "site-checks"
 _AT_ONCE = 20
@@ -62,6 +62,12 @@ def undefined_acceptances(templar: Any, task_vars: Mapping[str, Any]) -> list[st
         for code in accepted
         if code.startswith("site.") and code not in codes
     ]
+
+
+def has_site_checks(store: RunStore) -> bool:
+    """Tell whether a host may have a check. In a playbook without preflight, they are not loaded yet."""
+    defined = store.note(_NOTE)
+    return defined is None or any(defined.values())
 
 
 def run_site_checks(action: Any, task_vars: Mapping[str, Any], cluster: Cluster) -> dict[str, list[SiteResult]]:

@@ -29,7 +29,7 @@ from .._report.meter import Meter
 from .._report.progress import event, layer_of
 from .._run import run_lock
 from .._run.groups import control_plane, groups_of
-from .._run.judgement import cluster_of, findings_of, judged, settings_of
+from .._run.judgement import cluster_of, findings_of, settings_of
 from .._run.proving import failing_hosts
 from .._run.store import RunStore
 from .._sh.arguments import lacking
@@ -40,11 +40,11 @@ from .._transport.reach import reach
 from .._transport.waiting import adopt_factor, scaled
 from ..codec import to_plain
 from ..model import Cluster, Finding, Judgement, Step
-from .functions.asking import ask_if_due
+from .evaluate import LOCK, evaluate
 from .functions.canary import renew_canary
 from .look import look
-from .precheck import without_unshown_pods
-from .second_look import history_of, second_look
+from .reads.history_read import history_of
+from .reads.read import Purpose, Scope
 
 __all__ = ["StepBase"]
 
@@ -204,7 +204,7 @@ class StepBase(ActionBase):
 
     def history(self, cluster: Cluster, host: str) -> History:
         """Read the configuration files of a host, and their earlier versions."""
-        return history_of(self, self._vars, cluster, host)
+        return history_of(self, self.store, cluster, host)
 
     def cluster_known(self) -> Cluster:
         """Return the cluster as it was last inspected."""
@@ -215,9 +215,18 @@ class StepBase(ActionBase):
         central = control_plane(groups_of(self._vars))
         look(self, list(dict.fromkeys([self.host, *central, *list(hosts)[:_AGAIN]])), self._vars)
 
-    def cluster_now(self) -> Cluster:
-        """Inspect again, and ask the pods again. Where a function failed, a canary is replaced first."""
-        with self.store.locked("functions"):  # steps on several nodes may be on trial at once
+    def scope(self, purpose: Purpose) -> Scope:
+        """Return the scope of an evaluation with this task's variables."""
+        settings = settings_of(self._templar, self._vars)
+        return Scope(purpose, groups_of(self._vars), settings, bool(self._task.check_mode))
+
+    def evaluate(self, purpose: Purpose) -> tuple[Judgement, Cluster]:
+        """Make the follow-up reads that are due, and judge."""
+        return evaluate(self, self.scope(purpose))
+
+    def judgement_now(self) -> tuple[Judgement, Cluster]:
+        """Inspect and evaluate again. Where a function failed, a canary is replaced first."""
+        with self.store.locked(LOCK):  # steps on several nodes may be on trial at once
             known = self.cluster_known()
             breaking = [each for each in findings_of(known)[0] if broken_by(each)]
             hosts = sorted(failing_hosts(known, breaking), key=lambda host: host != self.host)[:_AGAIN]
@@ -225,20 +234,15 @@ class StepBase(ActionBase):
                 if canary := known.pod_canaries.get(host):
                     renew_canary(self, self.store, known.node(host), _CANARY, garbage=bool(canary.garbage))
             self.look_again(hosts)
-            ask_if_due(self, self.store, self.cluster_known(), "always")
-            return self.cluster_known()
+        return self.evaluate("trial")
+
+    def cluster_now(self) -> Cluster:
+        """Return the cluster of judgement_now."""
+        return self.judgement_now()[1]
 
     def findings_now(self) -> tuple[Finding, ...]:
-        """Return the findings of cluster_now."""
+        """Return the findings of judgement_now, also those that the operator has accepted."""
         return findings_of(self.cluster_now())[0]
-
-    def judgement_now(self) -> tuple[Judgement, Cluster]:
-        """Inspect again, take the second look at what fails, and plan."""
-        cluster = self.cluster_now()
-        with self.store.locked("functions"):  # another trial's inspection would drop what the second look has read
-            second_look(self, self._vars, cluster, findings_of(cluster)[0])
-            cluster = self.cluster_known()
-        return without_unshown_pods(self, judged(cluster), cluster)
 
     def apply_partner(self, step: Step, trials: tuple[OpenTrial, ...]) -> bool:
         """Apply and report another step, of any host, as the partner of these trials. Return whether it succeeded."""

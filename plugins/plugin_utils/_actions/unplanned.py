@@ -3,20 +3,22 @@
 from __future__ import annotations
 
 from contextlib import nullcontext
+from dataclasses import replace
 from typing import Any
 
 from ansible.errors import AnsibleError
 
+from .._inspect.boot.boot import BOOT
 from .._repair.registry import KINDS, StepKind
 from .._run.groups import control_plane, groups_of
-from .._run.judgement import judge_and_plan, settings_of
+from .._run.judgement import settings_of
 from .._run.preflight import problems
 from .._run.store import RunStore
 from .._run.variables import typed
-from ..model import Finding, Judgement, Node, Step
+from ..model import LAYERS, Cluster, Finding, Judgement, Node, Step
+from .evaluate import evaluate
 from .look import look
-from .precheck import without_unshown_pods
-from .second_look import second_look
+from .reads.read import Scope
 from .step_base import StepBase
 
 __all__ = ["repair", "settings_of_task"]
@@ -39,11 +41,7 @@ def repair(work: StepBase, task_vars: dict[str, Any]) -> dict[str, Any]:
     store = RunStore.of_this_run()
     # Steps that are applied to one node at a time are planned after the previous node is finished.
     with store.locked(f"alone-{kind.kind}") if kind.alone else nullcontext():
-        look(work, list(dict.fromkeys([host, *control_plane(groups)])), task_vars, max_age=_AGE)
-        judgement, cluster = judge_and_plan(store, groups, settings, bool(work._task.check_mode))
-        if second_look(work, task_vars, cluster, [f for f in judgement.findings if f.host == host]):
-            judgement, cluster = judge_and_plan(store, groups, settings, bool(work._task.check_mode))
-        judgement, cluster = without_unshown_pods(work, judgement, cluster)
+        judgement, cluster = _evaluated(work, kind, Scope("module", groups, settings, host=host), task_vars)
         findings = [f for f in judgement.findings if (f.host, f.repair) == (host, kind.kind)]
         found = {"findings": [_shown(f) for f in findings]}
         if refusal := next((r for r in judgement.refusals if (r.host, r.kind) == (host, kind.kind)), None):
@@ -55,6 +53,19 @@ def repair(work: StepBase, task_vars: dict[str, Any]) -> dict[str, Any]:
             finally:
                 work.unlock()
         return {"changed": False, "lines": [], **_result_without_step(judgement, kind, host), **found}
+
+
+def _evaluated(work: StepBase, kind: StepKind, scope: Scope, task_vars: dict[str, Any]) -> tuple[Judgement, Cluster]:
+    """Inspect the module's host and the control plane, and judge them as a recovery does in the phase of this kind."""
+    scope = replace(scope, check_mode=bool(work._task.check_mode), phases=(kind.phase,))
+    hosts = list(dict.fromkeys([scope.host, *control_plane(scope.groups)]))
+    is_of_boot = kind.kind.startswith("boot_")  # these repair what only the next boot would show
+    work.begin(scope.host, task_vars)
+    try:
+        look(work, hosts, task_vars, (*LAYERS, BOOT) if is_of_boot else LAYERS, _AGE)
+        return evaluate(work, scope, {"asks_next_boot": True} if is_of_boot else {})
+    finally:
+        work.leave()
 
 
 def settings_of_task(work: StepBase, task_vars: dict[str, Any]) -> dict[str, Any]:

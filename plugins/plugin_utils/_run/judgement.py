@@ -98,8 +98,12 @@ def cluster_of(
     settings: dict[str, Any],
     check_mode: bool,
     inside: Collection[str] = (),
+    own: Mapping[str, Any] | None = None,
 ) -> Cluster:
-    """Build the Cluster from the run store. A node that should have been inspected but was not is unreachable."""
+    """Build the Cluster from the run store, with the fields in `own` replaced.
+
+    In check mode the recorded steps count as done. A host in `inside` that was not inspected is unreachable.
+    """
     names = hosts_of(groups)
     due = set(inside) - (expected_down(settings) - set(groups.get("masters", ())))
     nodes = {name: store.node(name) or (_failed(name, groups) if name in due else None) for name in names}
@@ -110,7 +114,6 @@ def cluster_of(
         if node.controllers is not None:
             seen[name] = replace(node, controllers=after_renewal(node.controllers))
     wanted = boolean(settings.get("kuberevive_renew_all") or False, strict=False)
-    services, asked = store.asked()
     observed = Cluster(
         nodes=tuple(node for node in seen.values() if not node.is_etcd_only),
         etcd_only=tuple(node for node in seen.values() if node.is_etcd_only),
@@ -121,22 +124,16 @@ def cluster_of(
         canaries=store.proofs(),
         canary_messages=store.proof_messages(),
         pod_canaries=store.pods(),
-        asked=asked,
-        services=services,
-        motions=store.note("motions") or {},
-        encryption=store.encryption(),
-        backup=store.backup(),
-        salvages=store.note("salvages") or {},
-        found_keys=store.note("found-keys") or {},
         renew_all=frozenset(names) - renewed if wanted else frozenset(),
         attempts={(s.kind, s.host): s.state for s in store.steps() if s.state != "would"},
         passing=grouped((s.host, line) for s in store.steps() for line in s.passing),
         locked_by=locked_by(seen.values(), store, str(settings.get("kuberevive_break_lock") or "")),
+        **store.facts(),
     )
     # A node with a right clock is the witness of the controller's time. With no clock read, none has to be set.
     if any(node.clock_skew is not None for node in observed.hosts) and not right_clocks(observed):
         observed = replace(observed, is_clock_synchronized=is_synchronized())
-    observed = with_consents(observed, settings.get("kuberevive_allow") or [])
+    observed = replace(with_consents(observed, settings.get("kuberevive_allow") or []), **own or {})
     observed = after_boot(observed) if observed.asks_next_boot else observed
     return predict(observed, store.effects()) if check_mode else observed
 

@@ -27,8 +27,6 @@ from urllib.parse import quote
 from ansible import constants
 
 from .._inspect.backup import Backup
-from .._inspect.encryption.encryption import EncryptionProof
-from .._inspect.functions.questions import Asked, Services
 from .._inspect.pods.canary import PodCanary
 from .._repair.step_report import StepReport, Wait
 from ..codec import from_plain, to_plain
@@ -65,7 +63,7 @@ class RunStore:
 
     def __init__(self, directory: Path) -> None:
         self.directory = directory
-        for name in ("", "nodes", "effects", "running", "steps", "proofs", "pods", "waits", "notes"):
+        for name in ("", "nodes", "facts", "effects", "running", "steps", "proofs", "pods", "waits", "notes"):
             (directory / name).mkdir(mode=0o700, parents=True, exist_ok=True)
 
     @classmethod
@@ -186,30 +184,22 @@ class RunStore:
         """Map each host on which a canary pod was due to its newest result."""
         return {entry["host"]: from_plain(PodCanary, entry["pod"]) for entry in self._all("pods")}
 
-    def put_asked(self, services: Services, asked: dict[str, Asked]) -> None:
-        """Remember the newest round of questions from pods."""
-        self.put_note("asked", (services, asked))
+    def put_fact(self, field: str, value: object) -> None:
+        """Remember the result of a follow-up read, under the name of its field of Cluster."""
+        self._write(self.directory / "facts" / field, pickle.dumps(value))
 
-    def asked(self) -> tuple[Services, dict[str, Asked]]:
-        """Return the Services that the newest round of questions found, and its answers by host."""
-        return self.note("asked") or (Services(), {})
-
-    def put_encryption(self, proof: EncryptionProof) -> None:
-        """Remember which key decrypts which record: fingerprints and counts."""
-        self._write(self.directory / "encryption", json.dumps(to_plain(proof)))
-
-    def encryption(self) -> EncryptionProof | None:
-        """Return the newest proof of which key decrypts which record, or None."""
-        path = self.directory / "encryption"
-        return from_plain(EncryptionProof, json.loads(path.read_text(encoding="utf-8"))) if path.exists() else None
+    def facts(self) -> dict[str, Any]:
+        """Map each field of Cluster that a read has stored to its newest value."""
+        paths = (path for path in (self.directory / "facts").iterdir() if not path.name.startswith("."))
+        return {path.name: pickle.loads(path.read_bytes()) for path in paths}
 
     def put_backup(self, backup: Backup) -> None:
-        """Remember the archive that this run may use: its place and its index, which has no secret."""
-        self.put_note("backup", backup)
+        """Remember the archive that this run may use."""
+        self.put_fact("backup", backup)
 
     def backup(self) -> Backup | None:
-        """Return the backup that this run may use, or None."""
-        found: Backup | None = self.note("backup")
+        """Return the backup that this run may use, or None: its place and its index, which has no secret."""
+        found: Backup | None = self.facts().get("backup")
         return found
 
     def _add(self, folder: str, data: Step | StepReport | Wait) -> None:

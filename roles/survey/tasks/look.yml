@@ -5,21 +5,6 @@
     control_plane: true
     next_boot: "{{ survey_next_boot | default(false) }}"
 
-- name: Open the backup
-  kuberevive.cluster.backup:
-    do: open
-    location: "{{ kuberevive_backup }}"
-    endpoint: "{{ kuberevive_backup_endpoint }}"
-    key: "{{ kuberevive_backup_key }}"
-    needed: "{{ survey_show == 'plan' }}" # a diagnosis goes on without it
-  when: kuberevive_backup_key | length > 0 or kuberevive_backup_needed | kuberevive.cluster.typed('bool')
-  run_once: true
-
-- name: Find out which encryption key decrypts which record in etcd
-  ansible.builtin.import_tasks: proof.yml
-  vars:
-    survey_proof_age: "{{ survey_look_age | default(0) }}"
-
 - name: Evaluate the results and plan the repairs
   kuberevive.cluster.judge:
     show: "{{ survey_show }}"

@@ -46,7 +46,7 @@ def test_the_options_that_an_action_reads_are_documented(path: Path) -> None:
     ("module", "given", "sentence"),
     [
         ("certs_renew", {"whithin": "60d"}, "no option whithin (did you mean within?); the options are all, allow, "),
-        ("encryption_proof", {"do": "key"}, "do must be one of keys, records, not 'key'"),
+        ("judge", {"show": "plans"}, "show must be one of nothing, plan, diagnosis, end, not 'plans'"),
         ("node_info", {"sections": ["host", "ectd"]}, "not 'ectd'"),
         ("node_info", {"sections": "host,ectd"}, "not 'ectd'"),
         ("evidence", {}, "the option directory is required"),

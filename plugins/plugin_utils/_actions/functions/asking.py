@@ -7,7 +7,6 @@ import re
 from collections.abc import Callable, Collection, Iterable, Mapping, Sequence
 from dataclasses import replace
 from datetime import datetime, timezone
-from typing import Literal
 
 from ansible.errors import AnsibleError
 
@@ -23,41 +22,27 @@ from ..._inspect.functions.offered import Offered
 from ..._inspect.functions.questions import Asked, Services
 from ..._repair.apiserver.apiserver_plan import asking_args
 from ..._repair.work import Work
-from ..._run.judgement import findings_of
-from ..._run.proving import failing_hosts
 from ..._run.store import RunStore
 from ..._transport.answer import Answer
 from ...model import Cluster, Node
 from ..look import in_parallel
 
-__all__ = ["ask_if_due", "ask_pods"]
+__all__ = ["BEGUN", "SAMPLE", "ask_pods"]
 
 _READS = "pod_reads.sh"
 _ASKS = "further_questions.sh"
 _DNS_PODS = 4  # pods of DNS whose forwarders are asked
-_SAMPLE = 20  # nodes that ask, besides those with a finding or a canary
+SAMPLE = 20  # nodes that ask, besides those with a finding or a canary
 _LIMIT = 60  # seconds
 # The answers to a request for a log that say something about the node, and not about the pod or our own request.
 _OF_THE_NODE = re.compile(r"200|5..|40[13](?!.*resource pods/log)|000 curl: \(28\) Operation")
-_BEGUN = "asking"  # the note of when the newest round began, and with which canaries
+BEGUN = "asking"  # the note of when the newest round began, and with which canaries
 _NOT_ENTERED = "the network namespace of no pod could be entered"
 _LOGS = ""  # among the hosts, this name stands for the job that reads the logs
 
 
-def ask_if_due(work: Work, store: RunStore, cluster: Cluster, when: Literal["always", "if_failed", "never"]) -> None:
-    """Replace the answers if a step, an inspection or a canary is newer. "never" only forgets what a step outdated."""
-    at, canaries = store.note(_BEGUN) or (None, {})
-    is_changed = any(step.state in ("done", "failed") for step in store.steps(since=at))
-    is_old = at is None or canaries != cluster.pod_canaries or any(n.seen_at and n.seen_at > at for n in cluster.nodes)
-    if when == "never" and is_changed:
-        store.put_asked(Services(), {})
-    elif (when == "always" and (is_changed or is_old)) or (is_changed and failing_hosts(cluster)):
-        findings = findings_of(cluster)[0] if len(cluster.nodes) > _SAMPLE else ()
-        ask_pods(work, store, cluster, list(dict.fromkeys(each.host for each in findings))[:_SAMPLE])
-
-
 def ask_pods(
-    work: Work, store: RunStore, cluster: Cluster, wanted: Collection[str], more: int = _SAMPLE
+    work: Work, store: RunStore, cluster: Cluster, wanted: Collection[str], more: int = SAMPLE
 ) -> dict[str, Asked]:
     """Ask on the wanted hosts, on those with a canary, and on a sample of the others."""
     beats = heartbeats(cluster)
@@ -66,9 +51,9 @@ def ask_pods(
     hosts = ring.sample(list(names), {*wanted, *(h for h, c in cluster.pod_canaries.items() if c.name)}, more)
     master = next((n for n in cluster.masters if n.controllers is not None and n.controllers.api_answers), None)
     with store.locked("asking"):
-        store.put_note(_BEGUN, (datetime.now(timezone.utc), cluster.pod_canaries))
+        store.put_note(BEGUN, (datetime.now(timezone.utc), cluster.pod_canaries))
         if master is None:
-            store.put_asked(Services(unread="no API server lists the pods"), {})
+            services, answers = Services(unread="no API server lists the pods"), {}
         else:
             groups = ({host: names[host] for host in each} for each in ring.rings(hosts))
             every = {name: host for host, name in names.items()}
@@ -76,8 +61,10 @@ def ask_pods(
                 _Round(work, store, cluster, master, each).run({} if n else every) for n, each in enumerate(groups)
             ]
             services = min((each for each, __ in rounds), key=lambda each: bool(each.unread))
-            store.put_asked(services, _joined(asked for __, asked in rounds))
-        return store.asked()[1]
+            answers = _joined(asked for __, asked in rounds)
+        store.put_fact("services", services)
+        store.put_fact("asked", answers)
+        return answers
 
 
 def _joined(rounds: Iterable[Mapping[str, Asked]]) -> dict[str, Asked]:

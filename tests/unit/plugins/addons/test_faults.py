@@ -12,7 +12,7 @@ import pytest
 from builders.captured import captured
 from builders.judged import judge
 
-from ansible_collections.kuberevive.cluster.plugins.plugin_utils._actions.addon_look import is_known, read_addons
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._actions.reads.addons_read import is_known, read_addons
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._diagnose.addons import corefile
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._diagnose.addons.faults import edits_for
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._diagnose.addons.roles import CODES

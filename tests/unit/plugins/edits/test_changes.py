@@ -15,8 +15,9 @@ from pathlib import Path
 import pytest
 from builders.captured import captured
 from builders.parsed import parsed_kubelet, parsed_runtime
+from builders.reading import read_once
 
-from ansible_collections.kuberevive.cluster.plugins.plugin_utils._actions import second_look as second
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._actions.reads import history_read, read
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._diagnose.edits import changed
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._diagnose.edits.changed import with_changes
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._diagnose.edits.changes import (
@@ -65,12 +66,12 @@ class Run:
         for each in (node("m1", "10.77.2.11"), node("w1", "10.77.2.21", "failed")):
             store.put_node(each)
 
-    def ask(self, action, task_vars, cluster, host, section):
+    def ask(self, work, cluster, host, section):
         self.asked.append((host, section))
         return answer(host, section)
 
     def look(self, findings=FINDINGS):
-        second.second_look(None, {}, self.cluster, findings)
+        read_once("history", None, self.store, self.cluster, findings)
         return self.cluster
 
     @property
@@ -82,9 +83,8 @@ class Run:
 def run(tmp_path, monkeypatch):
     made = Run(RunStore(tmp_path / "store"))
     monkeypatch.setattr(RunStore, "of_this_run", lambda: made.store)
-    monkeypatch.setattr(second, "_ask", made.ask)
-    monkeypatch.setattr(second, "adopt_factor", lambda *_: None)
-    monkeypatch.setattr(second, "in_parallel", lambda hosts, do: [do(host) for host in hosts])
+    monkeypatch.setattr(history_read, "_ask", made.ask)
+    monkeypatch.setattr(read, "in_parallel", lambda hosts, do: [do(host) for host in hosts])
     return made
 
 
@@ -130,7 +130,7 @@ def test_a_node_is_read_once_until_a_step_has_overwritten_a_file(run):
 
 
 def test_a_look_that_fails_is_reported(run, monkeypatch):
-    monkeypatch.setattr(second, "_ask", lambda *_: "no answer within 300 s")
+    monkeypatch.setattr(history_read, "_ask", lambda *_: "no answer within 300 s")
     text = as_text(Judgement(FINDINGS, (), (), ()), run.look(), show="diagnosis", columns=200)
     assert "m1, w1: its configuration could not be read: no answer within 300 s" in text
 

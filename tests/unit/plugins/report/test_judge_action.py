@@ -10,7 +10,7 @@ from ansible import constants
 from ansible.utils import color
 from ansible.utils.display import Display
 
-from ansible_collections.kuberevive.cluster.plugins.action.judge import ActionModule
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._actions.reporting import Report
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils.model import Cluster, Finding, Judgement, Node
 
 CLUSTER = Cluster((Node("m1", ("masters",)),), datetime(2026, 1, 2, tzinfo=timezone.utc))
@@ -28,7 +28,7 @@ def displayed(monkeypatch: pytest.MonkeyPatch, verbosity: int = 0) -> dict[str, 
     monkeypatch.setattr(Display(), "verbosity", verbosity)
     monkeypatch.setattr(color, "ANSIBLE_COLOR", True)
     monkeypatch.setattr(constants, "DEFAULT_LOG_PATH", "/some/log")
-    ActionModule._show(JUDGEMENT, CLUSTER, show="plan")
+    Report(JUDGEMENT, CLUSTER, "plan").display()
     return shown
 
 

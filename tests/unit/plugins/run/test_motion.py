@@ -11,10 +11,12 @@ from datetime import timedelta
 
 import pytest
 from builders.captured import captured, changed
+from builders.reading import read_once
 from builders.small_steps import Machine
 from builders.work import Work
 
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._actions import motion
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._actions.reads import motion_read
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._inspect.controllers.controllers import Workload
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._inspect.host.motion import Motion
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._inspect.pods.pods import Pods, WaitingPod
@@ -100,12 +102,12 @@ def test_nodes_are_only_measured_if_that_decides():
 
 
 def test_what_comes_back_is_progress_and_a_failed_measurement_is_none(tmp_path, monkeypatch):
-    monkeypatch.setattr(motion, "in_parallel", lambda hosts, do: [do(host) for host in hosts])
+    monkeypatch.setattr(motion_read, "in_parallel", lambda hosts, do: [do(host) for host in hosts])
     store, work = RunStore(tmp_path), Work(lambda name, args, host: "cut off" if host == "m2" else "")
 
     def signs(*findings):
-        assert motion.measure_motion(work, store, judgement(*findings), started(70))
-        return {host: bool(each.sign) for host, each in store.note("motions").items()}
+        assert read_once("motions", work, store, started(70), findings)
+        return {host: bool(each.sign) for host, each in store.facts()["motions"].items()}
 
     both = (NOT_READY, replace(NOT_READY, host="m3"))
     assert signs(*both) == {"m1": False, "m3": False, "w1": False}
@@ -162,14 +164,19 @@ def test_the_node_names_what_advances(tmp_path, shell, given, sign):
 
 @pytest.mark.parametrize("sign", ["", LOADING])
 def test_hosts_that_wait_share_one_look_and_stall_without_a_sign(tmp_path, monkeypatch, sign):
-    monkeypatch.setattr(motion, "in_parallel", lambda hosts, do: [do(host) for host in hosts])
+    monkeypatch.setattr(motion_read, "in_parallel", lambda hosts, do: [do(host) for host in hosts])
     monkeypatch.setattr(motion, "judged", lambda cluster: judgement(NOT_READY))
     store, work, looks = RunStore(tmp_path), Work(lambda *asked: f"@value sign {sign}\n@done\n"), []
 
     def cluster_known():
-        now, motions = started(70).now, store.note("motions") or {}
+        now, motions = started(70).now, store.facts().get("motions", {})
         return replace(started(70), motions={h: replace(m, sign_at=m.sign_at and now) for h, m in motions.items()})
 
+    def evaluate(purpose):
+        read_once("motions", work, store, cluster_known(), [NOT_READY], purpose)
+        return judgement(NOT_READY), cluster_known()
+
+    work.evaluate = evaluate
     work.cluster_known, work.look_again = cluster_known, lambda hosts: looks.append(list(hosts))
     assert [motion.has_stalled(work, store), motion.has_stalled(work, store)] == [not sign] * 2
     assert (looks, motion.was_still(store)) == ([["w1"]], not sign)

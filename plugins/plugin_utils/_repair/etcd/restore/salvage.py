@@ -2,44 +2,17 @@
 
 from __future__ import annotations
 
-from collections.abc import Callable, Collection, Iterator
-from functools import cache, partial
+from collections.abc import Callable, Iterator
+from functools import partial
 
-from ansible.errors import AnsibleError
-
-from ...._diagnose.etcd.etcd_sources import to_examine
-from ...._inspect.etcd.salvage import Salvage
-from ...._salvage.salvage import examine
-from ...._salvage.stream import Files, ReadFailed, Stream, Unsalvageable
-from ....model import Cluster, Finding
+from ...._salvage.stream import Files, Stream
 from ...transfer.node_files import after_mark, completed
 from ...work import Work
-from .salvage_keys import keys_of
 
-__all__ = ["examine_sources", "files_on", "sender"]
+__all__ = ["files_on", "sender"]
 
 _SCRIPT = "etcd_give.sh"
 _BLOCK = 4096  # bytes
-
-
-def examine_sources(work: Work, cluster: Cluster, findings: Collection[Finding]) -> bool:
-    """Examine each file that a restore may need, once in a run. Return whether there is anything new to judge."""
-    found, keys = dict(cluster.salvages), cache(partial(keys_of, work))
-    for host, path in to_examine(cluster, findings):
-        if (host, path) in found and not found[host, path].unexamined:
-            continue
-        try:
-            if work.streams(host):
-                found[host, path] = examine(files_on(work, host, path), keys()).summary()
-            else:
-                found[host, path] = Salvage(unexamined="the connection is neither ssh nor paramiko")
-        except (AnsibleError, ReadFailed) as error:  # the next evaluation tries again
-            found.setdefault((host, path), Salvage(unexamined=str(error) or "the transfer failed"))
-        except Unsalvageable as error:
-            found[host, path] = Salvage(why=str(error))
-    if found != cluster.salvages:
-        work.store.put_note("salvages", found)
-    return found != cluster.salvages
 
 
 def files_on(work: Work, host: str, database: str) -> Files:

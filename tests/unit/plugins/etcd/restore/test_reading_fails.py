@@ -7,9 +7,10 @@ from types import SimpleNamespace
 
 import pytest
 from builders.etcd_nodes import EMPTY, SILENT, cluster, decide, facts
+from builders.reading import read_once
 
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._actions.reads import salvage_read as salvage
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._diagnose.etcd.etcd_sources import sources
-from ansible_collections.kuberevive.cluster.plugins.plugin_utils._repair.etcd.restore import salvage
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._salvage.stream import Files, Stream
 
 SIZE = 1 << 20
@@ -18,10 +19,12 @@ SIZE = 1 << 20
 def examined(known, read, monkeypatch):
     """Return the cluster after one examination, in which `read` streams the database."""
     notes = {"salvages": known.salvages}
-    work = SimpleNamespace(streams=lambda host: True, store=SimpleNamespace(put_note=notes.__setitem__))
+    work = SimpleNamespace(
+        streams=lambda host: True,
+    )
     monkeypatch.setattr(salvage, "files_on", lambda *__: Files(SIZE, (), read))
     monkeypatch.setattr(salvage, "keys_of", lambda work: None)
-    salvage.examine_sources(work, known, decide(known)[0])
+    read_once("salvages", work, SimpleNamespace(put_fact=notes.__setitem__), known, decide(known)[0])
     return replace(known, salvages=notes["salvages"])
 
 

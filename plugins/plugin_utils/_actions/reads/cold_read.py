@@ -2,13 +2,17 @@
 
 from __future__ import annotations
 
-from collections.abc import Callable, Sequence
+from collections.abc import Callable, Iterator, Sequence
+from functools import partial
 
-from .._diagnose.cold.waits import waits_in
-from .._inspect.cold.cold_facts import ColdFacts, with_addresses, with_lists
-from .._inspect.records import Section
-from ..model import Cluster
-from .addon_look import whole_objects
+from ..._diagnose.addons.suspects import reader
+from ..._diagnose.cold.waits import waits_in
+from ..._inspect.cold.cold_facts import ColdFacts, with_addresses, with_lists
+from ..._inspect.records import Section
+from ...model import Cluster
+from .addons_read import whole_objects
+from .read import Known, NodeRead, Reader
+from .sections import ask_sections
 
 __all__ = ["read_cold_facts"]
 
@@ -33,3 +37,17 @@ def read_cold_facts(ask: _Ask, cluster: Cluster) -> ColdFacts:
         facts = with_lists(facts, paths, answer["addon_objects"]) if paths else facts
         facts = with_addresses(facts, names, answer["cold_names"]) if names else facts
     return facts
+
+
+def _due(known: Known) -> Iterator[tuple[str, None]]:
+    """Yield the reading master, once after each of its inspections for the next boot."""
+    master = reader(known.observed) if known.observed.asks_next_boot else None
+    if master is not None and master.cold is None:
+        yield master.name, None
+
+
+def _read(work: Reader, known: Known, host: str, __: None) -> ColdFacts:
+    return read_cold_facts(partial(ask_sections, work, known.observed, host), known.observed)
+
+
+NodeRead("cold", 40, "what a cold start waits for", _due, _read).register()

@@ -2,13 +2,16 @@
 
 from __future__ import annotations
 
-from collections.abc import Callable, Sequence
+from collections.abc import Callable, Iterator, Sequence
 from dataclasses import replace
+from functools import partial
 
-from .._diagnose.addons.suspects import detail_paths, list_paths, providers, reader
-from .._inspect.addons.addon_facts import AddonFacts, parse, with_objects
-from .._inspect.records import Section
-from ..model import Cluster
+from ..._diagnose.addons.suspects import detail_paths, list_paths, nodes_to_ask, providers, reader
+from ..._inspect.addons.addon_facts import AddonFacts, parse, with_objects
+from ..._inspect.records import Section
+from ...model import Cluster
+from .read import Known, NodeRead, Reader
+from .sections import MOST_NODES, ask_sections
 
 __all__ = ["is_known", "read_addons", "whole_objects"]
 
@@ -53,3 +56,16 @@ def _listed(names: Sequence[str]) -> str:
 def whole_objects(paths: Sequence[str]) -> str:
     """Return the paths as the argument of the section addon_objects."""
     return " ".join(f"{path}{'&' if '?' in path else '?'}includeObject=Object" for path in paths)
+
+
+def _due(known: Known) -> Iterator[tuple[str, Sequence[str]]]:
+    """Yield each host with a failing add-on, and its pods."""
+    asked = nodes_to_ask(known.cluster, known.judgement.findings)
+    return ((host, asked[host]) for host in list(asked)[:MOST_NODES] if not is_known(known.cluster, host))
+
+
+def _read(work: Reader, known: Known, host: str, pods: Sequence[str]) -> AddonFacts:
+    return read_addons(partial(ask_sections, work, known.cluster), known.cluster, host, pods)
+
+
+NodeRead("addons", 80, "the logs and objects of the add-ons", _due, _read).register()

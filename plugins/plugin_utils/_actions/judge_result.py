@@ -1,0 +1,87 @@
+"""The result of the module judge: the plan and a summary of the findings, as plain data for the playbooks."""
+
+from __future__ import annotations
+
+from collections.abc import Collection, Sequence
+from dataclasses import replace
+from typing import Any
+
+from .._diagnose.controllers.leases import leaders
+from .._repair import registry
+from .._repair.plan import rounds
+from .._repair.step_report import StepReport
+from .._repair.visits import order
+from .._report import report
+from .._run import proving, settling
+from ..codec import to_plain
+from ..model import Cluster, Judgement
+from .reporting import Report
+
+__all__ = ["result_of"]
+
+_OTHERS = 20  # workers whose logs are kept: hundreds fail for the same reason
+
+
+def result_of(judgement: Judgement, shown: Report, phases: Sequence[str]) -> dict[str, Any]:
+    """Return the task's result. What is run comes from `judgement`, never from the forecast in `shown`."""
+    cluster, (state, ending) = shown.cluster, shown.end
+    findings = shown.judgement.findings
+    return {
+        **_plan(judgement, cluster, phases, shown.inside),
+        **_waiting(judgement, cluster, shown.done, phases),
+        "findings": [{"code": f.code, "host": f.host, "severity": f.severity} for f in findings],
+        "critical": len(shown.judgement.critical),
+        "warning": sum(f.severity == "warning" for f in findings),
+        "unknown": [
+            {"code": o.code, "host": o.host, "why": o.why, "vital": bool(o.vital)} for o in shown.judgement.unknown
+        ],
+        "keep_logs_of": _log_sources(judgement, cluster),
+        "not_reached": [f.host for f in judgement.findings if f.code == "host.unreachable"],
+        "done": len(shown.done),
+        "phases": list(phases),
+        "canary_on": proving.canary_hosts(shown.judgement, cluster, shown.inside),
+        "has_api": any(n.apiserver is not None and n.apiserver.serves for n in cluster.masters),
+        "has_canaries": any(canary.name for canary in cluster.pod_canaries.values()),
+        "state": state,
+        "ending": ending,
+    }
+
+
+def _plan(judgement: Judgement, cluster: Cluster, phases: Sequence[str], inside: Collection[str]) -> dict[str, Any]:
+    """Return the result fields that tell the playbooks which steps to run, and on which hosts."""
+    steps = [step for step in proving.steps_of(judgement, cluster, phases) if step.host in inside]
+    per_host: dict[str, list[dict[str, Any]]] = {}
+    for step in steps:
+        alone = registry.KINDS[step.kind].is_alone(step.args)
+        per_host.setdefault(step.host, []).append({**to_plain(step), "alone": alone})
+    return {
+        "steps": per_host,
+        "kinds": list(dict.fromkeys(step.kind for step in steps)),
+        "rounds": rounds(steps),
+        "order": order(judgement, leaders(cluster), {n.name for n in cluster.workers if not cluster.is_etcd_host(n)}),
+        "refused": [to_plain(r) for r in judgement.refusals],
+    }
+
+
+def _waiting(
+    judgement: Judgement, cluster: Cluster, done: Sequence[StepReport], phases: Sequence[str]
+) -> dict[str, Any]:
+    """Return the result fields that tell the playbooks whether waiting can still help, and what is awaited."""
+    findings = settling.expected(judgement.findings, cluster, done)
+    cannot_settle = report.cannot_settle(replace(judgement, findings=findings))
+    is_moving = any(f.settling for f in findings) or settling.is_unproven_yet(judgement, cluster)
+    return {
+        "settling": sum(f.settling for f in judgement.findings) + settling.is_unproven_yet(judgement, cluster),
+        "stuck": settling.stuck(findings, settling.repaired(cluster, done), phases),
+        "cannot_settle": cannot_settle,
+        "may_change": not cannot_settle and (settling.has_repaired(cluster) or is_moving),
+        "awaits_restore": settling.awaits_restore(judgement),
+        "awaits_api": settling.awaits_api(judgement, cluster),
+    }
+
+
+def _log_sources(judgement: Judgement, cluster: Cluster) -> list[str]:
+    """Return the hosts whose logs explain the failure: the control plane, and some other hosts with findings."""
+    masters = [n.name for n in cluster.control_plane]
+    others = dict.fromkeys(f.host for f in judgement.findings if f.host not in masters)
+    return [*masters, *list(others)[:_OTHERS]]

@@ -1,0 +1,40 @@
+"""Search the control plane nodes for copies of lost private keys. Only public halves leave the nodes."""
+
+from __future__ import annotations
+
+import base64
+import hashlib
+from collections.abc import Sequence
+
+from ansible.errors import AnsibleError
+
+from ..._diagnose.pki.lost_keys import TO_NEW
+from .read import ClusterRead, Known, Reader
+
+__all__: list[str] = []
+
+_PLACES = ("/etc", "/root", "/var/lib/kuberevive", "/var/backups", "/home", "/opt", "/srv", "/var/tmp", "/tmp")
+
+
+def _due(known: Known) -> list[str]:
+    """Return the masters to search: each once in a run, before new keys are offered or made."""
+    cluster, judgement = known.cluster, known.judgement
+    is_offered = any(TO_NEW in refusal.consent or refusal.kind == "keys_new" for refusal in judgement.refusals)
+    if not is_offered and all(finding.code != "pki.account_key_lost" for finding in judgement.findings):
+        return []
+    return [node.name for node in cluster.masters if node.pki is not None and node.name not in cluster.found_keys]
+
+
+def _read(work: Reader, known: Known, masters: Sequence[str]) -> dict[str, dict[str, str]]:
+    found = dict(known.cluster.found_keys)
+    for master in masters:
+        try:
+            answer = work.pipe("keys_find.sh", {"places": _PLACES}, 120, at=master)
+        except AnsibleError:  # the next evaluation tries again
+            continue
+        rows = (value.partition(" ") for name, value in answer.values.items() if name.startswith("key_"))
+        found[master] = {hashlib.sha256(base64.b64decode(public)).hexdigest(): path for public, __, path in rows}
+    return found
+
+
+ClusterRead("found_keys", 60, "the places where a copy of a lost key may be", _due, _read).register()

@@ -1,0 +1,157 @@
+"""Complete a judgement for the operator, print it, and save its files. A run and a saved archive share this."""
+
+from __future__ import annotations
+
+from collections.abc import Collection, Sequence
+from dataclasses import dataclass
+from pathlib import Path
+
+from ansible import constants as C
+from ansible.utils.color import stringc
+from ansible.utils.display import Display
+
+from .._diagnose.cold.outlook import with_outlook
+from .._diagnose.functions.census import Census
+from .._diagnose.site.site_findings import with_site_results
+from .._repair.step_report import StepReport, Wait
+from .._report import report
+from .._report.colours import colour_of
+from .._report.page.page import as_html, as_markdown, page_of
+from .._report.printed_plan import PrintedPlan
+from .._report.report_text import as_text
+from .._report.terminal import Paint, Tone, plain, width
+from .._run.forecast import after_check, before_run
+from .._run.rerun import DEFAULT
+from ..model import Cluster, Judgement
+from .precheck import with_obstacles
+
+__all__ = ["Report", "completed", "painted"]
+
+
+def completed(
+    judgement: Judgement, cluster: Cluster, show: str, inside: Collection[str] = (), observed: Judgement | None = None
+) -> Judgement:
+    """Add what no step may depend on: the forecast, the prechecks, and the site's checks or the answers for a reboot.
+
+    At the end of --check, `observed` judges the same facts without the predicted steps.
+    """
+    if show == "nothing":
+        return judgement
+    if observed is not None:
+        judgement = after_check(judgement, observed)
+    elif show != "end":
+        judgement = _foretold(judgement, cluster, inside)
+    judgement = with_obstacles(judgement, cluster.prechecks)
+    if cluster.asks_next_boot and show != "plan" and not cluster.predicted:
+        return with_outlook(judgement, cluster)
+    return with_site_results(judgement, cluster.site_results, cluster) if cluster.site_results else judgement
+
+
+def _foretold(judgement: Judgement, cluster: Cluster, inside: Collection[str]) -> Judgement:
+    """Add the forecast to the judgement. A bug in the forecast is only a warning: it must not stop a repair."""
+    try:
+        return before_run(judgement, cluster, inside)
+    except Exception as error:
+        why = plain(f"{type(error).__name__}: {error}")
+        Display().warning(
+            f"the plan may list repairs as refused that earlier steps make possible; report this bug: {why}"
+        )
+        return judgement
+
+
+@dataclass(frozen=True)
+class Report:
+    """A completed judgement, with what the run has done."""
+
+    judgement: Judgement
+    cluster: Cluster
+    # See the option of judge.
+    show: str
+    run_id: str = ""
+    # The command that repairs the cluster.
+    again: Sequence[str] = DEFAULT
+    inside: Collection[str] = ()
+    done: Sequence[StepReport] = ()
+    # The number of steps that --check has predicted.
+    would: int = 0
+    waits: Sequence[Wait] = ()
+    workloads: Census | None = None
+    # The plan that was printed before.
+    told: PrintedPlan | None = None
+    # At the end of --check: the judgement and the cluster without the predicted steps.
+    observed: tuple[Judgement, Cluster] | None = None
+
+    @property
+    def end(self) -> tuple[str, str]:
+        """Return the cluster's state, and why the exit code is 2, or "" if it is 0."""
+        return report.end(self.judgement, self.would, self.done, repairs=self.show == "end")
+
+    def text(self, paint: Paint | None, *, full: bool) -> str:
+        """Return the report for a terminal."""
+        return as_text(
+            self.judgement,
+            self.cluster,
+            show=self.show,
+            full=full,
+            paint=paint,
+            columns=width(),
+            is_last=self.show != "plan",
+            inside=self.inside,
+            done=self.done,
+            again=self.again,
+            told=self.told,
+            workloads=self.workloads,
+        )
+
+    def display(self) -> None:
+        """Print the report, in full with -v. Ansible's log file gets a copy without colours."""
+        display = Display()
+        display.display(self.text(painted, full=display.verbosity > 0), screen_only=True)
+        if C.DEFAULT_LOG_PATH:
+            display.display(self.text(None, full=display.verbosity > 0), log_only=True)
+
+    def save(self, directory: Path) -> str:
+        """Write report.json and, if the report is shown, its pages. Return the path of the first, or "" if none."""
+        saved, is_end, logs = "", self.show == "end", f"evidence-{self.run_id}.tar.gz"
+        try:
+            saved = report.save(
+                directory,
+                self.judgement,
+                self.cluster,
+                would=self.would,
+                done=self.done,
+                run_id=self.run_id,
+                repairs=is_end,
+                workloads=self.workloads,
+            )
+            if self.show != "nothing":
+                page = page_of(
+                    self.judgement,
+                    self.cluster,
+                    run_id=self.run_id,
+                    would=self.would,
+                    done=self.done if is_end else None,
+                    waits=self.waits,
+                    inside=self.inside,
+                    again=self.again,
+                    observed=self._observed(),
+                    workloads=self.workloads,
+                    logs=logs if (directory / logs).exists() else "",
+                )
+                report.put(directory, "report.html", as_html(page))
+                report.put(directory, "report.md", as_markdown(page))
+        except OSError as error:  # no reason not to repair the cluster
+            Display().warning(f"no report could be written into {directory}: {error}")
+        return saved
+
+    def _observed(self) -> tuple[Judgement, Cluster] | None:
+        if self.observed is None or not self.cluster.site_results:
+            return self.observed
+        return with_site_results(self.observed[0], self.cluster.site_results, self.cluster), self.observed[1]
+
+
+def painted(text: str, tone: Tone) -> str:
+    """Return the text in the colour that Ansible gives to this tone."""
+    colour = colour_of(tone)
+    coloured: str = stringc(text, colour) if colour else text
+    return coloured
