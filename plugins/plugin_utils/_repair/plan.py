@@ -102,7 +102,8 @@ def _decide_bound(
             if not (more := _covered(_forms(first, kind.kind, node, cluster), allowed)):
                 no, then = _with_consent(_bound(first, kind.kind, node), kind, node, allowed, findings)
                 no = replace(no, reason=pod_counts.added(no.reason, _effects(no, then, allowed)))
-                return Refusal(kind.kind, node.name, _codes(findings), **asdict(no))
+                told = {name: value for name, value in asdict(no).items() if name != "covers"}
+                return Refusal(kind.kind, node.name, _codes(findings), **told)
         else:
             # An earlier try of this step may have stopped on the node for a consent that no plan asks for.
             names = sorted(for_host(cluster.bound, node.name))
@@ -113,8 +114,7 @@ def _decide_bound(
 
 def _bound(no: Refuse, kind: str, node: Node) -> Refuse:
     """Return the refusal with the bound form of its consent."""
-    reason = next(iter(no.repeats), no.reason)
-    return replace(no, bound_consent=no.bound_consent or bind(no.consent, kind, node.name, reason, no.diff))
+    return replace(no, bound_consent=no.bound_consent or bind(no.consent, kind, node.name, no.covers))
 
 
 def _forms(no: Refuse, kind: str, node: Node, cluster: Cluster) -> Iterator[str]:
@@ -199,7 +199,7 @@ def _given_consent(
         needed = [to_apply(kind.kind)]
     for name in (name for consent in needed for name in names_in(consent)):
         if name not in cluster.allow:
-            raise Refuse(f"{planned.title}: this needs consent", name)
+            raise Refuse(f"{planned.title}: this needs consent", name, covers=planned.covers)
     return next(iter(needed), "")
 
 

@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 import importlib
-from collections.abc import Callable, Iterable, Mapping
+from collections.abc import Callable, Collection, Iterable, Mapping
 from dataclasses import InitVar, dataclass, field, replace
 from functools import cache
 from pathlib import Path
@@ -12,7 +12,7 @@ from typing import Any, Generic, Literal, TypedDict, TypeVar, cast
 from .._diagnose.file_owners import named_by
 from .._inspect.edits.history import BLANKED
 from ..model import Args_co, Cluster, Finding, Node
-from .binding import for_host
+from .binding import for_host, hunks_of
 from .consents import OF_THE_HOST
 from .phases import PHASES
 
@@ -90,6 +90,8 @@ class Planned(Generic[Args_co]):
     phase: str = ""
     # More arguments, which only scripts read, and which their headers declare.
     sh: InitVar[Mapping[str, object] | None] = None
+    # As in Refuse, for the question that the planner asks if a consent is missing.
+    covers: Collection[str] = ()
 
     def __post_init__(self, sh: Mapping[str, object] | None) -> None:
         """Add `sh` to the arguments. Refuse a step that would write the redactor's placeholder to a node."""
@@ -112,10 +114,14 @@ class Refuse(Exception):
     repeats: tuple[str, ...] = ()
     # Only if a narrower consent exists. Otherwise the planner binds `consent` to what the question shows.
     bound_consent: str = ""
+    # Each thing that a yes allows, such as a path or a name, without what changes by itself. By default the hunks of
+    # the diff; without a diff, a yes only answers this very reason.
+    covers: Collection[str] = ()
 
     def __post_init__(self) -> None:
-        """Make the reason the exception's message."""
+        """Make the reason the exception's message, and fill in what a yes covers."""
         super().__init__(self.reason)
+        self.covers = tuple(self.covers) or hunks_of(self.diff) or (self.reason,)
 
     def after(self, words: str) -> Refuse:
         """Return a copy with these words before the reason, for a repair that depends on the refused one."""

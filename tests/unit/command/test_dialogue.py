@@ -131,7 +131,7 @@ class Changing:
         report: dict[str, list[dict[str, object]]] = {"refused": [], "done": []}
         for host, line in () if self.is_late and check else state.items():
             entry = {"kind": "ours", "host": host, "title": "edit", "msg": "", "consent": ""}
-            bound = bind("config.revert", "ours", host, diff=[line])
+            bound = bind("config.revert", "ours", host, [line])
             if (host, line) in self.repaired:
                 continue
             if "config.revert" in allow or is_covered(bound, parsed(allow)):

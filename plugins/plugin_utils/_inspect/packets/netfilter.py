@@ -2,11 +2,15 @@
 
 from __future__ import annotations
 
+import re
 from collections.abc import Callable, Iterable
 from dataclasses import dataclass, field
 from functools import cached_property
 
-__all__ = ["Act", "Chain", "Match", "Rule", "match", "reverse_path"]
+__all__ = ["Act", "Chain", "Match", "Rule", "match", "reverse_path", "without_counters"]
+
+# What the kernel changes by itself in the text of a rule or a route.
+_COUNTERS = re.compile(r"(?<=counter )packets \d+ bytes \d+|# handle \d+|\bexpires \d\w*|\[\d+:\d+\]| -c \d+ \d+")
 
 
 @dataclass(frozen=True)
@@ -92,3 +96,8 @@ def reverse_path(is_strict: bool, has_mark: bool, is_negated: bool) -> Match:
     """Return the condition that a route leads back to the source; if strict, through the packet's own interface."""
     ways = ("same",) if is_strict else ("same", "other")
     return match("marked way back" if has_mark else "way back", *ways, is_negated=is_negated)
+
+
+def without_counters(text: str) -> str:
+    """Return a text that quotes rules or routes, without their counters, handles and lifetimes."""
+    return _COUNTERS.sub("", text)

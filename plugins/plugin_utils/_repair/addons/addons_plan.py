@@ -40,6 +40,7 @@ def _plan_restore(node: Node, cluster: Cluster, findings: tuple[Finding, ...]) -
         f"create {' and '.join(names)} again with kubeadm",
         {**args, "advertised": args["address"], "socket": facts_of(node, RuntimeFacts).socket, "addons": names},
         START_EMPTY if begins_anew(cluster) else "",
+        covers=names,
     )
 
 

@@ -68,7 +68,11 @@ def _plan_ignore(node: Node, cluster: Cluster, findings: tuple[Finding, ...]) ->
         paths += [path, path]
         bodies += [note_patch([*before, *sorted({name for __, name in own} - {*before})]), policy_patch(own, "Ignore")]
     title = f"ignore the admission webhooks {short_list(tuple(each.name for each in dead))} until they answer again"
-    return Planned(title, {**admin_args(node), "paths": paths, "bodies": bodies})
+    return Planned(
+        title,
+        {**admin_args(node), "paths": paths, "bodies": bodies},
+        covers=[f"{_path(hook)} {hook.name}" for hook in dead],
+    )
 
 
 def _plan_restore(node: Node, cluster: Cluster, findings: tuple[Finding, ...]) -> Planned[RestoreArgs]:

@@ -18,6 +18,7 @@ from ..._diagnose.starting import exits
 from ..._inspect.runtime.runtimes import abilities
 from ...model import Cluster, Finding, Node, once
 from ..apiserver.apiserver_plan import asking_args, kubelet_reset_args, refuse_if_last_keys
+from ..binding import hunks_of
 from ..etcd.etcd_start import check_etcd_start, unheld, unheld_of_etcd, unheld_of_kubelet
 from ..kubelet.kubelet_flags import is_obsolete
 from ..registry import Case, Conditions, Planned, Refuse, Restarts, StepKind, Undoing, Visits, with_sh
@@ -211,7 +212,11 @@ def _plan(node: Node, cluster: Cluster, findings: tuple[Finding, ...]) -> Planne
     waits_for = " ".join(filter(None, (check_start(node, cluster, each) for each in due)))
     if CONSENT not in cluster.allow:
         diff = tuple(line for each in components for line in _diff(cluster, node, each))
-        raise Refuse(f"this would {_title(cluster, node, components)}", CONSENT, diff=diff)
+        ways = (
+            (_trouble(cluster, node.name, name), way) for name in components for way in _ways(cluster, node.name, name)
+        )
+        covers = hunks_of(line for trouble, way in ways for line in _shown(trouble, way))
+        raise Refuse(f"this would {_title(cluster, node, components)}", CONSENT, diff=diff, covers=covers)
     args: RevertArgs = {"components": [_args(node, cluster, each, findings) for each in due], "unheld": waits_for}
     return Planned(_title(cluster, node, due), args, CONSENT, phase)
 

@@ -42,7 +42,7 @@ def _plan_swap(node: Node, cluster: Cluster, findings: tuple[Finding, ...]) -> P
         return Planned(f"{now} until the next boot", {"names": names, "lasting": False}, sh={"returns": True})
     title = f"{now}, also after a reboot" if names else "keep swap disabled after a reboot"
     args: _SwapArgs = {"names": names, "lasting": True}
-    return Planned(f"{title}: {', '.join(edits)}", args, consent, sh={"units": list(host.swap_units)})
+    return Planned(f"{title}: {', '.join(edits)}", args, consent, sh={"units": list(host.swap_units)}, covers=edits)
 
 
 def _effect_swap(node: Node, args: _SwapArgs) -> Node:
@@ -166,7 +166,7 @@ def _plan_services(node: Node, cluster: Cluster, findings: tuple[Finding, ...]) 
     args: _ServiceArgs = {"start": start, "enable": enable, "begin": begin, "attempt": attempt}
     args |= {"unheld": waits, "lost": unheld_of_kubelet(node, cluster)}
     sh = {"failing": list(failing)} if failing else {}
-    return Planned(", ".join(done), args, consent if attempt or resolver else "", sh=sh)
+    return Planned(", ".join(done), args, consent if attempt or resolver else "", sh=sh, covers=[*attempt, *resolver])
 
 
 def _may_start(finding: Finding, node: Node, cluster: Cluster) -> bool:

@@ -89,11 +89,10 @@ kube-proxy sets the size of the conntrack table at each start, so C(conntrack.mi
 def _plan_units(node: Node, cluster: Cluster, findings: tuple[Finding, ...]) -> Planned:
     wanted = _wanted(node, cluster, findings)
     title = f"raise {', '.join(f'{key} of {unit} to {amount(key, value)}' for (unit, key), value in wanted.items())}"
+    limits = [f"{unit} {key} {value}" for (unit, key), value in wanted.items()]
     if _OF_UNIT not in cluster.allow:
-        raise Refuse(f"this would {title}", _OF_UNIT)
-    return Planned(
-        title, consent=_OF_UNIT, sh={"limits": [f"{unit} {key} {value}" for (unit, key), value in wanted.items()]}
-    )
+        raise Refuse(f"this would {title}", _OF_UNIT, covers=limits)
+    return Planned(title, consent=_OF_UNIT, sh={"limits": limits})
 
 
 StepKind(
@@ -123,7 +122,7 @@ def _plan_run(node: Node, cluster: Cluster, findings: tuple[Finding, ...]) -> Pl
         raise Refuse(f"only {human(host.kernel.memory_available)} of memory are available, so /run is not enlarged")
     title = f"enlarge /run from {human(host.run.size)} to {human(host.run.size + more)}"
     if _OF_RUN not in cluster.allow:
-        raise Refuse(f"this would {title}", _OF_RUN)
+        raise Refuse(f"this would {title}", _OF_RUN, covers=[f"/run {host.run.size + more}"])
     return Planned(
         title, consent=_OF_RUN, sh={"kib": (host.run.size + more) // 1024, "inodes": host.run.inodes * 5 // 4}
     )

@@ -32,7 +32,7 @@ def _plan(node: Node, cluster: Cluster, findings: tuple[Finding, ...]) -> Planne
     unit, modules = facts_of(node, HostFacts).runtime_unit, _loadable(node, cluster)
     title = f"load the kernel module {' and '.join(modules)}, now and at each start of {unit}"
     if _CONSENT not in cluster.allow:
-        raise Refuse(f"this would {title}", _CONSENT)
+        raise Refuse(f"this would {title}", _CONSENT, covers=modules)
     return Planned(title, _ModuleArgs(modules=modules), _CONSENT, sh={"unit": unit})
 
 

@@ -47,7 +47,9 @@ def _plan_units(node: Node, cluster: Cluster, findings: tuple[Finding, ...]) -> 
     paths, local = [file.path for file in files], [file.path for file in files if is_local_unit(file.path)]
     if local and COPY_SECRET not in cluster.allow:
         raise Refuse(
-            f"{briefly(local)} of another node may have a password, or settings for that node only", COPY_SECRET
+            f"{briefly(local)} of another node may have a password, or settings for that node only",
+            COPY_SECRET,
+            covers=local,
         )
     own = [path for path in paths if path.startswith("/etc/")]  # KubeKey has the name of the node in kubeadm's drop-in
     peers = donors(node, (n for n in cluster.nodes if not local or n.is_master == node.is_master))

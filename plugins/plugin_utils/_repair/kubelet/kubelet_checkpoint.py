@@ -20,9 +20,10 @@ def plan_checkpoint(node: Node, cluster: Cluster, findings: tuple[Finding, ...])
     """Plan to move damaged state files away, which the kubelet recreates. Losing data of pods needs consent."""
     kubelet = facts_of(node, KubeletFacts)
     broken = [c for c in kubelet.checkpoints if c.problem]
-    lost = [why for each in broken if (why := _lost_with(each, node, cluster))]
+    lost = {file.path: why for file in broken if (why := _lost_with(file, node, cluster))}
     if lost and _CONSENT not in cluster.allow:
-        raise Refuse(f"{'; '.join(lost)}: drain the node and move the file away, or allow this repair", _CONSENT)
+        reason = f"{'; '.join(lost.values())}: drain the node and move the file away, or allow this repair"
+        raise Refuse(reason, _CONSENT, covers=lost)
     return Planned(
         f"move {len(broken)} damaged state files of the kubelet away", {"paths": [each.path for each in broken]}
     )

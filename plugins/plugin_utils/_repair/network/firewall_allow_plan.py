@@ -14,7 +14,9 @@ from ..._diagnose.packets.managers import Gates, judge_needs
 from ..._diagnose.packets.needs import addresses_of, caveats, needs_of
 from ..._diagnose.packets.trip import LOST
 from ..._inspect.packets.ip_text import is_within
+from ..._inspect.packets.netfilter import without_counters
 from ...model import Cluster, Finding, Node, once
+from ..binding import hunks_of
 from ..registry import Case, Planned, Refuse, StepKind, Undoing
 from .firewall_commands import Commands, commands_for
 
@@ -104,7 +106,8 @@ def _plan(node: Node, cluster: Cluster, findings: tuple[Finding, ...]) -> Planne
     title = f"allow what the cluster needs in {names} on {node.name}"
     if _CONSENT not in cluster.allow:
         diff = [line for manager, each in commands for line in _diff(f"{node.name}: {manager}", each)]
-        raise Refuse(f"this would {title}", _CONSENT, diff=(*diff, *dict.fromkeys(notes), *told))
+        shown = (*diff, *dict.fromkeys(notes), *told)
+        raise Refuse(f"this would {title}", _CONSENT, diff=shown, covers=hunks_of(map(without_counters, shown)))
     failed = [path.connection for path in _stopped(cluster, node.name, *_OF_PORTS, LOST)]
     args = FirewallAllowArgs(
         commands=["\x1f".join(line) for __, each in commands for line in each.lines],

@@ -9,7 +9,9 @@ from ..._diagnose.packets.kernel_hops import world_of
 from ..._diagnose.packets.needs import addresses_of, node_ports, plugin_ports
 from ..._diagnose.packets.openings import Opening, Openings, judge_openings
 from ..._inspect.packets.ip_text import version_of
+from ..._inspect.packets.netfilter import without_counters
 from ...model import Cluster, Finding, Node
+from ..binding import hunks_of
 from ..registry import Case, Planned, Refuse, StepKind, Undoing
 
 __all__: list[str] = []
@@ -37,7 +39,8 @@ def _plan(node: Node, cluster: Cluster, findings: tuple[Finding, ...]) -> Planne
     if ("4", "") in plugin_ports(cluster):
         title += "; Calico also needs IP protocol 4, which this does not open"
     if findings and _CONSENT not in cluster.allow:
-        raise Refuse(f"{title}: this needs consent", _CONSENT, diff=tuple(_diff(node, judged)))
+        diff = tuple(_diff(node, judged))
+        raise Refuse(f"{title}: this needs consent", _CONSENT, diff=diff, covers=hunks_of(map(without_counters, diff)))
     closed = set(_each(sources, "tcp", ports)).union(_each(sources, "udp", tunnels)).difference(judged.opened)
     more = {"tunnels": tunnels, "closed": [f"{each.source}/{each.protocol}:{each.port}" for each in sorted(closed)]}
     return Planned(title, {"ports": ports, "sources": sources}, sh={name: it for name, it in more.items() if it})

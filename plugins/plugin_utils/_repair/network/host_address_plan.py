@@ -51,6 +51,7 @@ def _plan(node: Node, cluster: Cluster, findings: tuple[Finding, ...]) -> Planne
             f"{title}: make sure first that it is reserved for {node.name}, "
             "because a DHCP server may give it to another machine",
             _CONSENT,
+            covers=[f"{old} {place.interface}"],
         )
     askers = [n.name for n in cluster.masters if n is not node and n.reachable and not n.outside]
     args: AddressArgs = {"address": old, "interface": place.interface, "askers": askers}

@@ -7,7 +7,7 @@ from typing import TypedDict
 
 from ..._diagnose.controllers.leases import kubelet_version
 from ..._diagnose.edits.mirror_manifest import manifest_of
-from ..._diagnose.nodes.backups import backup_hint, describe_backup, saved, saved_file
+from ..._diagnose.nodes.backups import backup_hint, describe_backup, restore_consent, saved, saved_file
 from ..._diagnose.nodes.lost_directory import ca_key_holders, has_lost_directory
 from ..._diagnose.nodes.node_names import owns_address
 from ..._diagnose.pki.lost_keys import TO_NEW
@@ -48,7 +48,12 @@ def _plan(node: Node, cluster: Cluster, findings: tuple[Finding, ...]) -> Planne
             )
             consents.insert(0, TO_NEW)
         missing = " ".join(each for each in consents if each not in cluster.allow)
-        raise Refuse(reason, missing, wants_backup=TO_NEW in consents)
+        raise Refuse(
+            reason,
+            missing,
+            wants_backup=TO_NEW in consents,
+            covers=[restore_consent(cluster) if archived else "mirror pods"],
+        )
     there = {pod.path for pod in kubelet.pods}
     # etcd comes first, because its data may be refused. The finding stays until kube-apiserver has its manifest.
     paths = sorted(texts.keys() - there, key=lambda path: ("/kube-apiserver." in path, "/etcd." not in path, path))

@@ -14,7 +14,9 @@ from ..._diagnose.packets.owners import PLUGIN, PROXY
 from ..._diagnose.packets.trip import LOST, NO_RULES, Lost
 from ..._diagnose.pods.pod_needs import has_network_pods
 from ..._inspect.network.traces import Connection
+from ..._inspect.packets.netfilter import without_counters
 from ...model import Cluster, Finding, Node
+from ..binding import hunks_of
 from ..pod_counts import restarting
 from ..registry import KINDS, Case, Planned, Refuse, StepKind, Undoing
 
@@ -76,7 +78,8 @@ def _plan(node: Node, cluster: Cluster, findings: tuple[Finding, ...]) -> Planne
     notes = list(dict.fromkeys(line for each in mending.mended for line in _notes(cluster, each)))
     title = f"let the cluster's packets pass on {node.name}"
     if _CONSENT not in cluster.allow:
-        raise Refuse(f"this would {title}", _CONSENT, diff=(*diff, *notes))
+        shown = (*diff, *notes)
+        raise Refuse(f"this would {title}", _CONSENT, diff=shown, covers=hunks_of(map(without_counters, shown)))
     args = PacketPathArgs(
         changes=[{"host": at.host, "do": [*c.do], "undo": [*c.undo]} for at in mending.mended for c in at.changes],
         restarts=restarts,

@@ -256,7 +256,7 @@ def _plan_refresh(node: Node, cluster: Cluster, findings: tuple[Finding, ...]) -
     title = "update the client certificate in {} from admin.conf"
     if (theirs := [path for path, c in copies.items() if c.keeper != "root"]) and _USERS not in cluster.allow:
         # The question is the same whether or not root's copies are still stale.
-        raise Refuse(f"{title.format(', '.join(theirs))}: this needs consent", _USERS)
+        raise Refuse(f"{title.format(', '.join(theirs))}: this needs consent", _USERS, covers=theirs)
     title = title.format(", ".join(copies))
     ca = facts.cert("ca")
     rows = [f"{c.keeper}|{c.content_sha256 or 'empty'}|{c.path}" for c in copies.values()]

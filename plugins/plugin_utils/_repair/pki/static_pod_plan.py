@@ -35,7 +35,9 @@ def _plan(node: Node, cluster: Cluster, findings: tuple[Finding, ...]) -> Planne
     rows = [f"{pod.uid}|{pod.pod}|{pod.path}" for pod in pods]
     args = _RestartArgs(may_reset=kubelet_reset_args(node, cluster)["may_reset"], working=bool(working), pods=rows)
     sh = {"runtime": node.runtime.kind, "socket": node.runtime.socket}
-    return Planned(f"restart the static pod {names} with the current certificates", args, sh=sh)
+    return Planned(
+        f"restart the static pod {names} with the current certificates", args, sh=sh, covers=[pod.path for pod in pods]
+    )
 
 
 def _is_its_turn(finding: Finding, node: Node, cluster: Cluster) -> bool:

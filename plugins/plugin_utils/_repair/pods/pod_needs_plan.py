@@ -226,7 +226,8 @@ def _plan_files(node: Node, cluster: Cluster, findings: tuple[Finding, ...]) -> 
     secret = [each for each in lost if each.flag in _SECRET]
     if secret and COPY_SECRET not in cluster.allow:
         names = briefly([f"{each.file.path} ({each.flag})" for each in secret])
-        raise Refuse(f"{names} may contain a secret, which may be meant for another node only", COPY_SECRET)
+        reason = f"{names} may contain a secret, which may be meant for another node only"
+        raise Refuse(reason, COPY_SECRET, covers=[named.file.path for named in secret])
     paths = list(dict.fromkeys(each.file.path for each in lost))
     # If the kubelet lacks more, the later step that repairs that restarts it.
     can_start = all("named_file" in each.repairs for each in lacks(node, cluster, "kubelet"))

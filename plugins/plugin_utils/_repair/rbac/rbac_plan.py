@@ -101,7 +101,9 @@ def _plan_autoupdate(node: Node, cluster: Cluster, findings: tuple[Finding, ...]
     keys = tuple(key for key, lacks in seen.protected.items() if lacks)
     args.update(_plan_bootstrap(node, cluster, findings).args, paths=[_path(key) for key in keys])
     return Planned(
-        f"enable autoupdate for {', '.join(keys)} and restart one kube-apiserver, which adds the missing parts", args
+        f"enable autoupdate for {', '.join(keys)} and restart one kube-apiserver, which adds the missing parts",
+        args,
+        covers=keys,
     )
 
 

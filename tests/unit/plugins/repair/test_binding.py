@@ -16,8 +16,9 @@ from ansible_collections.kuberevive.cluster.plugins.plugin_utils._actions.preche
     without_unshown_pods,
 )
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._diagnose.unfinished import with_mark
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._inspect.packets.netfilter import without_counters
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._repair import registry
-from ansible_collections.kuberevive.cluster.plugins.plugin_utils._repair.binding import allows_unshown
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._repair.binding import allows_unshown, hunks_of
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._repair.consents import CONSENTS, OF_THE_HOST
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._repair.plan import plan
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._repair.registry import (
@@ -58,7 +59,9 @@ def decide(monkeypatch):
                     raise each
             return Planned("mend", {"unshown": allows_unshown(cluster, REVERT, kind, host)})
 
-        monkeypatch.setitem(registry.KINDS, kind, StepKind(kind, "host", 1, asks, undo=Undoing("needless")))
+        monkeypatch.setitem(
+            registry.KINDS, kind, StepKind(kind, "host", 1, asks, free="asks itself", undo=Undoing("needless"))
+        )
         steps, refusals = plan(giving(HEALTHY, *given), (Finding("a.b", host, "critical", "x", repair=kind),))
         return (*steps, *refusals)[0]
 
@@ -66,7 +69,7 @@ def decide(monkeypatch):
 
 
 def diff(*lines):
-    return Refuse("this would edit", REVERT, diff=lines)
+    return Refuse("this would edit", REVERT, diff=lines, covers=hunks_of(map(without_counters, lines)))
 
 
 def is_step(decided):
@@ -80,8 +83,7 @@ def is_step(decided):
         ((*PORT, *FLAG), FLAG, {}, True),
         ((*PORT, *FLAG), (*FLAG, *PORT), {}, True),
         (RULE, (RULE[0], RULE[1].replace("12 bytes 720", "90 bytes 5400").replace("e 5", "e 8")), {}, True),
-        (("/var/log/a.log (2.9 GiB)",), ("/var/log/a.log (3.1 GiB)",), {}, True),
-        (("- /var/log/a (900 MiB)", "- /var/log/b"), ("- /var/log/a (1.1 GiB)",), {}, True),
+        (("- /var/log/a", "- /var/log/b"), ("- /var/log/a",), {}, True),
         (PORT, PORT, {"host": "m1"}, False),
         (PORT, PORT, {"kind": "second"}, False),
         (PORT, (*PORT, *FLAG), {}, False),
@@ -103,30 +105,18 @@ def test_a_yes_covers_the_diff_that_was_shown(decide, shown, then, where, is_cov
 
 
 @pytest.mark.parametrize(
-    ("shown", "then", "is_covered"),
-    [
-        ("ignore a.b.io, c.d.io now", "ignore c.d.io now", True),
-        (
-            "from the backup of 2026-01-02 03:04 UTC (1 day ago)",
-            "from the backup of 2026-01-02 03:04 UTC (2 days ago)",
-            True,
-        ),
-        (
-            "it has failed 7 times since 03:04:05, with 1.5 GiB",
-            "it has failed 12 times since 03:09:00, with 2 GiB",
-            True,
-        ),
-        ("m3 at revision 7200, for 45s", "m3 at revision 7311, for 90s", True),
-        ("ignore a.b.io now", "ignore a.b.io, c.d.io now", False),
-        ("create coredns again", "create coredns and kube-proxy again", False),
-        ("open ports 10250 of w1", "open ports 2379, 10250 of w1", False),
-        ("add 10.0.0.1 to eth0", "add 10.0.0.2 to eth0", False),
-        ("add 10.0.0.1 to eth0", "add 10.0.0.1 to eth1", False),
-        ("remove m2 from the list", "remove m3 from the list", False),
-    ],
+    ("then", "is_covered"),
+    [(["a.b.io", "c.d.io"], True), (["c.d.io"], True), (["a.b.io", "e.f.io"], False), ([], False)],
 )
-def test_without_a_diff_the_names_of_the_reason_count(decide, shown, then, is_covered):
-    question = decide(Refuse(shown, "addon.missing"))
+def test_a_yes_covers_what_the_refusal_lists_whatever_its_words(decide, then, is_covered):
+    question = decide(Refuse("ignore two webhooks since 03:04", "addon.missing", covers=["a.b.io", "c.d.io"]))
+    later = Refuse("in other words", "addon.missing", covers=then)
+    assert is_step(decide(later, given=[question.bound_consent])) == is_covered
+
+
+@pytest.mark.parametrize(("then", "is_covered"), [("add 10.0.0.1 to eth0", True), ("add 10.0.0.1 to eth1", False)])
+def test_without_a_list_or_a_diff_a_yes_only_answers_the_same_question(decide, then, is_covered):
+    question = decide(Refuse("add 10.0.0.1 to eth0", "addon.missing"))
     assert is_step(decide(Refuse(then, "addon.missing"), given=[question.bound_consent])) == is_covered
 
 
@@ -158,9 +148,13 @@ def test_a_consent_that_a_step_turned_out_to_need(decide):
 
 
 def test_a_decision_about_the_cluster_is_not_stranded_by_the_facts_that_it_changes(decide):
-    first = decide(Refuse("the keys are lost; use mirror pods", "pki.new_keys kubelet.manifest_generated"))
+    first = decide(
+        Refuse("the keys are lost; use mirror pods", "pki.new_keys kubelet.manifest_generated", covers=["pods"])
+    )
     assert first.bound_consent.startswith("pki.new_keys kubelet.manifest_generated@w1:")
-    assert is_step(decide(Refuse("use mirror pods", "kubelet.manifest_generated"), given=[first.bound_consent]))
+    assert is_step(
+        decide(Refuse("use mirror pods", "kubelet.manifest_generated", covers=["pods"]), given=[first.bound_consent])
+    )
     assert is_step(decide(Refuse("follow", "pki.new_keys"), given=[first.bound_consent], kind="second", host="m2"))
     assert not OF_THE_HOST - CONSENTS.keys()
 

@@ -36,7 +36,7 @@ def _plan_stale(node: Node, cluster: Cluster, findings: tuple[Finding, ...]) -> 
     urls = [url for m in entries for url in (*m.client_urls, *m.peer_urls)]
     args: MemberArgs = {**member_args(node, node), "ids": [m.id for m in entries]}
     title = f"remove {', '.join(m.name or m.id for m in entries)} from the etcd member list"
-    return Planned(title, args, gone_consents(cluster) if gone else "", sh={"urls": urls})
+    return Planned(title, args, gone_consents(cluster) if gone else "", sh={"urls": urls}, covers=args["ids"])
 
 
 def _is_unexpected(finding: Finding, node: Node, cluster: Cluster) -> bool:

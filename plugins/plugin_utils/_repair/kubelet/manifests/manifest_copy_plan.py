@@ -50,7 +50,7 @@ def _plan(node: Node, cluster: Cluster, findings: tuple[Finding, ...]) -> Planne
             f"{' and '.join(working)} would be restarted with a manifest that has never been in effect:"
             " compare the files first"
         )
-        raise Refuse(why, _SHADOWED)
+        raise Refuse(why, _SHADOWED, covers=working)
     if "kube-apiserver" in names:
         refuse_if_last_keys(node, cluster)
     title = f"move {', '.join(copy.path for each in found for copy in each.copies)} out of the manifests directory"
@@ -121,7 +121,9 @@ def _plan_undo(node: Node, cluster: Cluster, findings: tuple[Finding, ...]) -> P
     title = f"restore the manifest of {' and '.join(found)} {min(found.values())[0]} from the backup of kubeadm"
     if "kubelet.upgrade_undo" not in cluster.allow:
         raise Refuse(
-            f"get the new images and finish the upgrade, or allow this repair to {title}", "kubelet.upgrade_undo"
+            f"get the new images and finish the upgrade, or allow this repair to {title}",
+            "kubelet.upgrade_undo",
+            covers=rows,
         )
     return Planned(
         title,

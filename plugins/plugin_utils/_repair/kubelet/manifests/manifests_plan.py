@@ -13,7 +13,7 @@ from ...._diagnose.controllers.leases import kubelet_version
 from ...._diagnose.etcd import etcd_membership
 from ...._diagnose.kubelet.static_pods import own_manifests, tag_of, versions
 from ...._diagnose.node_gates import briefly
-from ...._diagnose.nodes.backups import describe_backup, saved, saved_file
+from ...._diagnose.nodes.backups import describe_backup, restore_consent, saved, saved_file
 from ...._diagnose.nodes.node_names import owns_address
 from ...._inspect.controllers.controllers import Controller
 from ...._inspect.records import FileFact
@@ -69,6 +69,7 @@ def _plan(node: Node, cluster: Cluster, findings: tuple[Finding, ...]) -> Planne
                 f"{names} may have been moved away on purpose, to stop the component: put it back,"
                 " or allow this repair",
                 _CONSENT,
+                covers=moved,
             )
     address = _own_address(node)
     if not address:
@@ -141,7 +142,8 @@ def _saved(
         return None
     names = briefly([path.rpartition("/")[2] for path, __ in lost.values()])
     if _GENERATED not in cluster.allow:
-        raise Refuse(f"{names} can only come from {describe_backup(cluster)}, without later changes", _GENERATED)
+        reason = f"{names} can only come from {describe_backup(cluster)}, without later changes"
+        raise Refuse(reason, _GENERATED, covers=[f"{component} from {restore_consent(cluster)}" for component in lost])
     etcd = peer_args(node) if node.etcd is not None and node.etcd.linearizable else cast(PeerArgs, {})
     manifests: list[LostManifest] = [
         {"component": component, "path": path, "size": _size(node, path), "peer": "", "archived": True, "etcd": etcd}
@@ -190,6 +192,7 @@ def _sole_master_args(node: Node, cluster: Cluster, component: str, address: str
             f"the manifest of {component} can only come from a backup, a saved copy or kubeadm, without its latest"
             " changes",
             _GENERATED,
+            covers=[component],
         )
     found, cert = versions(node), node.pki.cert("etcd-server")
     version = tag_of(max(found.values())) if found else f"v{node.kubelet.version.removeprefix('v')}"
