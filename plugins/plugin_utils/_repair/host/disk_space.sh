@@ -25,8 +25,8 @@ kr_human() {
   }'
 }
 
-# kr_room: print what is free on $kr_mount, in $kr_unit.
-kr_room() { if [ "$kr_unit" = bytes ]; then kr_free "$kr_mount"; else kr_ifree "$kr_mount"; fi; }
+# kr_free_now: print what is free on $kr_mount, in $kr_unit.
+kr_free_now() { if [ "$kr_unit" = bytes ]; then kr_free "$kr_mount"; else kr_ifree "$kr_mount"; fi; }
 
 # kr_listed LIST LINE: succeed if the list has that line.
 kr_listed() { case $NL$1$NL in *"$NL$2$NL"*) ;; *) return 1 ;; esac; }
@@ -64,12 +64,12 @@ kr_take() {
   esac
   [ -f "$3" ] && [ ! -L "$3" ] || return 1
   case $1 in
-    journal | record) kr_remove "$2" "$3"; return ;; # its readers map it into memory, and let go when it is deleted
+    journal | record) kr_remove_planned "$2" "$3"; return ;; # its readers let go when it is deleted
   esac
   if kr_open_by "$3" other; then KR_VERB="$KR_HOLDER has it open"; return 1; fi
   case $1 in
     container | system | security) ;;
-    *) kr_open_by "$3" logger || { kr_remove "$2" "$3"; return; } ;;
+    *) kr_open_by "$3" logger || { kr_remove_planned "$2" "$3"; return; } ;;
   esac
   case $3 in *.gz | *.xz | *.bz2 | *.zst) KR_VERB="it is being written"; return 1 ;; esac
   if [ -n "$KR_KEEP" ]; then # the last log lines may still be needed
@@ -79,8 +79,8 @@ kr_take() {
   kr_empty "$3" && KR_VERB=emptied
 }
 
-# kr_remove WRITTEN PATH: remove the file, unless a rotation has given its name to another one since the plan.
-kr_remove() {
+# kr_remove_planned WRITTEN PATH: remove the file, unless a rotation has given its name to another one since the plan.
+kr_remove_planned() {
   KR_VERB="it has changed since the plan"
   [ "$(stat -c %Y "$2")" = "$1" ] || return 1
   KR_VERB="it could not be removed"
@@ -92,7 +92,7 @@ kr_planned() { printf '%s\n' "$KR_ARG_FILES" | awk -F '\t' -v want="$kr_want" '$
 
 # kr_in_vain <FILES: print why freeing all of them would not help, if so.
 kr_in_vain() {
-  kr_lacking=$((kr_least - $(kr_room))) kr_held=
+  kr_lacking=$((kr_least - $(kr_free_now))) kr_held=
   while IFS='	' read -r _ kr_until kr_bytes _ kr_rung kr_file; do
     case $kr_rung in journal | record) kr_large=0 ;; *) kr_large=$((kr_bytes >= KR_BIG)) ;; esac
     if [ "$kr_large" = 1 ] && kr_open_by "$kr_file" other; then
@@ -112,9 +112,9 @@ kr_in_vain() {
 
 # kr_walk <FILES: free each file that is still needed. Ask df again whenever the sums should be enough.
 kr_walk() {
-  kr_now=$(kr_room) kr_guessed='' kr_small=0 kr_few=0 kr_seen='' kr_spared=0 kr_skipped=0
+  kr_now=$(kr_free_now) kr_guessed='' kr_small=0 kr_few=0 kr_seen='' kr_spared=0 kr_skipped=0
   while IFS='	' read -r _ kr_until kr_bytes kr_written kr_rung kr_file; do
-    if [ -n "$kr_guessed" ] && [ "$kr_now" -ge "$kr_until" ]; then kr_now=$(kr_room) kr_guessed=; fi
+    if [ -n "$kr_guessed" ] && [ "$kr_now" -ge "$kr_until" ]; then kr_now=$(kr_free_now) kr_guessed=; fi
     if [ "$kr_until" -gt 0 ] && [ "$kr_now" -ge "$kr_until" ]; then
       kr_spared=$((kr_spared + 1))
       continue
@@ -247,7 +247,7 @@ kr_move_backups() {
 
 # kr_what_stays: print why the finding about this file system is still there, if it is.
 kr_what_stays() {
-  kr_left=$(kr_room)
+  kr_left=$(kr_free_now)
   [ "$kr_left" -lt "$kr_floor" ] || return 0
   if [ "$kr_unit" = bytes ]; then kr_left=$(kr_human "$kr_left"); else kr_left="$kr_left inodes"; fi
   echo "only $kr_left are free on $kr_mount, and the plan has nothing else to remove"
@@ -265,7 +265,7 @@ kr_free_mounts() {
   kr_stays='' KR_BEGAN=${KR_ARG_STOP:-} kr_want=0
   while read -r kr_unit kr_least kr_floor kr_pack kr_mount; do
     kr_want=$((kr_want + 1))
-    [ "$(kr_room)" -ge "$kr_pack" ] || { KR_BEGAN=yes; kr_pack_mail "$kr_mount" </dev/null; }
+    [ "$(kr_free_now)" -ge "$kr_pack" ] || { KR_BEGAN=yes; kr_pack_mail "$kr_mount" </dev/null; }
     KR_WHY=$(kr_planned | kr_in_vain)
     [ -n "$KR_WHY" ] || { KR_BEGAN=yes; kr_planned | kr_walk; }
     kr_left=$(kr_what_stays)
