@@ -7,16 +7,22 @@
 KR_CONF=
 
 # kr_with SECONDS METHOD PATH [CURL_ARG…]: send a request; set KR_BODY to the response and KR_CODE to its HTTP code.
-# If kube-apiserver is in the middle of a restart, the request is sent again after that.
+# The request is sent again if kube-apiserver is overloaded, or in the middle of a restart.
 kr_with() {
   kr_send_as_admin "$@"
   ! kr_awaits_api "$2" || kr_send_as_admin "$@"
 }
 
-kr_send_as_admin() {
-  kr_secs_each=$1 kr_method=$2 kr_path=$3
+kr_send_as_admin() { kr_take_response kr_as_admin "$@"; }
+
+kr_as_admin() {
+  kr_seconds=$1 kr_method=$2 kr_path=$3
   shift 3
-  KR_BODY=$(kr_as "$KR_CONF" "$KR_ARG_CA" "$kr_secs_each" "$KR_URL$kr_path" -X "$kr_method" "$@")
+  kr_as "$KR_CONF" "$KR_ARG_CA" "$kr_seconds" "$KR_URL$kr_path" -X "$kr_method" "$@"
+}
+
+kr_take_response() {
+  KR_BODY=$(kr_repeating "$@")
   KR_CODE=$(printf '%s\n' "$KR_BODY" | sed -n 's/^@code=//p' | tail -n 1)
 }
 
@@ -26,14 +32,9 @@ kr_send() {
   ! kr_awaits_api "$2" || kr_request_piped "$@"
 }
 
-# The body goes through a pipe: an argument can have 128 KiB, and every user can read it.
 kr_request_piped() {
-  KR_BODY=$(printf %s "$5" | {
-    exec 6<&0 </dev/null
-    kr_send_as_admin "$1" "$2" "$3" -H "Content-Type: application/$4" --data @/proc/self/fd/6
-    printf '%s %s' "$KR_CODE" "$KR_BODY"
-  })
-  KR_CODE=${KR_BODY%% *} KR_BODY=${KR_BODY#* }
+  kr_take_response kr_with_body "$5" kr_as_admin "$1" "$2" "$3" \
+    -H "Content-Type: application/$4" --data @/proc/self/fd/6
 }
 
 # kr_awaits_api METHOD: if the last response in KR_BODY is that of a kube-apiserver that stops or starts, wait until it

@@ -306,6 +306,32 @@ kr_as() {
   }
 }
 
+KR_BUSY_SECONDS=30 # the longest total wait for one request or page when the server sends Retry-After
+
+# kr_repeating COMMAND…: print the response to one request, which takes further arguments for curl. An overloaded API
+# server rejects a request with 429 before it changes anything, so the request is sent again after its Retry-After.
+kr_repeating() (
+  kr_gap=$(printf '\r\n\r')$NL kr_waited=0
+  while :; do
+    kr_response=$("$@" -D -) kr_head=
+    while case $kr_response in HTTP/*"$kr_gap"*) ;; *) false ;; esac; do # "100 Continue" may come first
+      kr_head=${kr_response%%"$kr_gap"*} kr_response=${kr_response#*"$kr_gap"}
+    done
+    case $kr_response in *@code=429) ;; *) break ;; esac
+    case $kr_response in *'apiserver is shutting down'*) break ;; esac
+    case $* in */eviction\?*) break ;; esac # a disruption budget answers the same, and the caller repeats it
+    kr_pause=$(printf '%s\n' "$kr_head" | awk 'tolower($0) ~ /^retry-after:/ { n = int(substr($0, 13, 7)) }
+      END { print (n > 0 ? n : 1) }')
+    [ "$((kr_waited += kr_pause))" -le "$((KR_BUSY_SECONDS * KR_FACTOR))" ] || break
+    sleep "$kr_pause"
+  done
+  printf '%s\n' "$kr_response"
+)
+
+# kr_with_body BODY COMMAND…: run a request that reads the body from descriptor 6. An argument can only have 128 KiB,
+# and every user can read it.
+kr_with_body() { printf %s "$1" | { shift; "$@" 6<&0 </dev/null; }; }
+
 # kr_root RESOURCE: print the API path of the preferred version of the resource's group, or nothing if the group is not
 # served. Asks KR_URL with KR_CONF. If the request fails, print the reason and fail.
 kr_root() {
@@ -314,7 +340,7 @@ kr_root() {
     *) echo /api/v1; return ;;
   esac
   # shellcheck disable=SC2153 # the caller's
-  kr_group=$(kr_as "$KR_CONF" "$KR_ARG_CA" 10 "$KR_URL/apis/${1#*.}?pretty=0")
+  kr_group=$(kr_repeating kr_as "$KR_CONF" "$KR_ARG_CA" 10 "$KR_URL/apis/${1#*.}?pretty=0")
   case $kr_group in *@code=404) return 0 ;; esac
   printf '%s\n' "$kr_group" | sed -n 's|.*"preferredVersion":{"groupVersion":"\([^"]*\)".*|/apis/\1|p' |
     grep . && return

@@ -10,7 +10,6 @@
 # Optional: ca
 KR_PAGE_ROWS=500
 KR_LIST_SECONDS=60 # for all lists of one call: endless paging must not cost the node its whole answer
-KR_BUSY_SECONDS=30 # the longest total wait for one page when the server sends Retry-After
 
 # kr_list KUBECONFIG SECONDS PATH[?QUERY]…: print lists from KR_URL as table rows. SECONDS limits one page.
 # With resourceVersion=0 the API server ignores the size of a page: that is only for lists that cannot be long.

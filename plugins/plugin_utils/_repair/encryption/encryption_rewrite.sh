@@ -17,14 +17,11 @@ kr_rewrite() {
   [ "$2" = - ] || kr_at=$KR_URL$KR_ROOT/namespaces/$2/${1%%.*}/$3
   kr_tries=0
   while :; do
-    kr_is=$(kr_as "$KR_CONF" "$KR_ARG_CA" 20 "$kr_at?pretty=0")
+    kr_is=$(kr_repeating kr_as "$KR_CONF" "$KR_ARG_CA" 20 "$kr_at?pretty=0")
     case $kr_is in *@code=404*) return ;; *@code=200*) ;; *) kr_short "$kr_is"; return ;; esac
-    kr_said=$(printf '%s\n' "${kr_is%@code=200*}" | {
-      exec 5<&0
-      kr_as "$KR_CONF" "$KR_ARG_CA" 20 "$kr_at?pretty=0" -X PUT -H 'Content-Type: application/json' \
-        --data-binary @/proc/self/fd/5 -o /dev/null
-    })
-    case $kr_said in *@code=200*) return ;; esac
+    kr_said=$(kr_repeating kr_with_body "${kr_is%@code=200*}" kr_as "$KR_CONF" "$KR_ARG_CA" 20 "$kr_at?pretty=0" \
+      -X PUT -H 'Content-Type: application/json' --data-binary @/proc/self/fd/6 -o /dev/null)
+    case $kr_said in *@code=200*) return ;; *@code=429*) kr_tries=5 ;; esac # it has been repeated
     kr_tries=$((kr_tries + 1)) # 409: somebody else wrote it meanwhile
     if [ "$kr_tries" -ge 5 ]; then kr_short "$kr_said"; return; fi
   done

@@ -38,6 +38,35 @@ def test_the_api_server_may_end_before_any_request(machine, request_, answer):
     assert len(machine.asked("GET /readyz")) > 1
 
 
+BUSY = "Too many requests, please try again later."
+
+
+@pytest.mark.parametrize(
+    ("busy", "times", "pauses"),
+    [
+        (f"HTTP/2 429\r\nretry-after: 4\r\n\r\n{BUSY}", 2, "4 4"),
+        (f"HTTP/1.1 100 Continue\r\n\r\nHTTP/1.1 429 No\r\nRetry-After: 08\r\nA: b\r\n\r\n{BUSY}", 1, "8"),
+        (f"HTTP/2 429\r\nretry-after: Fri, 31 Dec 1999 23:59:59 GMT\r\n\r\n{BUSY}", 1, "1"),
+        (BUSY, 1, "1"),
+    ],
+)
+def test_an_overloaded_api_server_is_asked_again_after_its_retry_after(machine, busy, times, pauses):
+    rejected = [(429, busy)] * times
+    machine.answers({f"GET {ROLES}/a": [*rejected, (404, "{}")], f"POST {ROLES}": [*rejected, (201, "{}")]})
+    done = machine.run("rbac_objects.sh", f"sleep() {{ echo $1 >>{machine.root}/pauses; }}", **ROLE)
+    assert (done.done, done.lines) == (True, ["recreated clusterroles a"]), done
+    assert machine.asked("POST") == [f"POST {ROLES} {ROLE['bodies']}"] * (times + 1)
+    assert (machine.root / "pauses").read_text().split() == pauses.split() * 2
+
+
+@pytest.mark.parametrize(("after", "sent"), [(8, 4), (86400, 1)])
+def test_the_wait_for_an_overloaded_api_server_ends(machine, after, sent):
+    busy = (429, f"HTTP/2 429\r\nretry-after: {after}\r\n\r\n{BUSY}")
+    machine.answers({f"GET {ROLES}/a": [(404, "{}")], f"POST {ROLES}": [busy]})
+    assert f"HTTP 429 {BUSY}" in machine.run("rbac_objects.sh", "sleep() { :; }", **ROLE).failure
+    assert len(machine.asked("POST")) == sent
+
+
 def test_a_write_that_may_have_arrived_is_not_sent_twice(machine):
     machine.answers({f"GET {ROLES}/a": [(404, "{}")], f"POST {ROLES}": [CUT_OFF]})
     assert machine.run("rbac_objects.sh", **ROLE).failure
