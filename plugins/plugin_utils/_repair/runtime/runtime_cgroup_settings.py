@@ -54,10 +54,9 @@ def kubelet_texts(config: ConfigFile, others: Sequence[ConfigFile], driver: str)
 
 
 def _imported(main: ConfigFile, others: Sequence[ConfigFile]) -> list[ConfigFile]:
-    """Return the files that containerd reads after `main`, in its order."""
+    """Return the files that containerd reads after `main`, in its order. Without `imports`, it reads none."""
     listed = _IMPORTS.search(main.text)
-    by_default = ["conf.d/*.toml"] if int(["1", *_VERSION.findall(main.text)][-1]) > 2 else []
-    names = re.findall(r"""["']([^"']+)["']""", listed[1]) if listed else by_default
+    names = re.findall(r"""["']([^"']+)["']""", listed[1]) if listed else []
     patterns = (posixpath.normpath(posixpath.join(posixpath.dirname(main.path), name)) for name in names)
     ordered = sorted(others, key=lambda file: file.path)
     return [file for pattern in patterns for file in ordered if fnmatchcase(posixpath.normpath(file.path), pattern)]

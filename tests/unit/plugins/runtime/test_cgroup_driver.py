@@ -103,6 +103,14 @@ def test_an_import_that_overrides_a_right_file_is_corrected(imports, imported, c
     assert len(texts) == len(changes)
 
 
+@pytest.mark.parametrize("head", ["version = 3", "version = 4", "version = 3\n# imports = ['conf.d/*.toml']"])
+def test_a_drop_in_that_nothing_imports_is_left_alone(head):
+    drop_in = file("/etc/containerd/conf.d/cri.toml", f'[plugins."{NEW}".containerd]\n')
+    ((edited, text),) = containerd_texts(file(MAIN, f"{head}\n"), [drop_in], "systemd").items()
+    assert edited.path == MAIN
+    assert "SystemdCgroup = true" in text
+
+
 @pytest.mark.parametrize(
     ("config", "flags", "new"),
     [
