@@ -524,7 +524,7 @@
   pattern: 'apparmor="DENIED"|avc: +denied'
   sample: 'audit: type=1400 audit(1799090500.1:9): apparmor="DENIED" operation="capable" profile="runc" comm="runc"'
 - name: kernel_task_blocked
-  pattern: 'task (?P<task>.+):\d+ blocked for more than'
+  pattern: 'task (?P<task>.+):\d+ blocked (?:in I/O wait )?for more than'
   sample: "INFO: task jbd2/vda-8:151 blocked for more than 120 seconds."
 - name: kernel_server_silent
   pattern: 'nfs: server \S+ not responding'

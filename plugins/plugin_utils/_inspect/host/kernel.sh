@@ -46,7 +46,7 @@ KR_KERNEL_LOG='
     said[++lines] = substr(line, 1, 700); kinds[lines] = kind
   }
   function waits(line,   path, state) {
-    sub(/ blocked for more than .*/, "", line); sub(/.*:/, "", line); path = "/proc/" line "/stat"
+    sub(/ blocked (in I\/O wait )?for more than .*/, "", line); sub(/.*:/, "", line); path = "/proc/" line "/stat"
     getline state <path; close(path)
     return state ~ /\) D [^)]*$/
   }
@@ -71,7 +71,7 @@ KR_KERNEL_LOG='
     if (/Remounting filesystem read-only/) stopped[device] = 1
     else if (/mounted filesystem|re-mounted/) delete stopped[device]
   }
-  / blocked for more than / { if (waits($0)) keep($0); next }
+  / blocked (in I\/O wait )?for more than / { if (waits($0)) keep($0); next }
   /table full, dropping|table overflow|file-max limit|fork rejected by pids|nfs: server .* not responding/ ||
     /EXT4-fs error|Remounting filesystem|Aborting journal|XFS .*([Cc]orrupt|[Ss]hut)|BTRFS.*(error|forced readonly)/ ||
     /error, dev |I\/O error/ { keep($0) }

@@ -74,10 +74,11 @@ def test_tail_shows_that_inotify_is_used_up(shell: list[str], tmp_path: Path, sa
     assert read(shell, tmp_path).kernel.exhausted == (f"inotify {what}",)
 
 
-def test_only_a_task_that_is_still_blocked_is_reported(shell: list[str], tmp_path: Path) -> None:
-    log = "".join(f"[ 90.0] INFO: task etcd:{pid} blocked for more than 120 seconds.\n" for pid in (7, 8, 9))
+@pytest.mark.parametrize("how", ["blocked", "blocked in I/O wait"])
+def test_only_a_task_that_is_still_blocked_is_reported(shell: list[str], tmp_path: Path, how: str) -> None:
+    log = "".join(f"[ 90.0] INFO: task etcd:{pid} {how} for more than 120 seconds.\n" for pid in (7, 8, 9))
     kernel = read(shell, tmp_path, log, {"proc/7/stat": "7 (etcd) S 1 7", "proc/8/stat": "8 (etcd) D 1 8"}).kernel
-    assert [line.text for line in kernel.log] == ["INFO: task etcd:8 blocked for more than 120 seconds."]
+    assert [line.text for line in kernel.log] == [f"INFO: task etcd:8 {how} for more than 120 seconds."]
 
 
 def test_denials_come_from_auditd_too_but_not_from_an_earlier_boot(shell: list[str], tmp_path: Path) -> None:

@@ -225,6 +225,11 @@ NAMED = {
         "host.disk_failing",
         "(dm-0, sda) has I/O errors",
     ),
+    "a blocked journal of Linux 7.1": (
+        lambda: worker("INFO: task jbd2/dm-0-8:151 blocked in I/O wait for more than 120 seconds."),
+        "host.disk_failing",
+        "jbd2/dm-0-8",
+    ),
     "a blocked journal": (
         lambda: worker("INFO: task jbd2/dm-0-8:151 blocked for more than 120 seconds."),
         "host.disk_failing",
