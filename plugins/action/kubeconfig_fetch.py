@@ -3,7 +3,6 @@
 
 from __future__ import annotations
 
-import os
 import socket
 import ssl
 from datetime import datetime, timezone
@@ -20,6 +19,7 @@ from ..plugin_utils._inspect.pki.certificates import load_pems
 from ..plugin_utils._inspect.text.kubeconfig import decoded
 from ..plugin_utils._repair.apiserver.apiserver_plan import own_url
 from ..plugin_utils._repair.transfer.keyring import Keyring, KeyringError
+from ..plugin_utils._report.private_file import private_file
 from ..plugin_utils._run.groups import groups_of
 from ..plugin_utils._run.options import check_options
 from ..plugin_utils._run.rerun import another, mention, repair_command
@@ -136,10 +136,8 @@ def _problem(url: str, authority: str) -> str:
 
 def _write(path: Path, text: str, before: Path | None) -> None:
     """Write the file with mode 0600, and move the old file to `before`."""
-    path.parent.mkdir(parents=True, exist_ok=True)
-    temporary = path.with_name(f".{path.name}.{os.getpid()}")
-    with os.fdopen(os.open(temporary, os.O_WRONLY | os.O_CREAT | os.O_EXCL, 0o600), "w", encoding="utf-8") as file:
-        file.write(text)
-    if before is not None:
-        path.rename(before)
-    temporary.rename(path)
+    with private_file(path) as file:
+        file.write(text.encode())
+        file.flush()
+        if before is not None:
+            path.rename(before)

@@ -9,6 +9,7 @@ import re
 import signal
 import sys
 import time
+from contextlib import suppress
 from dataclasses import dataclass, field, replace
 from pathlib import Path
 from typing import Any
@@ -115,6 +116,8 @@ class _Run:
             temporary.write_text(json.dumps(data, indent=2) + "\n", encoding="utf-8")
             temporary.replace(path)
         except OSError as error:
+            with suppress(OSError):
+                temporary.unlink()
             _complain(f"the result cannot be kept in {path}: {error.strerror}")
             return None
         return path
