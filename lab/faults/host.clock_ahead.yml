@@ -4,18 +4,7 @@ says: |
   virtual machine.
 nodes: [w1]
 steps:
-  - at: peer
-    sh: |
-      cat >/usr/local/sbin/time-server <<'PYTHON'
-      import socket, struct, time
-      server = socket.socket(socket.AF_INET, socket.SOCK_DGRAM)
-      server.bind(("", 123))
-      while True:
-          request, client = server.recvfrom(512)
-          now = struct.pack("!Q", int((time.time() + 2208988800) * 2**32))
-          server.sendto(b"\x24\x01\x06\xec" + bytes(8) + b"LOCL" + now + request[40:48] + now + now, client)
-      PYTHON
-      systemd-run --unit time-server python3 /usr/local/sbin/time-server
+  - fault: host.time_server
   - sh: |
       [ "$(systemd-detect-virt --container)" = none ] || { echo "$1 has no clock of its own: use lab up --vm $1" >&2; exit 1; }
       sed -i '/^makestep/d' /etc/chrony/chrony.conf

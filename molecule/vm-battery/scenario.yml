@@ -6,6 +6,7 @@ profile: v1.31
 topology: 1+1
 vm: [w1]
 breaks:
+  - {fault: host.time_server, at: [w1]} # m1 has the controller's kernel, and is no witness
   - {fault: host.battery_dead}
 settle: 60
 allow: [host.clock_set]

@@ -6,6 +6,7 @@ profile: v1.31
 topology: 1+1
 vm: [w1]
 breaks:
+  - {fault: host.time_server, at: [w1]} # m1 has the controller's kernel, and is no witness
   - {fault: incident.power_loss_with_a_machine}
 allow: [host.clock_set, repair.apply=swap_off]
 finds:

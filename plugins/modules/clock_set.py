@@ -10,8 +10,10 @@ short_description: Set the clock of a node, and its hardware clock, to the time 
 version_added: 1.3.0
 description:
   - "Needs the consent C(host.clock_set); the question shows both times. Refused in a container, whose clock belongs to
-    its host, and unless a witness confirms the controller's clock: another node, the controller's own time service
-    (Linux), or a time server that chrony, ntpd or systemd-timesyncd of a node is configured to use."
+    its host, and unless a witness confirms the controller's clock: a node that is not the controller's own machine, or
+    the controller's time service (Linux). Without one, or against a majority of the clocks or a node that is
+    synchronized, a time server must confirm it that chrony, ntpd or systemd-timesyncd of a node is configured to use."
+  - The hardware clock needs C(hwclock), which Debian and Ubuntu have in the package util-linux-extra.
   - With a dead battery, the clock is wrong again after the next power cut, unless a time server answers.
   - "C(rollback.yml) never undoes this repair: the clock would be wrong again."
 options:

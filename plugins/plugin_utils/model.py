@@ -180,8 +180,10 @@ class Cluster:
     motions: dict[str, Motion] = field(default_factory=dict)
     # The consents that only cover what a question has shown (_repair/binding.py). Only the planner reads them.
     bound: dict[str, frozenset[str]] = field(default_factory=dict)
-    # A time service keeps the controller's clock right. Only asked if no node agrees with that clock.
+    # A time service keeps the controller's clock right. Only asked if a node differs from that clock.
     is_clock_synchronized: bool = False
+    # The boot of the controller's kernel, as in HostFacts.machine. Only read in the same case.
+    boot_id: str = ""
     # Host -> what the repairs of this run have said about changes that end with its next boot.
     passing: dict[str, list[str]] = field(default_factory=dict)
     # (host, consent) -> what the nodes say about a repair that lacks this consent. Only the report reads them.

@@ -2,8 +2,10 @@
 
 from __future__ import annotations
 
+from bisect import bisect_right
 from collections.abc import Mapping, Sequence
 from statistics import median
+from typing import NamedTuple
 
 from .._inspect.host.host import TEMPORARY, Disk, HostFacts
 from ..model import Cluster, Node, once
@@ -12,8 +14,10 @@ from .host.file_systems import disk_with
 __all__ = [
     "EXPECTED_DOWN",
     "MAX_SKEW",
+    "ClockVotes",
     "briefly",
     "clock_problem",
+    "clock_votes",
     "exclusion",
     "expected_down",
     "gone_consent",
@@ -27,7 +31,6 @@ __all__ = [
     "lacks_inodes",
     "lost_etcd_setup",
     "max_skew",
-    "right_clocks",
     "usual_skew",
     "was_reset",
 ]
@@ -86,16 +89,46 @@ def lacks_inodes(disk: Disk) -> bool:
 
 
 @once
-def right_clocks(cluster: Cluster) -> tuple[Node, ...]:
+def _right_clocks(cluster: Cluster) -> tuple[Node, ...]:
     """Return the hosts whose clocks agree with the controller's."""
     return tuple(n for n in cluster.hosts if n.clock_skew is not None and abs(n.clock_skew) <= max_skew(cluster))
+
+
+class ClockVotes(NamedTuple):
+    """What the clocks of the hosts say about the controller's."""
+
+    # The hosts that agree with it, except its own machine, which has the same clock.
+    witnesses: tuple[str, ...]
+    # The largest group of the other hosts that agree with each other.
+    against: tuple[str, ...]
+
+    @property
+    def is_outvoted(self) -> bool:
+        """Tell whether more clocks are against the controller's than for it, itself included."""
+        return len(self.against) > len(self.witnesses) + 1
+
+
+@once
+def clock_votes(cluster: Cluster) -> ClockVotes:
+    """Return the hosts whose clocks are for and against the controller's."""
+    limit = max_skew(cluster)
+    wrong = sorted((n.clock_skew, n.name) for n in cluster.hosts if n.clock_skew and abs(n.clock_skew) > limit)
+    skews = [skew for skew, __ in wrong]
+    groups = (range(first, bisect_right(skews, skew + limit)) for first, skew in enumerate(skews))
+    against = sorted(wrong[number][1] for number in max(groups, key=len, default=()))
+    return ClockVotes(tuple(n.name for n in _right_clocks(cluster) if not _is_controller(n, cluster)), tuple(against))
+
+
+def _is_controller(node: Node, cluster: Cluster) -> bool:
+    """Tell whether the node has the controller's kernel, and so its clock, also if one of them is a container."""
+    return bool(cluster.boot_id) and node.host is not None and node.host.machine.startswith(f"{cluster.boot_id} ")
 
 
 @once
 def usual_skew(cluster: Cluster) -> tuple[float, bool]:
     """Return the median skew of the right clocks, or else of all, and whether all clocks agree with each other."""
     skews = [n.clock_skew for n in cluster.hosts if n.clock_skew is not None]
-    usual = median([n.clock_skew or 0 for n in right_clocks(cluster)] or skews)
+    usual = median([n.clock_skew or 0 for n in _right_clocks(cluster)] or skews)
     return usual, len(skews) > 1 and max(skews) - min(skews) <= max_skew(cluster)
 
 
@@ -105,9 +138,14 @@ def clock_problem(node: Node, cluster: Cluster) -> str:
         return f"the clock of {node.name} is unknown: the probe returned no time"
     limit = max_skew(cluster)
     usual, together = usual_skew(cluster)
+    votes = clock_votes(cluster)
+    is_doubted = votes.is_outvoted and not cluster.is_clock_synchronized
     if abs(node.clock_skew) > limit:
-        whose = " (all nodes agree, so the controller's clock may be wrong)" if together else ""
-        return f"the clock of {node.name} is {_format_skew(node.clock_skew)} the controller's{whose}"
+        whose = f" ({'all' if together else 'most'} nodes agree, so the controller's clock may be wrong)"
+        problem = f"the clock of {node.name} is {_format_skew(node.clock_skew)} the controller's"
+        return problem + whose if together or is_doubted else problem
+    if is_doubted and _is_controller(node, cluster):
+        return f"the clock of {node.name} is the controller's own, and those of {briefly(votes.against)} contradict it"
     if abs(node.clock_skew - usual) > limit:
         return f"the clock of {node.name} is {_format_skew(node.clock_skew - usual)} the other nodes'"
     return ""

@@ -14,7 +14,7 @@ from .._diagnose.boot.derivation import after_boot
 from .._diagnose.boot.next_boot import judge_next_boot
 from .._diagnose.causes import with_worst_severity, without
 from .._diagnose.engine import causes, judge
-from .._diagnose.node_gates import expected_down, right_clocks
+from .._diagnose.node_gates import expected_down, max_skew
 from .._diagnose.sizes import grouped
 from .._inspect.boot.boot import BOOT
 from .._inspect.controllers.controllers import after_renewal
@@ -26,7 +26,7 @@ from .._repair.predict import predict, would_be_repaired
 from ..codec import to_plain
 from ..model import LAYERS, Cluster, Finding, Judgement, Node, Outcome, Step
 from .groups import hosts_of, roles_of
-from .own_clock import is_synchronized
+from .own_clock import boot_id, is_synchronized
 from .run_lock import locked_by
 from .store import RunStore
 from .variables import setting
@@ -130,9 +130,8 @@ def cluster_of(
         locked_by=locked_by(seen.values(), store, str(settings.get("kuberevive_break_lock") or "")),
         **store.facts(),
     )
-    # A node with a right clock is the witness of the controller's time. With no clock read, none has to be set.
-    if any(node.clock_skew is not None for node in observed.hosts) and not right_clocks(observed):
-        observed = replace(observed, is_clock_synchronized=is_synchronized())
+    if any(abs(node.clock_skew or 0) > max_skew(observed) for node in observed.hosts):
+        observed = replace(observed, is_clock_synchronized=is_synchronized(), boot_id=boot_id())
     observed = replace(with_consents(observed, settings.get("kuberevive_allow") or []), **own or {})
     observed = after_boot(observed) if observed.asks_next_boot else observed
     return predict(observed, store.effects()) if check_mode else observed

@@ -1,15 +1,24 @@
-"""Whether a time service keeps the controller's clock right."""
+"""The controller's clock: which kernel has it, and whether a time service keeps it right."""
 
 from __future__ import annotations
 
 import subprocess
 import sys
+from pathlib import Path
 
-__all__ = ["is_synchronized"]
+__all__ = ["boot_id", "is_synchronized"]
 
 # With all fields zero, adjtimex only reads. 512 bytes are more than struct timex has on any architecture.
 _ASK = "import ctypes; print(ctypes.CDLL(None).adjtimex(ctypes.create_string_buffer(512)))"
 _SYNCHRONIZED = ("0", "1", "2", "3", "4")  # 5 is a clock that no time service has confirmed for hours
+
+
+def boot_id() -> str:
+    """Return the ID of this boot of the kernel, or "" on another system than Linux, which cannot be a node."""
+    try:
+        return Path("/proc/sys/kernel/random/boot_id").read_text(encoding="ascii").strip()
+    except OSError:
+        return ""
 
 
 def is_synchronized() -> bool:

@@ -19,7 +19,9 @@ if ! kr_clock_is_right; then
   # hwclock must not rewrite /etc/adjtime: on a full disk, it would empty that file.
   kr_zone=--utc
   ! grep -qsx LOCAL /etc/adjtime || kr_zone=--localtime
-  if kr_have hwclock && kr_limit 20 hwclock --systohc --noadjfile "$kr_zone" 2>/dev/null; then
+  if ! kr_have hwclock; then
+    kr_note "hwclock is not installed, so the clock may only be right until the next boot"
+  elif kr_limit 20 hwclock --systohc --noadjfile "$kr_zone" 2>/dev/null; then
     kr_did "set the hardware clock"
   else
     kr_note "the hardware clock could not be set, so the clock may only be right until the next boot"

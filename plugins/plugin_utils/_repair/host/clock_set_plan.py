@@ -7,13 +7,14 @@ from datetime import timedelta
 from typing import TypedDict
 
 from ..._diagnose.host.units import TIME_UNITS
-from ..._diagnose.node_gates import briefly, max_skew, right_clocks
+from ..._diagnose.node_gates import briefly, clock_votes, max_skew
 from ...model import Cluster, Finding, Node
 from ..registry import Case, Planned, Refuse, StepKind, Undoing
 
 __all__ = ["ClockArgs"]
 
 _CONSENT = "host.clock_set"
+_NO_HWCLOCK = "hwclock is missing: install util-linux-extra (Debian, Ubuntu) or util-linux"
 
 
 class ClockArgs(TypedDict):
@@ -21,9 +22,11 @@ class ClockArgs(TypedDict):
 
     # The seconds by which the node's clock may differ from the controller's.
     tolerance: int
-    # The host that asks its time servers, and the skew of its clock. No skew: the controller's clock is confirmed.
+    # Why a time server must confirm the controller's clock; empty if there are other witnesses.
+    doubt: str
+    # The host that asks its time servers, and the skew of its clock.
     asked: str
-    skew: str
+    skew: int
 
 
 def _differs_from_controller(finding: Finding, node: Node, cluster: Cluster) -> bool:
@@ -41,21 +44,27 @@ def _with_time_service(node: Node, cluster: Cluster) -> Node:
 
 
 def _plan(node: Node, cluster: Cluster, findings: tuple[Finding, ...]) -> Planned[ClockArgs]:
-    args = ClockArgs(tolerance=int(max_skew(cluster)), asked=node.name, skew="")
-    if right := right_clocks(cluster):
-        witness = briefly([each.name for each in right])
+    votes, asked, doubt = clock_votes(cluster), node, ""
+    if votes.witnesses and len(votes.against) <= len(votes.witnesses):
+        witness = briefly(votes.witnesses)
     elif cluster.is_clock_synchronized:
         witness = "its time server"
     else:
         asked = _with_time_service(node, cluster)
-        witness = f"a time server of {asked.name}"
-        args["asked"], args["skew"] = asked.name, str(round(asked.clock_skew or 0))
+        witness, doubt = f"a time server of {asked.name}", "no other machine confirms the controller's clock"
+        if len(votes.against) > 1:
+            doubt = f"the clocks of {briefly(votes.against)} agree with each other against the controller's"
+    has_hwclock = node.host is None or node.host.has_hwclock
     if _CONSENT not in cluster.allow:
         times = (cluster.now + timedelta(seconds=node.clock_skew or 0), cluster.now)
-        own, correct = (f"{each:%Y-%m-%d %H:%M:%S} UTC" for each in times)
-        reason = f"this would set the clock from {own} to {correct}, the time of the controller and of"
-        raise Refuse(f"{reason} {witness}", _CONSENT)
-    return Planned("set the clock and the hardware clock", args, _CONSENT)
+        own, correct = (f"{time:%Y-%m-%d %H:%M:%S} UTC" for time in times)
+        reason = f"this would set the clock from {own} to {correct}, the time of the controller and of {witness}"
+        raise Refuse(reason if has_hwclock else f"{reason}, but not the hardware clock; {_NO_HWCLOCK}", _CONSENT)
+    title = "set the clock and the hardware clock" if has_hwclock else f"set only the system clock ({_NO_HWCLOCK})"
+    skew = round(asked.clock_skew or 0)
+    return Planned(
+        title, ClockArgs(tolerance=int(max_skew(cluster)), doubt=doubt, asked=asked.name, skew=skew), _CONSENT
+    )
 
 
 StepKind[ClockArgs](
@@ -72,8 +81,11 @@ StepKind[ClockArgs](
     doc="""Set the clock of a node, and its hardware clock, to the time of the controller.
 
 Needs the consent C(host.clock_set); the question shows both times. Refused in a container, whose clock belongs to its
-host, and unless a witness confirms the controller's clock: another node, the controller's own time service (Linux), or
-a time server that chrony, ntpd or systemd-timesyncd of a node is configured to use.
+host, and unless a witness confirms the controller's clock: a node that is not the controller's own machine, or the
+controller's time service (Linux). Without one, or against a majority of the clocks or a node that is synchronized, a
+time server must confirm it that chrony, ntpd or systemd-timesyncd of a node is configured to use.
+
+The hardware clock needs C(hwclock), which Debian and Ubuntu have in the package util-linux-extra.
 
 With a dead battery, the clock is wrong again after the next power cut, unless a time server answers.
 """,
