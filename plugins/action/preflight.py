@@ -15,8 +15,9 @@ from ansible.utils.display import Display
 from ..plugin_utils._actions.site_look import load_site_checks, undefined_acceptances
 from ..plugin_utils._report.colours import colour_of
 from ..plugin_utils._report.interrupted import left_behind
+from ..plugin_utils._run.command_line import unknown_tags
 from ..plugin_utils._run.groups import groups_of, hosts_of, misspelt_groups, unknown_groups
-from ..plugin_utils._run.loaded_files import misread
+from ..plugin_utils._run.loaded_files import loaded_tags, misread
 from ..plugin_utils._run.options import check_options
 from ..plugin_utils._run.preflight import OF_THE_RUN, outside, problems, strategy_problems, unreadable
 from ..plugin_utils._run.variables import VARIABLES, misspelt, setting, typed
@@ -47,6 +48,9 @@ class ActionModule(ActionBase):
         of_play = {name: setting(self._templar, variables, name) for name in _CHECKED if name in variables}
         found = misread(self) or unreadable([of_play, *own.values()]) or unknown_groups(variables)
         warnings = misspelt(map(str, names))
+        tags = [*variables.get("ansible_run_tags", ()), *variables.get("ansible_skip_tags", ())]
+        if set(tags) - {"all"}:
+            warnings += unknown_tags(tags, loaded_tags(self._loader))
         allow = self._task.args.get("allow", [])
         if not found and not boolean(self._task.args.get("variables_only", False)):
             inside = variables.get("ansible_play_hosts_all") or []

@@ -99,10 +99,13 @@ class _Loader(yaml.SafeLoader):
         built.lines = {key.value: line_of(key) for key, __ in entries(node)}
         return built
 
+    def text(self, node: yaml.ScalarNode) -> str:
+        return str(node.value)
+
 
 _Loader.add_constructor("tag:yaml.org,2002:map", _Loader.mapping)
 # Ansible gets the variables as JSON, which has no dates.
-_Loader.add_constructor("tag:yaml.org,2002:timestamp", _Loader.construct_yaml_str)
+_Loader.add_constructor("tag:yaml.org,2002:timestamp", _Loader.text)
 
 
 class _Section:

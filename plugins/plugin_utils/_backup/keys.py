@@ -68,7 +68,7 @@ def generate(private: Path, public: Path) -> None:
 def recipients(given: object) -> list[Any]:
     """Parse public keys, and files of them, from a list or a text. Each item and each line must hold a key."""
     _refuse_private(_VARIABLE, str(given))
-    found = {}
+    found: dict[str, Any] = {}
     for number, item in enumerate(_items(given), 1):
         place = f"{_VARIABLE}, item {number}"
         if _is_file(item):

@@ -6,6 +6,7 @@ that record, to the files that it has loaded, or to the line at which its INI pa
 
 from __future__ import annotations
 
+import ast
 import os
 import re
 from collections import Counter
@@ -14,17 +15,20 @@ from contextlib import suppress
 from typing import Any
 
 import yaml
+from ansible import context
 from ansible.errors import AnsibleActionFail, AnsibleError
 from ansible.inventory.data import InventoryData
 from ansible.inventory.manager import IGNORED
 from ansible.plugins.inventory.ini import InventoryModule
 from ansible.utils.path import unfrackpath
 
+from .._typed.values import listed
 from .._typed.yaml_text import MERGE, Document, Mistake, entries, line_of
+from .command_line import dropped_values
 from .groups import groups_of, hosts_of
 from .store import RunStore
 
-__all__ = ["misread", "misread_inventory", "misread_variables", "refuse_misread"]
+__all__ = ["loaded_tags", "misread", "misread_inventory", "misread_variables", "refuse_misread"]
 
 _NOTE = "misread"
 _PREFIXES = ("kuberevive_", "scheduled_renewal_")
@@ -34,15 +38,21 @@ _SECTIONS = ("hosts", "children", "vars")
 _SHOWN = 10  # mistakes for each file
 _BEGINS_AS_YAML = re.compile(r"\ufeff?(?:\s*#.*\n)*\s*(?:---|\{|[^\s=]+:\s)")
 _OTHER_BLANK = re.compile(r"[\xa0\u2000-\u200b\u202f\u3000\ufeff]")
+_RETYPE = "this line has a no-break space or an invisible character: type its blanks again"
+# A line of a :vars section with a comment, for the variables that cannot contain one. A recipient can.
+_COMMENTED = re.compile(
+    r"(kuberevive_(?!backup_recipients)\w+|ansible_(?:user|host|port|ssh_private_key_file))\s*=\s*(.*\s[#;].*)"
+)
 
 
 def misread(action: Any) -> list[str]:
-    """Return an error for each place at which this run's files say more than Ansible has read.
+    """Return an error for each place at which this run's files or options say more than Ansible has read.
 
     Ansible loads the files of a host's variables when these are first used, so use them before.
     """
     inventory, loader = action._task.get_variable_manager()._inventory, action._loader
     found = misread_inventory(loader, inventory._sources, inventory._inventory.processed_sources)
+    found += dropped_values(context.CLIARGS.get("extra_vars") or ())
     found = list(dict.fromkeys(found + misread_variables(loader, list(loader._FILE_CACHE))))
     RunStore.of_this_run().put_note(_NOTE, found)
     return found
@@ -82,6 +92,20 @@ def misread_variables(loader: Any, paths: Iterable[str]) -> list[str]:
     return found
 
 
+def loaded_tags(loader: Any) -> set[str]:
+    """Return the tags in the playbooks and tasks that Ansible has loaded."""
+    found, waiting = set(), list(loader._FILE_CACHE.values())
+    while waiting:
+        data = waiting.pop()
+        if isinstance(data, list):
+            waiting += data
+        elif isinstance(data, dict):
+            waiting += data.values()
+            if isinstance(data.get("tags"), str | list):
+                found.update(listed(data["tags"]))
+    return found
+
+
 def _files(source: str) -> Iterator[str]:
     """Yield the files of a source that Ansible tries to parse."""
     if not os.path.isdir(source):
@@ -110,12 +134,15 @@ def _in_inventory(loader: Any, path: str, is_parsed: bool) -> list[str]:
         return []  # installers keep patches and kubeconfigs in the inventory's directory
     extension = os.path.splitext(path)[1]
     advice = "correct what Ansible's warning says, or move the file away if it is no inventory"
+    is_ini_text = is_parsed or re.search(r"^\ufeff?\[", text, re.MULTILINE)
+    is_yaml = _BEGINS_AS_YAML.match(text) or (extension in (".yml", ".yaml") and not is_ini_text)
+    mistakes: list[Mistake]
     if text.startswith("#!") or extension == ".toml":
         mistakes = []
     elif "\0" in text:
         mistakes, advice = [], "save it as UTF-8, or move it away if it is no inventory"
-    elif not _BEGINS_AS_YAML.match(text):
-        mistakes = [*_other_blanks(text), *(() if is_parsed else _Ini.refused_line(loader, path, text))]
+    elif not is_yaml:
+        mistakes = [*_misread_lines(text), *(() if is_parsed else _Ini.refused_line(loader, path, text))]
     elif extension in _YAML:
         mistakes = _in_yaml(text, is_parsed)
     else:
@@ -123,11 +150,22 @@ def _in_inventory(loader: Any, path: str, is_parsed: bool) -> list[str]:
     return _placed(path, mistakes) or ([] if is_parsed else [f"the inventory {path} could not be parsed: {advice}"])
 
 
-def _other_blanks(text: str) -> Iterator[Mistake]:
-    """Yield each INI line with a blank that does not divide its words, as web pages and word processors write them."""
-    for number, line in enumerate(text.removeprefix("\ufeff").splitlines(), 1):
-        if _OTHER_BLANK.search(re.sub(r"""^;.*|#.*|"[^"]*"|'[^']*'""", "", line.strip())):
-            yield number, "this line has a no-break space or an invisible character: type its blanks again"
+def _misread_lines(text: str) -> Iterator[Mistake]:
+    """Yield each INI line with a blank that divides no words, or with a comment that becomes a part of its value."""
+    for number, line in enumerate(map(str.strip, text.removeprefix("\ufeff").splitlines()), 1):
+        if _OTHER_BLANK.search(re.sub(r"""^;.*|#.*|"[^"]*"|'[^']*'""", "", line)):
+            yield number, _RETYPE
+        elif (found := _COMMENTED.fullmatch(line)) and not _is_literal(found[2]):
+            yield number, f"Ansible reads the comment as a part of {found[1]}: move the comment to its own line"
+
+
+def _is_literal(text: str) -> bool:
+    """Tell whether Ansible reads an INI value as Python, which drops a comment."""
+    try:
+        ast.literal_eval(text)
+    except (SyntaxError, ValueError):
+        return False
+    return True
 
 
 class _Ini(InventoryModule):  # type: ignore[misc]  # Ansible has no type information
@@ -165,6 +203,8 @@ def _in_yaml(text: str, is_parsed: bool) -> list[Mistake]:
     except yaml.MarkedYAMLError as error:
         line = error.problem_mark.line + 1 if error.problem_mark else 1
         problem = f"the inventory is no YAML ({error.problem}): check the indentation and the colons up to here"
+        if "\xa0" in text:
+            problem += ", and replace the file's no-break spaces with blanks"
         return [] if is_parsed else [(line, problem)]  # JSON may have tabs
     except yaml.YAMLError:
         return []

@@ -28,7 +28,7 @@ class Document:
     def of(cls, text: str | bytes) -> Document:
         """Parse the text, or raise yaml.YAMLError."""
         marks = (event.start_mark for event in yaml.parse(text, _LOADER) if getattr(event, "tag", None) == "!")
-        return cls(yaml.compose(text, _LOADER), frozenset((mark.line, mark.column) for mark in marks))
+        return cls(yaml.compose(text, _LOADER), frozenset((mark.line, mark.column) for mark in marks if mark))
 
     def nodes(self, top: yaml.Node | None) -> Iterator[yaml.Node]:
         """Yield a node and all values below it, each once."""

@@ -5,8 +5,10 @@ from ansible.inventory.manager import InventoryManager
 from ansible.parsing.dataloader import DataLoader
 from ansible.parsing.vault import VaultLib, VaultSecret
 
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._run.command_line import dropped_values, unknown_tags
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._run.groups import misspelt_groups
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._run.loaded_files import (
+    loaded_tags,
     misread_inventory,
     misread_variables,
 )
@@ -40,6 +42,9 @@ def errors(tmp_path):
         ("hosts", INI + "[workers]\nw1 ansible_host = b\n", 4, "no blank in the brackets or around ="),
         ("h.ini", INI + "w1 ansible_password='hunter2\n", 3, "cannot parse this line"),
         ("h.ini", INI + "[worker:vars]\na=1\n[workers]\nw1\n", 3, "define each group"),
+        ("h.ini", INI + "[all:vars]\nkuberevive_backup=/srv/b  # nightly\n", 4, "comment as a part of kuberevive_b"),
+        ("h.yml", "```\n" + YAML, 1, "no YAML"),
+        ("h.yml", YAML + "      a:\xa0b\n      c: d\n", 5, "no-break spaces"),
         ("h.ini", "\ufeff" + INI, 1, "byte order mark"),
         ("h.ini", INI + "w1\xa0ansible_host=b\n", 3, "no-break space"),
         ("h.yml", (YAML + "      place: K\xf6ln\n").encode("latin-1"), 4, "save the file as UTF-8"),
@@ -93,7 +98,7 @@ def test_what_ansible_reads_whole_passes(errors):
         "a.ini": "\ufeff# ours\xa0all\r\n[masters] # first\r\nm[1:3] note='a: b\xa0c'\r\n[all:children]\r\nmasters\r\n",
         "b.yml": "x: &x {ansible_user: root}\nall:\n  vars: *x\n  hosts:\n" + 2 * "    m1: {<<: *x, pin: !unsafe a}\n",
         "c.yml": "\ufeffall:\n  children:\n    workers:\n    etcd: {hosts: m1}\n",
-        "d.yml": INI,
+        "d.yml": INI + "[all:vars]\nkuberevive_keep_runs=3 # few\nkuberevive_backup_recipients=age1a # alice\n",
         "e.yml": "",
         "f.json": '{\n\t"masters": {"hosts": {"m1": null}}}',
         "g.sh": '#!/bin/sh\necho \'{"_meta": {"hostvars": {}}}\'\n',
@@ -129,3 +134,36 @@ def test_a_misspelt_group_gives_a_warning():
     groups = {"masters": ["m1"], "master": ["m1"], "wokers": ["w1"], "routers": ["r1"]}
     (warning,) = misspelt_groups({"groups": groups})
     assert warning.startswith("the hosts of the group 'wokers' are left out. Did you mean workers?")
+
+
+@pytest.mark.parametrize(
+    ("options", "words"),
+    [
+        (["kuberevive_backup_recipients=sam.pub, bob.pub"], "drops what follows a blank"),
+        (["kuberevive_backup_recipients=age1a # alice, age1b"], "drops what follows a blank"),
+        (["kuberevive_backup=/srv/my backups"], "drops what follows a blank"),
+        (["kuberevive_renew_all"], "drops what follows a blank"),
+        (["kuberevive_renew_within = 30"], "drops what follows a blank"),
+        (["kuberevive_backup_recipients=sam.pub", "kuberevive_backup_recipients=bob.pub"], "given twice"),
+    ],
+    ids=str,
+)
+def test_a_value_that_ansible_drops_from_the_command_line(options, words):
+    (error,) = dropped_values(options)
+    assert words in error
+
+
+def test_options_that_lose_nothing():
+    options = ["kuberevive_backup_recipients=", "kuberevive_backup_recipients=age1a # alice", "theirs=a b", "@a b"]
+    options += ['kuberevive_undo="a b" kuberevive_allow=a', "kuberevive_allow=b", '{"kuberevive_undo": "a = b"}']
+    assert list(dropped_values(options)) == []
+
+
+def test_a_tag_that_no_playbook_has_gives_a_warning(tmp_path):
+    (tmp_path / "play.yml").write_text("- {tags: [never, canary], tasks: [{tags: 'a, b'}]}")
+    loader = DataLoader()
+    loader.load_from_file(str(tmp_path / "play.yml"))
+    assert list(unknown_tags(["all", "b", "canry", "etcd"], loaded_tags(loader))) == [
+        "the playbook has no tag 'canry'. Did you mean canary?",
+        "the playbook has no tag 'etcd'. Its tags are: a, b, canary",
+    ]
