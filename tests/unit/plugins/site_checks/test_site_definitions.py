@@ -1,5 +1,6 @@
 """Validation of a site's checks, and the nodes that a check runs on."""
 
+import re
 from datetime import datetime, timezone
 
 import pytest
@@ -7,6 +8,7 @@ import yaml
 
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._diagnose.site.site_findings import applies
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._inspect.site.definitions import read_checks
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._typed.yaml_text import Document
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils.model import Cluster, Node
 from scenarios.story import ROOT, read_story
 
@@ -85,6 +87,13 @@ def test_roles_choose_among_the_reachable_nodes_inside_the_limit(entry, hosts):
     cluster = Cluster((Node("m1", ("masters",)), Node("w1", ("workers",)), *left_out), datetime.now(timezone.utc))
     (check,), _ = read_checks({"kuberevive_checks": [entry]})
     assert [node.name for node in cluster.hosts if applies(check, node, cluster)] == hosts
+
+
+def test_the_examples_of_the_manual_can_be_pasted():
+    blocks = re.findall(r"```yaml\n(.*?)```", (ROOT / "docs/site-checks.md").read_text("utf-8"), re.DOTALL)
+    checks, errors = read_checks(yaml.safe_load("".join(blocks)))
+    assert (len(checks), errors) == (len(blocks), [])
+    assert Document.of("".join(blocks)).misread_variables(("kuberevive_",)) == []
 
 
 def test_the_scenario_plays_the_shipped_examples():
