@@ -252,14 +252,17 @@ def _end(task: Task, watch: _Watch, result: Result, stdout: Path) -> dict[str, A
 
 
 def _last_lines(stdout: Path) -> str:
-    """Return the first error in Ansible's output, or else the last line, to explain a failure outside any task."""
+    """Return Ansible's first error with its place, or else its last line, to explain a failure outside any task."""
     try:
         text = _CONTROL.sub("", stdout.read_text(encoding="utf-8", errors="replace"))
     except OSError:
         return "it left no output"
     lines = [line.strip() for line in text.splitlines() if line.strip()]
     errors = [line for line in lines if line.startswith(("[ERROR]", "ERROR!"))]
-    return (errors or lines[-1:] or ["it said nothing"])[0]
+    if not errors:
+        return lines[-1] if lines else "it said nothing"
+    origins = [line for line in lines[lines.index(errors[0]) :] if line.startswith("Origin: ")]
+    return " ".join([errors[0], *origins[:1]])
 
 
 def _reduce_environment() -> None:

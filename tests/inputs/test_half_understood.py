@@ -47,6 +47,15 @@ def test_a_job_and_its_validation(tmp_path):
     assert "stage: kuberevive_renew_within must be a number of days" in err
 
 
+def test_validation_reads_the_playbook_of_a_site(tmp_path):
+    place = Place(tmp_path)
+    place.cluster("prod")
+    place.jobs()
+    (tmp_path / "play.yml").write_text("- hosts: all\n  task: []\n")
+    rc, _, err = place.run("renew", "--validate")
+    assert (rc, "'task' is not a valid attribute" in err, "play.yml:2" in err) == (3, True, True), err
+
+
 def test_the_rollback_of_a_run_that_no_node_has(tmp_path):
     hosts = replayed(tmp_path, f"echo '@value {RUN} 4 '; echo @done", "healthy", today=False)
     (tmp_path / "group_vars").mkdir()
