@@ -17,8 +17,11 @@ __all__ = [
     "OF_IMAGES",
     "OLD_KEYS",
     "is_rekeyed",
+    "kind_on_trial",
     "marks",
+    "open_trials",
     "outdated_pods",
+    "trial_name",
     "unfinished",
     "with_mark",
 ]
@@ -28,6 +31,7 @@ __all__ = [
 CA_RENEWED, OLD_KEYS, NEW_KEYS, MOVED = "ca-renewed", "keys-old", "keys-new", "moved-"
 # Only pods still have to follow: those of that scope (pod_choice.py) that started before these epoch seconds.
 _PODS = re.compile(r"pods-(proxy|ca|keys)-([0-9]{1,12})")
+_TRIAL = re.compile(r"trial-([0-9]{1,20})-([a-z-]+)")  # see trial_name
 OF_IMAGES = ("images",)
 OF_ADDONS = {
     "coredns": "CoreDNS may have the default settings of kubeadm",
@@ -42,6 +46,22 @@ def unfinished(node: Node, cluster: Cluster, names: Collection[str]) -> list[Unf
     running = cluster.locked_by.run if cluster.locked_by is not None else ""
     found = (each for each in marks if each.name in names and each.run != running)
     return sorted(found, key=lambda each: each.run, reverse=True)
+
+
+def trial_name(kind: str, began: int) -> str:
+    """Return the name of the mark for a trial of this kind of repair. `began` puts the trials of a run in order."""
+    return f"trial-{began}-{kind.replace('_', '-')}"
+
+
+def open_trials(node: Node, cluster: Cluster) -> list[Unfinished]:
+    """Return the marks of the trials that have not ended on the node, the newest first."""
+    names = [each.name for each in node.host.unfinished if _TRIAL.fullmatch(each.name)] if node.host else []
+    return sorted(unfinished(node, cluster, names), key=lambda mark: (mark.run, mark.name), reverse=True)
+
+
+def kind_on_trial(mark: Unfinished) -> str:
+    """Return the kind of repair whose trial has left the mark."""
+    return _TRIAL.sub(r"\2", mark.name).replace("-", "_")
 
 
 def marks(node: Node) -> list[Unfinished]:

@@ -1,17 +1,25 @@
 """The trial of a change that is made on suspicion: make it, test it, and take it back unless it has helped.
 
 Never for etcd's members, data or keys: an undo there can lose what was written meanwhile.
+
+Each node that a trial changes has a mark until the trial ends. If the run is interrupted, the next one finds that mark,
+and ends the trial (trial_close_apply.py).
 """
 
 from __future__ import annotations
 
+import json
+import time
 from collections.abc import Callable, Iterable
+from contextlib import suppress
 from dataclasses import dataclass, field, replace
 from typing import NamedTuple
 
 from ansible.errors import AnsibleError
 
+from .._diagnose.unfinished import trial_name
 from .._transport.waiting import wait
+from ..codec import to_plain
 from ..model import Step
 from .step_report import Part
 from .trial_partners import try_partner
@@ -33,6 +41,8 @@ class Act:
     what: str = ""
     # Take this back after all other acts, as for pods that must read the restored objects.
     is_last: bool = False
+    # The host whose journal records the change; by default, the step's host.
+    at: str = ""
 
 
 class Tried(NamedTuple):
@@ -49,19 +59,25 @@ def on_trial(work: Work, step: Step, change: Iterable[Act], criterion: Criterion
     Before that, a second correction of the same failure is tried with it (trial_partners.py). An error is only raised
     if nothing was changed; otherwise the part's failure tells it, and names whatever could not be taken back.
     """
-    trial, was_in_vain = _Trial(step.title), False
+    note = json.dumps({"title": step.title, "goal": to_plain(criterion.goal)})
+    marks = _Marks(work, step.title, trial_name(step.kind, time.time_ns()), note)
+    trial, was_in_vain = _Trial(step.title, marks), False
     try:
         why = trial.make(change)
         if not why and trial.done.changed and (problem := trial.test(work, OpenTrial(step, criterion))):
             why, was_in_vain = f"it did not help: {problem}", True
     except Exception as error:  # a change that cannot be finished or tested must not stay
         if not trial.made and not trial.done.changed:
+            marks.close("back")
             raise
         why = _reason(error, step.title)
         trial.question = Part(consent=error.consent if isinstance(error, StepStopped) else "")
     if not why:
+        marks.close("stays")
         return Tried(trial.done)
     left = trial.take_back()
+    if not left:
+        marks.close("back")
     if left:
         why = f"the change was NOT taken back, although {why}. Left: {'; '.join(left)}"
     elif trial.made and trial.done.changed:
@@ -73,8 +89,37 @@ def on_trial(work: Work, step: Step, change: Iterable[Act], criterion: Criterion
 
 
 @dataclass
+class _Marks:
+    """The marks of one trial on the nodes."""
+
+    work: Work
+    title: str
+    name: str
+    note: str
+    hosts: list[str] = field(default_factory=list)
+
+    def open(self, at: str) -> Part:
+        """Mark the trial on a host, unless that is done."""
+        if (host := at or self.work.host) in self.hosts:
+            return Part()
+        self.hosts.append(host)
+        return self._run(host, {"do": "open", "note": self.note})
+
+    def close(self, how: str) -> None:
+        """Remove the marks. A mark that stays does no harm: the next run tests the goal, and removes it."""
+        for host in self.hosts:
+            with suppress(AnsibleError, StepStopped):
+                self._run(host, {"do": how})
+
+    def _run(self, host: str, args: dict[str, str]) -> Part:
+        at = "" if host == self.work.host else host
+        return self.work.outcome(self.work.pipe("trial_mark.sh", {**args, "name": self.name}, 60, at), self.title)
+
+
+@dataclass
 class _Trial:
     title: str
+    marks: _Marks
     done: Part = field(default_factory=Part)
     # The acts that have to be taken back, each with whether it has reported a change.
     made: list[tuple[Act, bool]] = field(default_factory=list)
@@ -84,6 +129,8 @@ class _Trial:
     def make(self, change: Iterable[Act]) -> str:
         """Make the acts until one fails. Return why it has failed, or ""."""
         for act in change:
+            if act.take_back is not None and (why := self._add(self.marks.open(act.at))):
+                return why
             has_changed, is_known = False, False
             try:
                 for part in act.make():

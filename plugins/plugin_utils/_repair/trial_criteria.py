@@ -9,6 +9,7 @@ from .._diagnose.functions.functions import BREAKS, FUNCTIONS, Proof, broken_by
 from .._diagnose.network.paths import paths
 from .._transport.waiting import wait
 from ..model import Cluster, Finding
+from .trial_goal import Goal, of_functions
 from .work import Criterion, Work
 
 __all__ = ["connections_work", "findings_gone", "functions_work"]
@@ -33,9 +34,10 @@ def findings_gone(work: Work, suspected: Mapping[str, str]) -> Criterion:
         return "" if is_met else f"{' and '.join(suspected)} is still found"
 
     def blamed(cluster: Cluster, findings: Collection[Finding]) -> set[str]:
-        return {f"{code}@{work.host}" for code in suspected}
+        return set(goal.findings)
 
-    return Criterion(problem, blamed)
+    goal = Goal(findings=tuple(f"{code}@{work.host}" for code in suspected))
+    return Criterion(problem, blamed, goal=goal)
 
 
 def connections_work(work: Work, connections: Sequence[Sequence[str]], works: Callable[..., bool]) -> Criterion:
@@ -52,7 +54,7 @@ def connections_work(work: Work, connections: Sequence[Sequence[str]], works: Ca
         hops = {f"{hop.code}@{hop.host}" for path in own if (hop := path.broken)}
         return hops | _breaking({(server, host) for host, client, server in ends if client == "pod"}, findings)
 
-    return Criterion(problem, blamed)
+    return Criterion(problem, blamed, goal=Goal(connections=tuple(map(tuple, connections))))
 
 
 def functions_work(work: Work, functions: Collection[str]) -> Criterion:
@@ -80,7 +82,7 @@ def functions_work(work: Work, functions: Collection[str]) -> Criterion:
         own = (path for path in paths(cluster) if (path.connection.function, path.connection.host) in failing)
         return {f"{hop.code}@{hop.host}" for path in own if (hop := path.broken)} | _breaking(failing, findings)
 
-    return Criterion(problem, blamed, prepare=await_volumes)
+    return Criterion(problem, blamed, prepare=await_volumes, goal=of_functions(before, functions))
 
 
 def _breaking(failing: Collection[tuple[str, str]], findings: Collection[Finding]) -> set[str]:

@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from collections.abc import Callable, Collection, Iterable, Iterator, Mapping
 from contextlib import AbstractContextManager
-from dataclasses import dataclass
+from dataclasses import dataclass, field
 from typing import Any, NamedTuple, Protocol
 
 from .._diagnose.functions.functions import Proof
@@ -13,6 +13,7 @@ from .._inspect.edits.history import History
 from .._transport.answer import Answer
 from ..model import Cluster, Finding, Judgement, Node, Step
 from .step_report import Part, StepReport
+from .trial_goal import Goal
 
 __all__ = ["Criterion", "OpenTrial", "StepRefused", "StepStopped", "Work"]
 
@@ -43,6 +44,8 @@ class Criterion:
     seconds: int = 60
     # Waits before the first test.
     prepare: Callable[[], None] = lambda: None
+    # The same test for the next run, if this one is interrupted.
+    goal: Goal = field(kw_only=True)
 
 
 class OpenTrial(NamedTuple):

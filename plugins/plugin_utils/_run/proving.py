@@ -25,6 +25,8 @@ LAST_PHASE = "functions"
 _CAUSES = "causes"
 # What these repair may only show once an API server or a kubelet is back, after their phase.
 _OF_OBJECTS = ("rbac_objects", "node_mark")
+_AFTER_CANARIES = (*_OF_OBJECTS, "trial_close")  # the goal of a trial may need a canary for its test
+_NO_OBSTACLE = ("webhook_restore", "trial_close")  # their failure says nothing about their node
 # The other phases change etcd or keys, which is only safe in the order of their plays.
 _REPEATABLE = ("host", "runtime", "kubelet", "apiserver", "rbac", "controllers", "kubelet_serving")
 _SAMPLE = 5  # nodes that get a canary although nothing is known against them
@@ -90,16 +92,13 @@ def late_steps(judgement: Judgement, cluster: Cluster) -> list[Step]:
     chain = {each.id for each in judgement.critical if shown_by(each) or broken_by(each) or each.code in _IDLE}
     while causes := {known[each].cause for each in chain} & known.keys() - chain:
         chain |= causes
-    # A webhook that does not answer says nothing about the node that has called it.
-    stopped = {
-        host for (kind, host), state in cluster.attempts.items() if state != "done" and kind != "webhook_restore"
-    }
+    stopped = {host for (kind, host), state in cluster.attempts.items() if state != "done" and kind not in _NO_OBSTACLE}
     due = [
         step
         for step in judgement.steps
         if step.phase in _REPEATABLE
         and step.host not in stopped
-        and (step.kind in _OF_OBJECTS or any(f"{code}@{step.host}" in chain for code in step.codes))
+        and (step.kind in _AFTER_CANARIES or any(f"{code}@{step.host}" in chain for code in step.codes))
         and (KINDS[step.kind].is_partial or (step.kind, step.host) not in cluster.attempts)
     ]
     following = {(KINDS[step.kind].then, step.host) for step in due}

@@ -11,6 +11,7 @@ from ..._transport.waiting import scaled
 from ...model import Step
 from ..step_report import Part
 from ..trial import Act, on_trial
+from ..trial_goal import Goal
 from ..work import Criterion, StepRefused, Work
 from .webhook_calls import Caller
 from .webhooks_plan import IgnoredWebhook, RestoreArgs, note_patch, policy_patch
@@ -19,6 +20,7 @@ __all__ = ["apply"]
 
 _SCRIPTS = "api_patch.sh"
 _LOADING = 3  # seconds for the API servers to load a changed configuration
+_GOAL = Goal(absent=("apiserver.webhook_unavailable", "apiserver.admission_failing"))
 
 
 def apply(work: Work, step: Step[RestoreArgs]) -> Iterator[Part]:
@@ -41,7 +43,7 @@ def apply(work: Work, step: Step[RestoreArgs]) -> Iterator[Part]:
             silent.append(f"{name} stays ignored: {why}")
             continue
         act = Act(partial(set_policy, each, "Fail"), partial(set_policy, each, "Ignore"), f"the policy Fail of {name}")
-        criterion = Criterion(partial(caller.why_rejected, hook), seconds=0, prepare=_await_loading)
+        criterion = Criterion(partial(caller.why_rejected, hook), seconds=0, prepare=_await_loading, goal=_GOAL)
         part = on_trial(work, step, [act], criterion).part
         failed += filter(None, [part.failed])
         yield replace(part, failed="")

@@ -23,7 +23,9 @@ kr_close_file() {
 
 # kr_close_nft FAMILY TABLE CHAIN COMMENT: delete the rule with this comment. nft only deletes by handle.
 kr_close_nft() {
-  kr_rules=$(kr_limit 20 nft -a list chain "$1" "$2" "$3") || return 1
+  if ! kr_rules=$(kr_limit 20 env LC_ALL=C nft -a list chain "$1" "$2" "$3" 2>&1); then
+    case $kr_rules in *'No such file'*) return 0 ;; *) return 1 ;; esac # a boot has removed the chain
+  fi
   kr_handle=$(printf '%s\n' "$kr_rules" | sed -n "s/.*$4 # handle //p" | head -n 1)
   [ -z "$kr_handle" ] || { kr_limit 20 nft delete rule "$1" "$2" "$3" handle "$kr_handle" && kr_has_closed=yes; }
 }
@@ -32,7 +34,7 @@ kr_close_nft() {
 kr_close_by() {
   kr_said=$(kr_limit 120 env LC_ALL=C "$@" 2>&1)
   case $?:$kr_said in
-    *NOT_ENABLED* | *INVALID_POLICY* | *UNKNOWN_SOURCE* | *non-existent*) ;;
+    *NOT_ENABLED* | *INVALID_POLICY* | *UNKNOWN_SOURCE* | *non-existent* | *'Bad rule'*) ;;
     0:*) kr_has_closed=yes ;;
     *) return 1 ;;
   esac

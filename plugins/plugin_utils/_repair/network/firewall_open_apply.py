@@ -9,6 +9,7 @@ from ..._diagnose.network.paths import paths
 from ...model import Cluster, Finding, Step
 from ..step_report import Part
 from ..trial import Act, on_trial
+from ..trial_goal import Goal
 from ..work import Criterion, Work
 
 __all__ = ["apply", "ports_answer"]
@@ -45,7 +46,7 @@ def ports_answer(work: Work, host: str) -> Criterion:
         own = (path for path in paths(cluster) if path.connection.to_host == host)
         return {f"{hop.code}@{hop.host}" for path in own if (hop := path.broken)}
 
-    return Criterion(problem, blamed)
+    return Criterion(problem, blamed, goal=Goal(ports=tuple((by, host, str(port)) for by, port in sorted(before))))
 
 
 def _failing(cluster: Cluster, host: str) -> set[tuple[str, int]]:

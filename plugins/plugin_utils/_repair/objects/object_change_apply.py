@@ -45,15 +45,16 @@ class _Change:
 
     def acts(self) -> Iterator[Act]:
         """Yield the acts that send the requests, and then those that replace pods."""
-        requests = self.step.args["requests"]
+        requests, master = self.step.args["requests"], self.step.args["master"]
         self.ready = {name: sum(self._readiness(name)) for r in requests if (name := r["restarts"] or r["awaits"])}
         for each in requests:
-            yield Act(partial(self._forth, each), partial(self._back, each), f"the change of {each['diff'][0]}")
+            yield Act(partial(self._forth, each), partial(self._back, each), f"the change of {each['diff'][0]}", at=master)
         for host, bypass in self.step.args.get("bypasses", {}).items():
             yield Act(partial(self._await_proxy, host, bypass))
         for name in dict.fromkeys(each["restarts"] for each in requests if each["restarts"]):
             left = f"pods of {name} that have read the change"
-            yield Act(partial(self._replace_pods, name), partial(self._replace_again, name), left, is_last=True)
+            forth, back = partial(self._replace_pods, name), partial(self._replace_again, name)
+            yield Act(forth, back, left, is_last=True, at=master)
 
     def criterion(self) -> Criterion:
         """Ask that the workloads get ready pods, and that the functions work. A pod may fail at a second mistake."""
@@ -71,7 +72,9 @@ class _Change:
             own = {each.id for each in findings if each.about in self.ready}
             return own | (functions.blamed(cluster, findings) if functions.blamed else set())
 
-        return Criterion(lambda: self._unready() or functions.problem(), blamed, prepare=prepare)
+        workloads = filter(None, (each["restarts"] or each["awaits"] for each in self.step.args["requests"]))
+        goal = replace(functions.goal, absent=tuple(workloads))
+        return Criterion(lambda: self._unready() or functions.problem(), blamed, prepare=prepare, goal=goal)
 
     def _forth(self, request: Request) -> Iterator[Part]:
         part = self._send(request, *request["forth"])

@@ -47,7 +47,7 @@ def _in_kernel(work: Work, title: str, host: str, row: str, back: str) -> Act:
         yield part if host == work.host else replace(part, lines=tuple(f"{host}: {line}" for line in part.lines))
 
     command = row.partition(" ")[2].partition("\t")[0].replace("\x1f", " ")
-    return Act(lambda: run(row, ""), lambda is_certain: run("", back), f"`{command}` on {host}")
+    return Act(lambda: run(row, ""), lambda is_certain: run("", back), f"`{command}` on {host}", at=host)
 
 
 def rows(run: str, changes: list[KernelChange]) -> Iterator[tuple[str, str, str]]:

@@ -22,10 +22,10 @@ from ..step_report import Part
 from ..work import StepRefused, Work
 from . import etcd_undo
 from .object_undo import object_changes
-from .undo import CERTIFICATES, FileChange, Undo, changes_of, objects_of, title_of, undo_of, with_etcd
+from .undo import CERTIFICATES, FileChange, Undo, changes_of, objects_of, of_trial, title_of, undo_of, with_etcd
 from .undo_by_time import completed
 
-__all__ = ["SCRIPTS", "apply", "describe_changes", "kept", "read", "undo_in"]
+__all__ = ["SCRIPTS", "apply", "carry_out", "describe_changes", "kept", "read", "undo_in"]
 
 SCRIPTS = "run_undo.sh"
 _OBJECTS = "object_undo.sh"
@@ -54,8 +54,11 @@ class UndoArgs(TypedDict):
     named: list[str]
 
 
-def read(work: Work, run: str, named: Collection[str], cluster: Cluster) -> Undo:
-    """Return what can be undone of that run on the node. Raises StepRefused if that is unknown or forbidden."""
+def read(work: Work, run: str, named: Collection[str], cluster: Cluster, trial: str = "") -> Undo:
+    """Return what can be undone of that run on the node, or of one trial of it.
+
+    Raises StepRefused if that is unknown or forbidden.
+    """
     node = _node(work)
     answer = work.pipe(SCRIPTS, {**_NOTHING, "do": "tell", "id": run}, 120)
     if not answer.done:
@@ -63,13 +66,13 @@ def read(work: Work, run: str, named: Collection[str], cluster: Cluster) -> Undo
     if "too_new" in answer.values:
         raise StepRefused("too_new", answer.values["too_new"])
     needed = _NO_QUORUM if _has_member(node) and not _quorum(node, cluster) else ""
-    undo = undo_in(answer.values, named, _objects_now(work, node, answer.values), needed)
+    undo = undo_in(answer.values, named, _objects_now(work, node, answer.values), needed, trial)
     if any(each.startswith(f"{node.login}/") for each in undo.addresses):
         raise StepRefused(
             "login", f"the undo would remove the address at which {work.host} is reached: change its ansible_host"
         )
     restored = etcd_undo.restored_by(run, cluster)
-    if restored is None:
+    if restored is None or trial:
         return undo
     if restored.name != node.name:
         return with_etcd(undo, ())  # the host with the restored data decides about etcd
@@ -132,7 +135,11 @@ def _text(values: dict[str, str], name: str) -> str:
 
 
 def undo_in(
-    values: dict[str, str], named: Collection[str], now: Mapping[str, str] | None = None, needed: str = ""
+    values: dict[str, str],
+    named: Collection[str],
+    now: Mapping[str, str] | None = None,
+    needed: str = "",
+    trial: str = "",
 ) -> Undo:
     """Build the Undo from the answer of run_undo.sh. See object_changes for `now`, and undo_of for `needed`."""
     rows = [line.split("\t", 4) for line in _text(values, "files").splitlines()]
@@ -140,7 +147,9 @@ def undo_in(
     times = (line.split(" ", 1) for line in _text(values, "modified").splitlines())
     ended = max(map(int, values.get("ended", "").split()), default=0)
     journal, files = completed(_text(values, "journal"), files, {path: int(time) for time, path in times}, ended)
-    return undo_of(changes_of(journal), files, named, object_changes(_text(values, "objects"), now or {}), needed)
+    changes = changes_of(of_trial(journal, trial) if trial else journal)
+    objects = object_changes(_text(values, "objects"), now or {})
+    return undo_of(changes, files, named, objects, needed, is_trial=bool(trial))
 
 
 def apply(work: Work, step: Step[UndoArgs], cluster: Cluster) -> Iterator[Part]:
@@ -153,26 +162,31 @@ def apply(work: Work, step: Step[UndoArgs], cluster: Cluster) -> Iterator[Part]:
     undo = read(work, run, step.args["named"], cluster)
     if undo.certificates:
         yield from _certificates(work, step, cluster)
+    yield from carry_out(work, step.title, run, undo, cluster)
+    if undo.etcd:
+        yield from etcd_undo.apply(work, run, cluster)
+    yield Part(lines=kept(undo))
+
+
+def carry_out(work: Work, title: str, run: str, undo: Undo, cluster: Cluster) -> Iterator[Part]:
+    """Make the changes of an undo, except those of certificates and of etcd's data."""
     for path, change in undo.objects:
         method, body = change.request
         request = {"do": "write", "path": path, "method": method, "body": coded(body)}
-        yield work.outcome(work.pipe(_OBJECTS, {**admin_args(_node(work)), **request}, 120), step.title)
+        yield work.outcome(work.pipe(_OBJECTS, {**admin_args(_node(work)), **request}, 120), title)
     if undo.back or undo.away or undo.switches or undo.settings or undo.host_name or undo.addresses:
         node = _node(work)
         if undo.may_stop_etcd and _has_member(node):
             yield _prove_quorum(work, _quorum(node, cluster))
         args = {name: getattr(undo, name) for name in _FIELDS}
         args["healthz"] = node.kubelet.healthz_at if node.kubelet else ""
-        yield work.outcome(work.pipe(SCRIPTS, {"do": "undo", "id": run, **args}), step.title)
+        yield work.outcome(work.pipe(SCRIPTS, {"do": "undo", "id": run, **args}), title)
     if undo.kernel:
-        yield work.outcome(work.pipe("packet_path.sh", {"make": "", "take_back": undo.kernel}), step.title)
+        yield work.outcome(work.pipe("packet_path.sh", {"make": "", "take_back": undo.kernel}), title)
     if undo.firewall:
-        yield work.outcome(work.pipe("firewall_close.sh", {"rows": undo.firewall}), step.title)
+        yield work.outcome(work.pipe("firewall_close.sh", {"rows": undo.firewall}), title)
     if undo.modes:
-        yield work.outcome(work.pipe("key_mode.sh", {"rows": undo.modes}), step.title)
-    if undo.etcd:
-        yield from etcd_undo.apply(work, run, cluster)
-    yield Part(lines=kept(undo))
+        yield work.outcome(work.pipe("key_mode.sh", {"rows": undo.modes}), title)
 
 
 def _certificates(work: Work, step: Step[UndoArgs], cluster: Cluster) -> Iterator[Part]:

@@ -20,6 +20,7 @@ __all__ = [
     "Undo",
     "changes_of",
     "objects_of",
+    "of_trial",
     "outlook",
     "repairs_of",
     "title_of",
@@ -27,7 +28,7 @@ __all__ = [
     "with_etcd",
 ]
 
-_NO_CHANGE = re.compile(r"((refused|failed|nothing left):|backup|created|snapshot|left) ")
+_NO_CHANGE = re.compile(r"((refused|failed|nothing left):|backup|created|snapshot|left|trial) ")
 _STARTED = re.compile(r"start(?:ed)? (\S+?)(?:\.service)?")
 # A line without the earlier value is of a switch.
 _SETTING = re.compile(r"([a-z0-9_-]+\.[a-z0-9_.-]+) ([01]|-?\d+(?=, was ))(?:, was (-?\d+))?")
@@ -47,6 +48,7 @@ _ONLY_BACKUPS = {CERTIFICATES, "kubelet_checkpoint"}  # 0.1.0 recorded nothing e
 _OF_ETCD = "stops etcd"  # in the journal of a repair whose undo only does so for some of its files
 _AN_UNDO = "run_undo"
 _OF_OBJECTS = "object_undo"  # the part of an undo that changes objects of the API
+_OTHER = "outside_the_trial"  # stands for all that a run did besides one trial
 _ADMINISTRATORS = "/clusterrolebindings/kubeadm:cluster-admins"
 _RESTORE = ("etcd_quorum_restore", "etcd_member_replace")
 
@@ -132,6 +134,30 @@ def changes_of(journal: str) -> tuple[Change, ...]:
     return tuple(Change(row[1].partition("@")[0], row[2]) for row in rows if len(row) == 3)
 
 
+def of_trial(journal: str, name: str) -> str:
+    """Return the journal with only this trial's changes (trial_mark.sh), and the files and objects of the others.
+
+    A file that an earlier trial has changed and taken back was saved by that trial, so its backup counts for this one.
+    """
+    rows = [row for line in journal.splitlines() if len(row := line.split("\t", 2)) == 3]
+    texts = [text for __, __, text in rows]
+    if f"trial {name} open" not in texts:
+        return ""
+    first = texts.index(f"trial {name} open")
+    step, in_vain = rows[first][1], set[int]()
+    for last, text in enumerate(texts[:first]):
+        if (found := re.fullmatch(r"(trial \S+) back", text)) and f"{found[1]} open" in texts:
+            began = texts.index(f"{found[1]} open")
+            in_vain |= {number for number in range(began, last) if rows[number][1] == rows[last][1]}
+    kept = []
+    for number, (time, who, text) in enumerate(rows):
+        if (number > first and who == step) or (number in in_vain and who == step and text.startswith("backup ")):
+            kept.append((time, who, text))
+        elif number not in in_vain and (_path(text) or text.startswith("created ")):
+            kept.append((time, _OTHER, text))
+    return "\n".join(map("\t".join, kept))
+
+
 def title_of(kind: str) -> str:
     """Return the first line of the kind's documentation, as a phrase for messages."""
     registry.load()
@@ -175,11 +201,14 @@ def undo_of(
     named: Collection[str] = (),
     objects: Mapping[str, ObjectChange] | None = None,
     needed: str = "",
+    *,
+    is_trial: bool = False,
 ) -> Undo:
     """Decide which repairs of a run are undone, and return the changes that this takes.
 
     `files` and `objects` have all that the journal names, by path. `named` are the repairs to undo although the node
-    would lack something. `needed` says why the node's etcd member must not stop, or is empty.
+    would lack something. `needed` says why the node's etcd member must not stop, or is empty. With
+    `is_trial`, the changes come from of_trial: they were never proven, so their kind is no reason to keep them.
     """
     registry.load()
     objects = objects or {}
@@ -192,7 +221,7 @@ def undo_of(
     kept = {
         kind: why
         for kind in done
-        if (why := _reason(kind, named, needed, done[kind]) or _obstacle(done[kind], paths[kind], files))
+        if (why := _reason(kind, named, needed, done[kind], is_trial) or _obstacle(done[kind], paths[kind], files))
     }
     while more := {
         kind: f"{path} was also changed by a repair that is not undone"
@@ -223,7 +252,7 @@ def undo_of(
         ),
         objects=tuple((path, objects[path]) for path in reversed(objects_of(changes)) if path in due),
         kinds=tuple(undone),
-        kept=tuple((kind, kept[kind]) for kind in done if kind in kept),
+        kept=tuple((kind, kept[kind]) for kind in done if kind in kept and kind != _OTHER),
         running=tuple(dict.fromkeys(m[1] for change in changes if (m := _STARTED.fullmatch(change.text)))),
         of_etcd=_OF_ETCD in texts,
     )
@@ -241,16 +270,20 @@ def _undoing(kind: str) -> registry.Undoing:
     """Return the rule that says whether changes of this kind can be undone."""
     if kind in registry.KINDS:
         return registry.KINDS[kind].undo
+    if kind == _OTHER:
+        return registry.Undoing("never", "it is no part of the trial")
     if kind == _OF_OBJECTS:
         return registry.Undoing("never", "run the repair again, which asks for the consent that it needs")
     return registry.Undoing("always" if kind == _AN_UNDO else "needless")
 
 
-def _reason(kind: str, named: Collection[str], needed: str, texts: Collection[str]) -> str:
+def _reason(kind: str, named: Collection[str], needed: str, texts: Collection[str], is_trial: bool) -> str:
     """Return why this kind of repair is not undone, or ""."""
     undo = _undoing(kind)
     if needed and (undo.stops or _OF_ETCD in texts):
         return needed
+    if is_trial and kind != _OTHER:
+        return ""
     if undo.when == "if_named" and kind not in named and "all" not in named:
         return f"{undo.why}; to undo it anyway, name {kind} in kuberevive_undo"
     return undo.why if undo.when == "never" else ""

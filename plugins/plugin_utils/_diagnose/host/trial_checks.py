@@ -1,0 +1,26 @@
+"""The check for changes that an interrupted run has left on trial."""
+
+from __future__ import annotations
+
+from ...model import Cluster, Node
+from ..engine import Found, Ok, Verdict, check
+from ..unfinished import kind_on_trial, open_trials
+
+__all__: list[str] = []
+
+
+@check("host.trial_open", layer="controllers", needs=("host",))
+def _trial_open(node: Node, cluster: Cluster) -> Verdict:
+    """A run was interrupted during a [trial](safety.md#trials), so an untested change may be in force.
+
+    Repair: `trial_close`: tests the change, and takes it back unless it has helped.
+    """
+    trials = open_trials(node, cluster)
+    if not trials:
+        return Ok()
+    which = " and ".join(dict.fromkeys(f"{kind_on_trial(each)} of run {each.run}" for each in trials))
+    return Found(
+        "warning",
+        f"an untested change may be in force on {node.name}: the trial of {which} was interrupted",
+        tuple(f"{each.path} describes the change; to keep it without a test, remove that file" for each in trials),
+    )
