@@ -34,6 +34,7 @@ class Work(StepBase):
         )
         self._vars = {}
         self.asked: list[tuple[str, str]] = []  # (script, host)
+        self.marks: list[tuple[str, str]] = []  # (open, stays or back, host) of the marks of trials
 
     def pipe(
         self, script: str, args: dict[str, Any], limit: int = 0, at: str = "", feed: Iterable[bytes] | None = None
@@ -41,6 +42,9 @@ class Work(StepBase):
         """One script on one host."""
         assert lacking(script, args) == ""
         name, where = script.rsplit(maxsplit=1)[-1].removesuffix(".sh"), at or self.host
+        if name == "trial_mark":
+            self.marks.append((args["do"], where))
+            return Answer(0, "@done\n", "")
         self.asked.append((name, where))
         args = args if feed is None else {**args, "feed": b"".join(feed)}
         return Answer(0, self.answers(name, args, where) or "@done\n", "")

@@ -25,6 +25,7 @@ from ansible_collections.kuberevive.cluster.plugins.plugin_utils._repair.objects
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._repair.packets import packet_path_apply
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._repair.pods import network_revert_apply
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._repair.step_report import Part
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._repair.trial_goal import Goal
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._repair.trial_partners import PARTNER_KINDS
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._repair.work import Criterion
 
@@ -80,7 +81,11 @@ class Machines:
         return {"refused": "@refused locked no\n", "failed": "@failed no\n", "silent": "\n"}.get(how, said)
 
     def answers(self, script, args, host):
+        assert script == "file_copy" or self.marked()[host] == "open", "the mark comes before the change"
         return self.call(lambda: getattr(self, script)(args))
+
+    def marked(self):
+        return {host: do for do, host in self.work.marks}
 
     def problem(self):
         return self.call(lambda: "" if self.helps else "it still fails", is_script=False)
@@ -115,12 +120,13 @@ def play(monkeypatch, kind, count, helps, failures):
     """Apply a step as StepBase.do does. Return the machines, the step's result, and whether it has raised."""
     step, names = step_of(kind, count)
     machines, done = Machines(names, helps, failures), Part()
+    machines.work, criterion = Work(machines.answers), Criterion(machines.problem, seconds=0, goal=Goal())
     for name in ("functions_work", "connections_work", "findings_gone"):
-        monkeypatch.setattr(MODULES[kind], name, lambda *about: Criterion(machines.problem, seconds=0), raising=False)
+        monkeypatch.setattr(MODULES[kind], name, lambda *about: criterion, raising=False)
     monkeypatch.setattr(trial, "wait", lambda seconds, attempt: attempt())
     monkeypatch.setattr(trial, "try_partner", lambda work, trials: machines.call(Part, is_script=False))
     try:
-        for part in MODULES[kind].apply(Work(machines.answers), step):
+        for part in MODULES[kind].apply(machines.work, step):
             if (done := done.then(part)).failed:
                 break
     except Exception as error:
@@ -131,6 +137,7 @@ def play(monkeypatch, kind, count, helps, failures):
 def check(machines, done, most_failures):
     """Assert what holds whichever calls have failed."""
     left = [name for name, text in machines.state.items() if text != OLD]
+    assert ("open" in machines.marked().values()) == ("NOT taken back" in done.failed), "the next run goes on"
     if not done.failed:
         assert machines.helps
         assert left == list(machines.state)

@@ -17,6 +17,7 @@ from ansible_collections.kuberevive.cluster.plugins.plugin_utils._repair import 
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._repair.step_report import Part
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._repair.trial_criteria import functions_work
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._run.store import RunStore
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._transport.answer import Answer
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils.model import Finding, Judgement, Refusal
 
 # A fault -> its finding, its repair and its host. DNS fails on w1 while any is left, except the last.
@@ -76,6 +77,10 @@ class Run(step_base.StepBase):
         cluster = captured("current", "healthy")
         nodes = tuple(replace(each, outside=each.name == self.outside) for each in cluster.nodes)
         return Judgement(findings, () if asking else tuple(steps), refusals, ()), replace(cluster, nodes=nodes)
+
+    def pipe(self, script, *args):
+        assert script == "trial_mark.sh"
+        return Answer(0, "@done\n", "")
 
     def lock(self, seconds):
         pass
