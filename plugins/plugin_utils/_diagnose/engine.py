@@ -130,7 +130,7 @@ _ORDER = """
     kubelet.kubelet_flags kubelet.kubelet_serving kubelet.mirror_pods nodes.node_names nodes.nodes pki.pki
     pki.pki_files pki.pki_identity pki.pki_loaded pki.pki_trust pods.pod_needs pods.pods rbac.rbac nodes.rebuild
     nodes.roles runtime.runtime kubelet.static_pods apiserver.webhooks packets.packets
-    scheduling.scheduling host.kernel network.paths runtime.churn boot.boot cold.cold cold.lasting
+    scheduling.scheduling host.kernel host.trial network.paths runtime.churn boot.boot cold.cold cold.lasting
 """
 _MODULES = [f"{__package__}.{name}_checks" for name in _ORDER.split()]
 CHECKS: list[Check] = []

@@ -142,6 +142,10 @@ CONSENTS: dict[str, str] = {
         "the same as `host.address_move` for all nodes that have lost their address, each to the one that its finding "
         "names"
     ),
+    "host.trial_take_back": (
+        "take back the unproven change of an interrupted run, although the node has rebooted or an hour has passed, "
+        "so that what fails now may have another cause"
+    ),
     "host.clock_set": (
         "set the clock of the node, and its hardware clock, to the controller's time. Its programs see the time jump"
     ),
