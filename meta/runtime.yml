@@ -98,6 +98,7 @@ plugin_routing:
     service_start: {redirect: kuberevive.cluster.step}
     static_pod_restart: {redirect: kuberevive.cluster.step}
     swap_off: {redirect: kuberevive.cluster.step}
+    trial_close: {redirect: kuberevive.cluster.step}
     unit_limit: {redirect: kuberevive.cluster.step}
     unit_restore: {redirect: kuberevive.cluster.step}
     upgrade_undo: {redirect: kuberevive.cluster.step}

@@ -121,8 +121,8 @@ CONSENTS: dict[str, str] = {
         "nothing names it any more"
     ),
     "etcd.data_not_kept": (
-        "stop an etcd that has its data only inside its container, and start it with the data in its volume. What it "
-        "has now is saved as a snapshot"
+        "stop an etcd that has its data only inside its container, or below the mount of its disk, and start it with "
+        "the data in its volume. What it has now is saved as a snapshot, or stays below the mount"
     ),
     "etcd.member_stale_entry": "remove an etcd member that belongs to no host of the inventory",
     "host.gone=HOST": (

@@ -45,7 +45,9 @@ def _close(work: Work, step: Step[CloseArgs], run: str, name: str) -> Iterator[P
         yield Part(lines=(f"{change} stays on trial: {untested}",))
         return
     if not problem:
-        yield work.outcome(mark("stays"), step.title).then(Part(True, (f"{change} is not taken back: what it was to repair works",)))
+        yield work.outcome(mark("stays"), step.title).then(
+            Part(True, (f"{change} is not taken back: what it was to repair works",))
+        )
         return
     undo = run_undo.read(work, run, (), work.cluster_known(), trial=name)
     if undo.kept:

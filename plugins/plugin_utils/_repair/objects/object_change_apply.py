@@ -48,7 +48,9 @@ class _Change:
         requests, master = self.step.args["requests"], self.step.args["master"]
         self.ready = {name: sum(self._readiness(name)) for r in requests if (name := r["restarts"] or r["awaits"])}
         for each in requests:
-            yield Act(partial(self._forth, each), partial(self._back, each), f"the change of {each['diff'][0]}", at=master)
+            yield Act(
+                partial(self._forth, each), partial(self._back, each), f"the change of {each['diff'][0]}", at=master
+            )
         for host, bypass in self.step.args.get("bypasses", {}).items():
             yield Act(partial(self._await_proxy, host, bypass))
         for name in dict.fromkeys(each["restarts"] for each in requests if each["restarts"]):

@@ -46,9 +46,10 @@ class Handler(BaseHTTPRequestHandler):
     def do_GET(self) -> None:
         self.rfile.read(int(self.headers.get("Content-Length") or 0))
         self.send_response(200)
-        self.send_header("Content-Length", "2")
+        body = b'{"count":"1"}' if self.path.endswith("/kv/range") else b"{}"  # etcd has what kubeadm stores
+        self.send_header("Content-Length", str(len(body)))
         self.end_headers()
-        self.wfile.write(b"{}")
+        self.wfile.write(body)
 
     do_POST = do_GET
 

@@ -1,4 +1,4 @@
-"""A run is killed during a trial. The next one finds the mark, tests its goal, and undoes the change from the journal."""
+"""A run is killed during a trial. The next one finds the mark, tests its goal, and keeps or undoes the change."""
 
 from __future__ import annotations
 

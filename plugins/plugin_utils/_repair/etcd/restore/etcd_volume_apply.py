@@ -22,7 +22,7 @@ def apply(work: Work, step: Step[VolumeArgs]) -> Iterator[Part]:
     If the run is killed before the manifest is written, the next one releases etcd and finds the same fault.
     """
     args = step.args
-    if stays := args.get("stays"):
+    if stays := args["stays"]:
         yield _hold(work, step)
         yield Part(lines=(stays,))
         return

@@ -3,7 +3,6 @@
 from __future__ import annotations
 
 from dataclasses import replace
-from typing import NotRequired
 
 from ...._diagnose.etcd import etcd_membership as view
 from ...._diagnose.etcd.etcd_unused import runs_elsewhere
@@ -26,8 +25,8 @@ class VolumeArgs(HoldArgs, PeerArgs):
     # --data-dir now and afterwards. If both are equal, etcd only has to start again.
     old: str
     new: str
-    # Where the data that etcd runs on now stays, as a sentence.
-    stays: NotRequired[str]
+    # Where the data that etcd runs on now stays, as a sentence. Empty if that data ends with the container.
+    stays: str
 
 
 def _plan(node: Node, cluster: Cluster, findings: tuple[Finding, ...]) -> Planned[VolumeArgs]:
@@ -58,7 +57,8 @@ def _plan(node: Node, cluster: Cluster, findings: tuple[Finding, ...]) -> Planne
             f"etcd can return to {outside}, which has {has}. Afterwards, restore-etcd.yml can restore any other copy",
             _CONSENT,
         )
-    args: VolumeArgs = {**plan_hold(node, cluster, ()).args, **peer_args(node), "old": facts.data_flag, "new": inside}
+    hold = plan_hold(node, cluster, ()).args
+    args: VolumeArgs = {**hold, **peer_args(node), "old": facts.data_flag, "new": inside, "stays": ""}
     return Planned(f"stop etcd on {node.name}, and set its --data-dir to {inside}", args, _CONSENT)
 
 
@@ -87,9 +87,10 @@ def _plan_restart(node: Node, cluster: Cluster, facts: EtcdFacts, other: OtherDa
         raise Refuse(f"etcd can be restarted with the data in {facts.data_dir} ({has}); {stays}", consent)
     hold = plan_hold(replace(node, etcd=replace(facts, other_data=None)), cluster, ()).args
     # A note of the hold would describe the process, and be taken for a verdict on the directory.
-    args: VolumeArgs = {**hold, **peer_args(node), "why": "", "old": facts.data_flag, "new": facts.data_flag}
+    flag = facts.data_flag
+    args: VolumeArgs = {**hold, **peer_args(node), "why": "", "old": flag, "new": flag, "stays": stays}
     title = f"stop etcd on {node.name}, so that it starts with the data in {facts.data_dir}"
-    return Planned(title, {**args, "stays": stays}, consent)
+    return Planned(title, args, consent)
 
 
 def _is_outside(finding: Finding, node: Node, cluster: Cluster) -> bool:
