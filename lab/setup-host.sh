@@ -10,7 +10,7 @@ for option; do
     case $option in
     --tests)
         packages="$packages age etcd-server etcd-client dash busybox shellcheck prometheus systemd"
-        packages="$packages chromium fonts-dejavu-core"
+        packages="$packages chromium fonts-dejavu-core netplan.io"
         ;;
     --vm) packages="$packages qemu-system-x86" ;;
     *) echo "setup-host: the options are --tests and --vm, not $option" >&2 && exit 1 ;;

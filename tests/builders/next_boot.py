@@ -26,7 +26,7 @@ __all__ = ["answer", "changes", "lab", "with_boot", "with_files", "with_text"]
 
 _FIXTURES = Path(__file__).parents[1] / "fixtures" / "boot"
 _LIBRARIES = ("base", "probe_lib", "redact", "secrets", "mounts")
-_PARTS = ("boot", "boot_units", "boot_machine", "boot_network")
+_PARTS = ("boot", "boot_units", "boot_machine", "boot_interfaces", "boot_network")
 _PLACES = re.compile(r"(?<![\w\\}])/(etc|run|usr|var|lib)/")
 # The function that reads the files below each path.
 _READERS = {
@@ -34,12 +34,12 @@ _READERS = {
     "/etc/fstab": "kr_boot_mounts",
     "/etc/sysctl": "kr_boot_sysctls",
     "/etc/mod": "kr_boot_module_files",
-    "/etc/(systemd/network|udev|netplan|NetworkManager|network/|sysconfig/net)": "kr_boot_interfaces",
-    "/etc/(hostname|cloud|nsswitch)": "kr_boot_names",
+    "/etc/(systemd/net|udev|net|NetworkManager|sysconfig/net)|/var/lib/dhc|/run/net": "kr_boot_interfaces",
+    "/etc/(hostname|cloud|nsswitch)|/var/lib/cloud": "kr_boot_names",
     "/etc/(ufw|iptables|firewalld)": "kr_boot_firewalls",
 }
 _STUBS = """
-kr_have() { case $1 in systemctl | gzip | blkid) return 1 ;; esac; command -v "$1" >/dev/null; }
+kr_have() { case $1 in systemctl | gzip | blkid | nmcli | ifquery) return 1 ;; esac; command -v "$1" >/dev/null; }
 kr_conf_word() { :; }
 kr_rule_sets() { :; }
 KR_EDGE=edge KR_UNIT_DIRS="/etc/systemd/system /usr/local/lib/systemd/system"
@@ -78,6 +78,7 @@ def with_files(home: Path, files: dict[str, str | None], cluster: Cluster | None
     """Write files, and let the probe's own functions read them.
 
     "-> TARGET" is a link, and None removes a file. Only root can read one that begins with "# private".
+    Programs of this machine that test a file run in a network namespace of their own.
     """
     cluster = cluster or lab()
     for path, given in ((path, text) for path, text in files.items() if text is not None):
@@ -91,9 +92,11 @@ def with_files(home: Path, files: dict[str, str | None], cluster: Cluster | None
     calls = [call for paths, call in _READERS.items() if any(re.match(paths, path) for path in files)]
     own = "\n".join((*(read_script(script_path(f"{name}.sh")) for name in _PARTS), _STUBS))
     own = _PLACES.sub(rf"{home}\g<0>", own).replace("/^\\/", "/\\/").replace("/^.etc/", "/.etc/")
+    own = own.replace(f"{home}/usr/libexec/netplan/", "/usr/libexec/netplan/")  # the real generator
     script = "\n".join((*(read_script(script_path(f"{name}.sh")) for name in _LIBRARIES), own, *calls))
     script += "\nkr_boot_times; kr_stats"
-    said = subprocess.run(["sh", "-s"], input=script, capture_output=True, text=True, check=False).stdout
+    shell = ["unshare", "-rn", "sh", "-s"]
+    said = subprocess.run(shell, input=script, capture_output=True, text=True, check=False).stdout
     said = f"@kuberevive 2 edge\nedge section boot\n{said.replace(str(home), '')}\nedge done\nedge end\n"
     section = read_probe(said).sections["boot"]
     for name in ("rows.units", "times"):  # a node without them would count as unread
@@ -120,7 +123,7 @@ def _merged(cluster: Cluster, host: str, new, paths: set[str]) -> Cluster:
         unit_links={path: to for path, to in old.unit_links.items() if path not in paths} | new.unit_links,
         sources={**new.sources, **old.sources},
         crlf=new.crlf,
-        unreadable=new.unreadable,
+        tests={**old.tests, **new.tests},
     )
     return replace(cluster, nodes=tuple(replace(n, boot=old) if n.name == host else n for n in cluster.nodes))
 

@@ -51,7 +51,7 @@ _MORE = {
     "pki": ("identity",),
     "kubelet": ("churn",),
     "etcd": ("etcd_files", "etcd_content", "etcd_unseen"),
-    "boot": ("packets", "boot_units", "boot_machine", "boot_network", "boot_starts"),
+    "boot": ("packets", "boot_units", "boot_machine", "boot_interfaces", "boot_network", "boot_starts"),
 }
 
 

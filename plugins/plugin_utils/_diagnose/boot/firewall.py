@@ -22,7 +22,7 @@ from ..packets.owners import PLUGIN, POLICY, PROXY, owner_of
 from ..packets.rule_ways import Met, rules_met
 from ..pods.pod_needs import has_network_pods
 from .differences import Difference, Mend, comment_out
-from .firewalld_rules import Firewalld
+from .firewalld_rules import UNREAD_SET, Firewalld
 from .machine import Machine
 from .services import first_line
 
@@ -67,10 +67,17 @@ def firewall(machine: Machine) -> Iterator[Difference]:
     """Yield a difference for each manager whose saved rules refuse what the node needs."""
     boot = machine.boot
     if (test := boot.tests.get("nftables")) and test.rc == 1:
-        yield Difference(_CODE, f"nftables does not load its rules: {first_line(test.text)}", "risk")
+        yield Difference(_CODE, f"nftables does not load its rules: {first_line(test.text)}", "unknown")
     elif test and "saved_nft" not in (boot.dumps.texts if boot.dumps else ()) and machine.runs("nftables.service"):
-        is_proven = machine.systemd.is_active("nftables.service")
-        yield Difference(_CODE, "the saved rules of nftables could not be read", "risk" if is_proven else "unknown")
+        is_tried = machine.systemd.is_active("nftables.service") and not any(
+            map(boot.is_newer, boot.all("saved.nftables"))
+        )
+        yield Difference(_CODE, "the saved rules of nftables could not be read", "survived" if is_tried else "unknown")
+    for path, test in ((name[6:], test) for name, test in boot.tests.items() if name.startswith("rules:")):
+        if test.rc in (1, 2) and boot.is_newer(path):
+            yield Difference(_CODE, f"{_RESTORE} does not load {path}: {first_line(test.text)}", "unknown")
+    for path in filter(boot.is_newer, Firewalld(boot).broken if machine.runs("firewalld.service") else ()):
+        yield Difference(_CODE, f"firewalld does not load {path}: it is not valid XML", "unknown")
     for saved in closed(machine):
         if not saved.vital:
             continue
@@ -90,7 +97,8 @@ def firewall(machine: Machine) -> Iterator[Difference]:
             how = "is running" if machine.systemd.is_active(f"{saved.manager}.service") else "is enabled"
             how = "runs at boot" if saved.manager == _RESTORE else how
             summary = f"{saved.manager} {how}, and its saved rules {verb} {what} ({saved.path})"
-            mends = () if any(met.is_marked for met in mets) else (Mend("open", saved.path, new=saved.manager),)
+            is_left = any(met.is_marked for met in mets) or (saved.manager == "firewalld" and effect == "unknown")
+            mends = () if is_left else (Mend("open", saved.path, new=saved.manager),)
         yield Difference(_CODE, summary, "fails" if effect == "fails" else "unknown", mends)
 
 
@@ -152,8 +160,17 @@ def _refusal(kernel: Kernel, need: Need) -> Met | None:
     bases = [x for x in kernel.chains if x.hook == need.hook and not x.is_nat and x.family in ("inet", family)]
     packets = [replace(packet, iif="lo") if need == _LOOPBACK else packet for packet in examples(kernel, need)]
     ways = (rules_met(kernel, base, packet, is_rewritten) for base in bases for packet in packets)
-    found = [met for way in ways if (met := next((rule for rule in way if rule.refuses), None))]
-    return max(found, key=lambda met: met.is_certain, default=None)
+    return max(filter(None, map(_first_refusal, ways)), key=lambda met: met.is_certain, default=None)
+
+
+def _first_refusal(way: Iterable[Met]) -> Met | None:
+    """Return the first rule that refuses the packet. That is not certain if an unread set may accept it before."""
+    may_pass = False
+    for met in way:
+        if met.refuses:
+            return met._replace(is_certain=met.is_certain and not may_pass)
+        may_pass |= met.act.kind == "accept" and UNREAD_SET in met.fields
+    return None
 
 
 def _saved(machine: Machine) -> Iterator[tuple[str, str, Iterable[Chain]]]:

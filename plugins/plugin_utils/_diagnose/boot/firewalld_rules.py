@@ -8,9 +8,12 @@ from xml.etree import ElementTree
 from xml.etree.ElementTree import Element
 
 from ..._inspect.boot.boot import BootFacts
+from ..._inspect.packets.ip_text import network_of
 from ..._inspect.packets.netfilter import Act, Chain, Match, Rule, match
 
-__all__ = ["Firewalld"]
+__all__ = ["UNREAD_SET", "Firewalld"]
+
+UNREAD_SET = "an unread set"  # a field that no packet has, so that its condition cannot be decided
 
 _NUMBERS = {"vrrp": "112", "ipencap": "4", "ipip": "4"}
 _VERDICTS = {"ACCEPT": "accept", "DROP": "drop", "REJECT": "reject", "%%REJECT%%": "reject"}
@@ -25,7 +28,9 @@ class Firewalld:
 
     def __init__(self, boot: BootFacts) -> None:
         """Parse the files. `broken` has the paths of those that are no XML, and `paths` those of the zones."""
-        self._found: dict[str, dict[str, Element]] = {"zone": {}, "policy": {}, "service": {}, "direct": {}}
+        self._found: dict[str, dict[str, Element]] = {
+            kind: {} for kind in ("zone", "policy", "service", "direct", "ipset")
+        }
         self.broken: list[str] = []
         self.paths: dict[str, str] = {}
         for path in boot.all("saved.firewalld"):
@@ -38,10 +43,12 @@ class Firewalld:
             self._found.get(top.tag, {}).setdefault(name, top)
             if top.tag == "zone":
                 self.paths.setdefault(name, path)
-        settings = dict(row.text.split("=", 1) for row in boot.rows("firewalld"))
+        settings = dict(row.text.replace(" ", "").split("=", 1) for row in boot.rows("firewalld"))
         self._add_connections(boot)
         self.default = settings.get("DefaultZone", "public")
         self.uses_iptables = settings.get("FirewallBackend", "iptables") == "iptables"
+        # Before 1.0, the zone into which a packet is forwarded may accept it, too.
+        self._asks_egress = settings.get("VERSION", "").strip("\"'").startswith("0.")
         self.has_policies = bool(self._found["policy"])
         self.has_direct_rules = any(len(top) for top in self._found["direct"].values())
 
@@ -62,28 +69,45 @@ class Firewalld:
         for hook in ("input", "forward"):
             rules = [_rule("ct state established accept", match("state", "established"), Act("accept"))]
             rules.append(_rule("iifname lo accept", match("iif", "lo"), Act("accept")))
-            for zone, bound in self._bindings():
+            for zone, bound in self._bindings(("saddr", "iif")):
                 name = f"{hook}_{zone}"
                 rules.append(_rule(f"goto zone {zone}", *bound, Act("goto", name)))
                 found.append(Chain("nft", "inet", "firewalld", name, tuple(self._of_zone(zone, hook))))
             found.append(Chain("nft", "inet", "firewalld", hook, tuple(rules), hook))
-        return found
+        egress = (
+            _rule(f"forwarding into zone {zone}", *bound, *way, Act(verdict))
+            for zone, bound in self._bindings(("daddr", "oif"))
+            for way, verdict in self._into(zone)
+        )
+        return [*found, Chain("nft", "inet", "firewalld", "egress", tuple(egress))]
+
+    def _into(self, zone: str) -> Iterator[tuple[tuple[Match, ...], str]]:
+        """Yield the verdicts of firewalld before 1.0 for packets into the zone. Masquerading accepts them."""
+        top = self._found["zone"].get(zone, Element("zone"))
+        for rich in top.findall("rule[masquerade]"):
+            yield tuple(self._address(end, "daddr") for end in rich.findall("source")), "accept"
+        yield (), "accept" if top.find("masquerade") is not None or top.get("target") == "ACCEPT" else "reject"
+
+    def _address(self, end: Element, field: str) -> Match:
+        """Return the condition of a source or destination: an address, or the entries of an ipset."""
+        entries = [end.get("address", "")]
+        if (ipset := self._found["ipset"].get(end.get("ipset", ""))) is not None:
+            entries = [(entry.text or "").strip() for entry in ipset.findall("entry")]
+        # A set without entries in its file gets them from a program.
+        is_read = bool(entries) and all(map(network_of, entries))
+        is_negated = end.get("invert", "").lower() in ("true", "yes")
+        return match(field if is_read else UNREAD_SET, *entries or [""], is_negated=is_negated)
 
     def _members(self, zone: str, ends: tuple[str, str]) -> Iterator[Match]:
         """Yield a condition for each source and interface of the zone."""
         top = self._found["zone"].get(zone, Element("zone"))
-        yield from (
-            match(ends[0] if member.get("address") else "ipset", member.get("address", ""))
-            for member in top.findall("source")
-        )
+        yield from (self._address(member, ends[0]) for member in top.findall("source"))
         yield from (match(ends[1], member.get("name", "").replace("+", "*")) for member in top.findall("interface"))
 
-    def _bindings(self) -> Iterator[tuple[str, tuple[Match, ...]]]:
+    def _bindings(self, ends: tuple[str, str]) -> Iterator[tuple[str, tuple[Match, ...]]]:
         """Yield the zones in the order in which a packet is tried: by source, by interface, then the default."""
-        members = [
-            (zone, test) for zone in sorted(self._found["zone"]) for test in self._members(zone, ("saddr", "iif"))
-        ]
-        yield from ((zone, (test,)) for zone, test in sorted(members, key=lambda pair: pair[1].fields == ("iif",)))
+        members = [(zone, test) for zone in sorted(self._found["zone"]) for test in self._members(zone, ends)]
+        yield from ((zone, (test,)) for zone, test in sorted(members, key=lambda pair: pair[1].fields == ends[1:]))
         yield self.default, ()
 
     def _of_zone(self, zone: str, hook: str) -> Iterator[Rule]:
@@ -98,6 +122,8 @@ class Firewalld:
             elif is_early and top.find("forward") is not None:
                 yield from (_rule("forward", test, Act("accept")) for test in self._members(zone, ("daddr", "oif")))
         target = top.get("target", "default")
+        if target == "default" and hook == "forward" and self._asks_egress:
+            yield _rule(f"zone {zone} leaves it to the next zone", Act("goto", "egress"))
         yield _rule(f"the target of zone {zone} is {target}", Act(_VERDICTS.get(target, "reject")))
 
     def _of_policy(self, name: str, policy: Element, zone: str, hook: str) -> Iterator[Rule]:
@@ -120,12 +146,7 @@ class Firewalld:
         for rich in top.findall("rule"):
             verdict = next((child.tag for child in rich if child.tag in ("accept", "drop", "reject")), "")
             tests = [match("family", "ip6" if rich.get("family") == "ipv6" else "ip")] if rich.get("family") else []
-            for end in (child for child in rich if child.tag in ("source", "destination")):
-                field, is_negated = (
-                    f"{end.tag[0]}addr" if end.get("address") else "ipset",
-                    end.get("invert", "").lower() in ("true", "yes"),
-                )
-                tests.append(match(field, end.get("address", ""), is_negated=is_negated))
+            tests += (self._address(end, f"{end.tag[0]}addr") for end in rich if end.tag in ("source", "destination"))
             is_narrow = any(child.tag not in ("source", "destination", "log", "audit", verdict) for child in rich)
             for ports in self._ports(rich) if is_narrow else [()]:
                 rule = _rule(f"a rich rule of {owner}", *way, *tests, *ports, Act(verdict))

@@ -20,6 +20,7 @@ __all__ = ["names"]
 
 _FILE = "/etc/hostname"
 _OURS = "/etc/cloud/cloud.cfg.d/99-kuberevive.cfg"
+_YES = ("true", "yes", "on", "1")
 _UNITS = ("cloud-init.service", "cloud-init-network.service", "cloud-init-local.service")
 
 
@@ -38,8 +39,8 @@ def _cloud(machine: Machine) -> dict[str, tuple[str, Row]] | None:
     """Return the last value of each setting of cloud-init with its line, or None if cloud-init does not run."""
     if not any(map(machine.systemd.is_started, _UNITS)) or not machine.boot.all("files.cloud"):
         return None
-    pairs = ((row.text.partition("#")[0].partition(":"), row) for row in machine.boot.rows("cloud"))
-    return {key: (value.strip(" \"'").lower(), row) for (key, __, value), row in pairs}
+    pairs = ((row.text.partition(":"), row) for row in machine.boot.rows("cloud"))
+    return {key: (value.strip().lower(), row) for (key, __, value), row in pairs}
 
 
 def _host_name(machine: Machine, cloud: dict[str, tuple[str, Row]] | None) -> Iterator[Difference]:
@@ -52,10 +53,11 @@ def _host_name(machine: Machine, cloud: dict[str, tuple[str, Row]] | None) -> It
             return
         name, why = "localhost", f"{_FILE} has no name, so the boot"
         if cloud is not None or (boot.dumps and " dynamic " in boot.dumps.texts["addresses"]):
-            effect, why = "risk", f"{_FILE} has no name, so without one from DHCP or the cloud, the boot"
+            effect = "risk" if boot.is_newer(_FILE) else "survived"
+            why = f"{_FILE} has no name, so without one from DHCP or the cloud, the boot"
     # cloud-init leaves a name alone that somebody has changed.
     is_managed = files.get("/var/lib/cloud/data/previous-hostname", name) == name or _FILE not in files
-    if cloud is not None and is_managed and cloud.get("preserve_hostname", ("",))[0] not in ("true", "yes"):
+    if cloud is not None and is_managed and cloud.get("preserve_hostname", ("",))[0] not in _YES:
         mends.append(Mend("insert", _OURS, new="preserve_hostname: true"))
         given, row = cloud.get("hostname") or cloud.get("fqdn") or ("", None)
         if row is not None and given.partition(".")[0] != kubelet.hostname.partition(".")[0]:
@@ -88,7 +90,7 @@ def _endpoint(machine: Machine, cloud: dict[str, tuple[str, Row]] | None) -> Ite
             yield Difference(code, f"{order.place} leaves /etc/hosts out, {lost}", mends=mends, derive=derive)
     value, row = (cloud or {}).get("manage_etc_hosts", ("", None))
     is_kept = any(endpoint.name in line.text.split() for line in machine.boot.rows("hosts"))
-    if row is not None and value in ("true", "template") and not is_kept:
+    if row is not None and value in (*_YES, "template") and not is_kept:
         line = f"{endpoint.address} {endpoint.name}"
         mends = tuple(Mend("insert", path, new=line) for path in machine.boot.all("files.hosts"))
         yield Difference(code, f"cloud-init writes /etc/hosts anew ({row.place}), {lost}", mends=mends, derive=derive)

@@ -128,8 +128,6 @@ class BootFacts:
     login: dict[str, tuple[str, ...]] = field(default_factory=dict)
     # The scripts of the boot, and their tables, that have the line ends of Windows.
     crlf: tuple[str, ...] = ()
-    # The files that systemd-networkd may not read.
-    unreadable: tuple[str, ...] = ()
     # Interfaces, addresses and routes; and the rules that are in force, if the boot loads any. None if ip has failed.
     dumps: Dumps | None = field(default=None, repr=False)
 
@@ -211,9 +209,6 @@ def parse(section: Section) -> BootFacts:
         workload_images=section.lines("workload_images"),
         login=_login(words("login")),
         crlf=section.lines("crlf"),
-        unreadable=tuple(
-            row[3] for row in words("networkd_modes") if not int(row[0], 8) & 0o4 and "systemd-network" not in row[1:3]
-        ),
         dumps=_dumps(section),
     )
 

@@ -1,25 +1,15 @@
 # shellcheck shell=sh
-# Part of section boot: the network as it is and as its files describe it, names, and saved firewall rules. Needs
-# packets.sh. Of files that may have the key of a tunnel or of a wireless network, only known settings leave the node.
+# Part of section boot: the network as it is, names, and saved firewall rules. Needs packets.sh and boot_interfaces.sh.
 
-kr_boot_interfaces() {
-  kr_keys='Name|OriginalName|Type|Kind|Driver|Path|Host|Virtualization|(Permanent)?MACAddress|Address|Gateway'
-  kr_boot_rows networkd "^(.[A-Za-z0-9]+.\$|($kr_keys|Destination|DHCP|Unmanaged|ActivationPolicy|Table) *=)" \
-    /etc/systemd/network/*.network /etc/systemd/network/*.network.d/*.conf /etc/systemd/network/*.link \
-    /usr/lib/systemd/network/*.network /run/systemd/network/*.network
-  # systemd-networkd runs as a user of its own, and skips a file that it cannot read.
-  [ -z "$KR_FILES" ] || kr_out networkd_modes kr_boot_on "$KR_FILES" stat -L -c '%a %U %G %n'
-  kr_boot_rows udev '(^|[ ,])NAME:?="' /etc/udev/rules.d/*.rules
-  kr_keys='interface-name|mac-address|autoconnect|zone|method|address(es)?[0-9]*|gateway|route[0-9]+'
-  kr_boot_rows keyfiles "^(.[a-z0-9-]+.\$|($kr_keys) *=)" /etc/NetworkManager/system-connections/*
-  kr_boot_rows ifcfg '^((DEVICE|ZONE|ONBOOT|BOOTPROTO|(IPADDR|IPV6ADDR|GATEWAY)[0-9]*)=|[0-9a-z.:/]+ via )' \
-    /etc/sysconfig/network /etc/sysconfig/network-scripts/ifcfg-* /etc/sysconfig/network-scripts/route-*
-  kr_boot_rows ifupdown '^((auto|allow-hotplug|iface|address|netmask|gateway) |(post-)?up +[/a-z]*(ip +[ra-]|route))' \
-    /etc/network/interfaces /etc/network/interfaces.d/*
-  for kr_f in /usr/lib/netplan/*.yaml /etc/netplan/*.yaml; do
-    [ ! -f "$kr_f" ] || { kr_val netplan "$kr_f"; kr_guarded "$kr_f" config-lines; }
-  done
-}
+# Print cloud-init's settings about names. The user's and the vendor's data have passwords, and whole files.
+# guard:            awk "$KR_BOOT_CLOUD" FILE
+# leaves the node:  manage_etc_hosts: true
+# stays:            write_files:\n- content: |\n    hostname: hunter2
+# stays:            hostname: {password: hunter2}\nfqdn: a # hunter2
+# shellcheck disable=SC2016 # fields of awk
+KR_BOOT_CLOUD='
+  { sub(/[ \t]+#.*|[ \t\r]+$/, ""); gsub(/["\047]/, "") }
+  /^(preserve_hostname|manage_etc_hosts|hostname|fqdn): +[A-Za-z0-9_.-]+$/ { printf "%s\t%d\t%s\n", FILENAME, FNR, $0 }'
 
 kr_boot_names() {
   kr_boot_rows hostname . /etc/hostname /var/lib/cloud/data/previous-hostname
@@ -31,8 +21,13 @@ kr_boot_names() {
   kr_boot_rows nsswitch '^hosts:' /etc/nsswitch.conf
   kr_boot_rows resolvers '^nameserver ' /etc/resolv.conf /run/systemd/resolve/resolv.conf
   [ -d /etc/cloud ] && [ ! -e /etc/cloud/cloud-init.disabled ] || return 0
-  kr_boot_rows cloud '^(preserve_hostname|manage_etc_hosts|hostname|fqdn):' /etc/cloud/cloud.cfg \
-    /etc/cloud/cloud.cfg.d/*.cfg /var/lib/cloud/instance/cloud-config.txt
+  # A later file overrules an earlier one.
+  kr_w=/var/lib/cloud/instance
+  kr_boot_files /etc/cloud/cloud.cfg /etc/cloud/cloud.cfg.d/*.cfg "$kr_w/vendor-cloud-config.txt" \
+    "$kr_w/vendor2-cloud-config.txt" "$kr_w/cloud-config.txt"
+  [ -n "$KR_FILES" ] || return 0
+  kr_boot_on "$KR_FILES" printf 'val\tfiles.cloud\t%s\n'
+  kr_out rows.cloud kr_boot_on "$KR_FILES" awk "$KR_BOOT_CLOUD"
   kr_boot_rows hosts '^[0-9a-f.:]+ ' /etc/cloud/templates/hosts.*.tmpl
 }
 
@@ -54,18 +49,20 @@ kr_boot_texts() {
 
 # kr_boot_nftables: load the saved rules into a network namespace that ends with the command, and report them.
 kr_boot_nftables() {
-  kr_f=$(kr_unit nftables | sed -n '/^-f$/{n;p;}')
-  [ -f "$kr_f" ] || return 0
-  kr_val saved.nftables "$kr_f"
-  kr_boot_test nftables nft -c -f "$kr_f" || return 0
+  set -- "$(kr_unit nftables | sed -n '/^-f$/{n;p;}')"
+  [ -f "$1" ] || return 0
+  kr_boot_files "$1" /etc/nftables/* /etc/nftables.d/*
+  kr_boot_on "$KR_FILES" printf 'val\tsaved.nftables\t%s\n'
+  kr_boot_test nftables nft -c -f "$1" || return 0
   # shellcheck disable=SC2016 # for the inner shell
-  kr_dump saved_nft unshare -n sh -c 'nft -f "$1" && nft -j list ruleset && nft -a -s list ruleset' sh "$kr_f"
+  kr_dump saved_nft unshare -n sh -c 'nft -f "$1" && nft -j list ruleset && nft -a -s list ruleset' sh "$1"
 }
 
 kr_boot_firewalld() {
-  kr_boot_rows firewalld '^(DefaultZone|FirewallBackend)=' /etc/firewalld/firewalld.conf
+  kr_boot_rows firewalld '^(DefaultZone=|FirewallBackend=|VERSION = )' /etc/firewalld/firewalld.conf \
+    /usr/lib/python*/*-packages/firewall/config/__init__.py
   set -- /etc/firewalld/zones/*.xml /etc/firewalld/policies/*.xml /etc/firewalld/direct.xml \
-    /usr/lib/firewalld/zones/*.xml /usr/lib/firewalld/policies/*.xml
+    /etc/firewalld/ipsets/*.xml /usr/lib/firewalld/zones/*.xml /usr/lib/firewalld/policies/*.xml
   for kr_w in $(cat "$@" | sed -n 's/.*<service name="\([A-Za-z0-9_.-]*\)".*/\1/p' | sort -u); do
     set -- "$@" "/etc/firewalld/services/$kr_w.xml" "/usr/lib/firewalld/services/$kr_w.xml"
   done
@@ -73,8 +70,13 @@ kr_boot_firewalld() {
   kr_boot_texts firewalld "$@" /usr/lib/firewalld/services/kube*.xml /usr/lib/firewalld/services/etcd*.xml
 }
 
-# kr_boot_restored PATH: report a file that a command of the boot gives to iptables-restore.
-kr_boot_restored() { kr_boot_texts restored "$1"; KR_HAS_FIREWALL=yes; }
+# kr_boot_restored PATH [TOPIC]: report a file that the boot gives to iptables-restore, and whether that accepts it.
+kr_boot_restored() {
+  KR_HAS_FIREWALL=yes
+  kr_boot_texts "${2:-restored}" "$1"
+  # shellcheck disable=SC2016 # for the inner shell
+  [ ! -f "$1" ] || ! kr_have iptables-restore || kr_boot_test "rules:$1" sh -c 'iptables-restore --test <"$1"' sh "$1"
+}
 
 # kr_boot_firewalls: report the saved rules of each enabled firewall, and then also the rules that are in force.
 kr_boot_firewalls() {
@@ -84,8 +86,8 @@ kr_boot_firewalls() {
   if grep -qs '^ENABLED=.\{0,1\}yes' /etc/ufw/ufw.conf && kr_boot_enabled ufw; then
     kr_boot_texts ufw /etc/default/ufw /etc/ufw/before.rules /etc/ufw/user.rules /etc/ufw/after.rules
   fi
-  ! kr_boot_enabled netfilter-persistent || kr_boot_texts netfilter-persistent /etc/iptables/rules.v4
-  ! kr_boot_enabled iptables || kr_boot_texts iptables /etc/sysconfig/iptables
+  ! kr_boot_enabled netfilter-persistent || kr_boot_restored /etc/iptables/rules.v4 netfilter-persistent
+  ! kr_boot_enabled iptables || kr_boot_restored /etc/sysconfig/iptables iptables
   kr_boot_each "$(printf '%s\n' "$KR_UNIT_ROWS" "$KR_SCRIPT_ROWS" |
     sed -n 's,.*does iptables-restore .*\(/etc/[^ ]*\)$,\1,p' | sort -u)" kr_boot_restored
   [ -z "$KR_HAS_FIREWALL" ] || kr_rule_sets

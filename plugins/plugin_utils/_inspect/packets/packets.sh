@@ -73,11 +73,13 @@ kr_boot_lines() {
   kr_words="$kr_words|ip +(-[46] +)?(route|rule|link|addr|neigh)|tc +qdisc|(sysctl +-w +)?net[./]|[0-9a-f.:/]+ via "
   kr_words="^[[:space:]]*(Exec[A-Za-z]+=-?|(post-|pre-)?up +|@reboot +root +)?(/[a-z/]+/)?($kr_words|(mtu|MTU)[ :=])"
   # The redactor blanks all arguments after ExecStart=, so that word is removed unless a second command follows.
+  # In the network's own files, what follows the setting or the command may be a key.
   kr_limit 8 grep -rsnIHE "$kr_words" /etc/sysctl.conf /etc/sysctl.d /usr/lib/sysctl.d /etc/ufw /etc/iptables \
     /etc/sysconfig/ip*tables /etc/sysconfig/nftables.conf /etc/nftables* /etc/sysconfig/network-scripts/r[ou]*-* \
     /etc/network/interfaces* /etc/network/if-up.d /etc/netplan /etc/systemd/network /etc/systemd/system /etc/rc.local \
     /etc/rc.d/rc.local /etc/cron.d /etc/NetworkManager/dispatcher.d /etc/networkd-dispatcher /usr/local/sbin |
-    head -n 2000 | sed '/;/!s/:[[:space:]]*Exec[A-Za-z]*=/:/' | kr_redact
+    head -n 2000 | sed -e '/;/!s/:[[:space:]]*Exec[A-Za-z]*=/:/' -e '/^[^:]*\/netplan\//s/,.*//' \
+    -e '/^[^:]*\/network\/interfaces/s/ *[;&|].*//' | kr_redact
 }
 
 # kr_packet_ways: dump the interfaces, addresses and routes.

@@ -7,6 +7,9 @@ kr_boot_view() {
   case $1 in
     */etc/fstab) kr_limit 20 findmnt --fstab --tab-file "$1" -rn -o SOURCE,TARGET,FSTYPE,OPTIONS 2>&1 |
       sed 's/.*parse error.*/(a-line-that-cannot-be-parsed)/' ;;
+    */nftables.conf) ! kr_have nft || kr_limit 20 nft -c -f "$1" >/dev/null ;;
+    */etc/iptables/* | */etc/sysconfig/iptables | */etc/ufw/before.rules)
+      ! kr_have iptables-restore || kr_limit 20 iptables-restore --test --noflush <"$1" >/dev/null ;;
   esac
 }
 

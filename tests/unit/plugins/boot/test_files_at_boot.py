@@ -5,22 +5,12 @@ from __future__ import annotations
 import re
 
 import pytest
-from builders.next_boot import answer, changes, lab, with_files
-
-from ansible_collections.kuberevive.cluster.plugins.plugin_utils._diagnose.boot.machine import Machine
+from builders.next_boot import answer, changes, with_files
 
 SYSTEM = "/etc/systemd/system"
 WANTS = f"{SYSTEM}/multi-user.target.wants"
 DROP_IN = f"{SYSTEM}/kubelet.service.d/30-site.conf"
 ROOT = "/dev/vda / ext4 errors=remount-ro 0 1"
-NETWORK = "/etc/systemd/network/10-lab.network"
-ETH0 = "[Match]\nName=eth0\n[Network]\n"
-NETPLAN = "network:\n  ethernets:\n    eth0:\n      addresses: [10.77.0.21/24]\n"
-VIA = "      routes:\n      - to: default\n        via: 10.77.0.1"
-KEYFILE = (
-    "[connection]\ninterface-name=eth0\n[wifi-security]\npsk=hunter2\n[ipv4]\nmethod=manual\naddress1=10.77.0.21/24"
-)
-IFUPDOWN = "auto eth0\niface eth0 inet static\n  address 10.77.0.21/24"
 RULES = (
     "*filter\n:INPUT DROP [0:0]\n-A INPUT -i lo -j ACCEPT\n-A INPUT -m state --state RELATED,ESTABLISHED -j ACCEPT\n"
 )
@@ -33,10 +23,6 @@ def service(name, *lines):
     """An enabled unit of the site."""
     text = "\n".join(("[Service]", "Type=oneshot", *(lines or ["ExecStart=/bin/true"])))
     return {f"{SYSTEM}/{name}.service": text, f"{WANTS}/{name}.service": f"-> {SYSTEM}/{name}.service"}
-
-
-def managed_by(unit, path, text):
-    return {NETWORK: None, path: text, **service(unit)}
 
 
 def iptables(rules):
@@ -56,16 +42,10 @@ def firewalld(target="", inside="", **zones):
     }
 
 
-def renamed(test):
-    return {"/etc/udev/rules.d/70-net.rules": f'SUBSYSTEM=="net", ACTION=="add", {test}, NAME="lan0"'}
-
-
 def proxied(exempt):
     return {DROP_IN: f'[Service]\nEnvironment="HTTPS_PROXY=http://me:hunter2@proxy:3128" "NO_PROXY={exempt}"'}
 
 
-MAC = f'ATTR{{address}}=="{Machine(lab().node("w1"), lab()).kernel.own.link("eth0").mac}"'
-STATIC = "Address=10.77.0.21/24\nGateway=10.77.0.1"
 TMPFILES = "/etc/tmpfiles.d/site.conf"
 
 
@@ -114,9 +94,6 @@ HARMLESS = {
     "a proxy that exempts the API server": proxied("localhost,.lab.internal"),
     "a protection that is turned off": {DROP_IN: "[Service]\nProtectHome=no\nMountFlags=shared"},
     "a mount point that the boot makes": {DROP_IN: "[Unit]\nAssertPathIsMountPoint=/"},
-    "a new name for another card": renamed('ATTR{address}=="02:00:00:00:00:99"'),
-    "a new name with its file": {**renamed(MAC), NETWORK: f"[Match]\nName=lan0\n[Network]\n{STATIC}"},
-    "an unreadable file before the right one": {"/etc/systemd/network/05.network": f"# private\n{ETH0}DHCP=yes"},
     "a drop-in with limits": {DROP_IN: "[Service]\nLimitNOFILE=65536\nMemoryMax=2G\nRestartSec=5"},
     "an optional command that is missing": {DROP_IN: "[Service]\nExecStartPre=-/opt/gone"},
     "commands that succeed": {DROP_IN: "[Service]\nExecStartPre=/bin/sh -c 'echo a >/dev/null; sleep 2'"},
@@ -146,17 +123,6 @@ HARMLESS = {
         "/etc/cloud/cloud.cfg": "preserve_hostname: true\nhostname: x",
         **service("cloud-init"),
     },
-    "a second address": {NETWORK: f"{ETH0}Address=10.77.0.21/24\nAddress=10.77.0.99/24\nGateway=10.77.0.1"},
-    "the gateway as a route": {NETWORK: f"{ETH0}[Address]\nAddress=10.77.0.21/24\n[Route]\nGateway=10.77.0.1"},
-    "a file for another interface": {
-        "/etc/systemd/network/05-other.network": "[Match]\nName=eth1\n[Network]\nDHCP=yes"
-    },
-    "netplan": {NETWORK: None, "/etc/netplan/50.yaml": NETPLAN + VIA},
-    "NetworkManager": managed_by("NetworkManager", "/etc/NetworkManager/system-connections/a", f"{KEYFILE},10.77.0.1"),
-    "ifupdown": managed_by("networking", "/etc/network/interfaces", f"{IFUPDOWN}\n  gateway 10.77.0.1"),
-    "ifcfg": managed_by(
-        "NetworkManager", "/etc/sysconfig/network-scripts/ifcfg-eth0", 'IPADDR="10.77.0.21"\nGATEWAY=10.77.0.1'
-    ),
     "saved rules that let the cluster in": iptables(f"{RULES}{SSH}-A INPUT -s 10.77.0.0/24 -j ACCEPT\n"),
     "saved rules for another port": iptables("*filter\n-A INPUT -p tcp --dport 23 -j DROP\n"),
     "saved rules that nothing loads": {"/etc/iptables/rules.v4": f"{RULES}COMMIT"},
@@ -236,13 +202,6 @@ HARMFUL = {
         {DROP_IN: "[Service]\nExecStartPre=/usr/local/bin/prepare", "/usr/local/bin/prepare": "#!/bin/sh\r\ntrue\r"},
         "critical .*prepare has the line ends of Windows",
         "carriage returns out of /usr/local/bin/prepare",
-    ),
-    "udev renames the card": (renamed(MAC), "critical .*eth0 does not get .*70-net.rules:1", "- SUBSYSTEM"),
-    "udev renames by the kernel's name": (renamed('KERNEL=="eth*"'), "critical .*70-net.rules:1", "- SUBSYSTEM"),
-    "a private file of the network": (
-        {NETWORK: f"# private\n{ETH0}{STATIC}"},
-        "critical .*systemd-networkd cannot read it",
-        "let all users read",
     ),
     "a masked runtime": (
         {f"{SYSTEM}/containerd.service": "-> /dev/null"},
@@ -375,58 +334,10 @@ HARMFUL = {
         "critical boot.address_lost: .*masked",
         "unmask systemd-networkd",
     ),
-    "no network file": (
-        {NETWORK: None},
-        "critical boot.address_lost: .*no file",
-        r"Address=10.77.0.21/24\n\+ Gateway=10.77.0.1",
-    ),
-    "another interface": (
-        {NETWORK: "[Match]\nName=ens3\n[Network]\nAddress=10.77.0.21/24"},
-        "critical boot.address_lost",
-        "Name=eth0",
-    ),
-    "DHCP": ({NETWORK: f"{ETH0}DHCP=yes"}, "critical boot.address_lost: .*asks DHCP", "Address=10.77.0.21/24"),
-    "a narrow network": (
-        {NETWORK: f"{ETH0}Address=10.77.0.21/30\nGateway=10.77.0.1"},
-        "critical .*cuts it off",
-        r"\+ 10.77.0.21/24",
-    ),
-    "another gateway": (
-        {NETWORK: f"{ETH0}Address=10.77.0.21/24\nGateway=10.77.0.2"},
-        "critical boot.route_lost",
-        r"- 10.77.0.2\n\+ 10.77.0.1",
-    ),
-    "netplan without a gateway": (
-        {NETWORK: None, "/etc/netplan/50.yaml": NETPLAN},
-        "critical boot.route_lost",
-        "ip route replace default via 10.77.0.1",
-    ),
-    "netplan with an error": (
-        {NETWORK: None, "/etc/netplan/50.yaml": NETPLAN.replace("24]", "24")},
-        "critical boot.address_lost",
-        "50.yaml",
-    ),
-    "another address in a keyfile": (
-        managed_by(
-            "NetworkManager", "/etc/NetworkManager/system-connections/a", f"{KEYFILE.replace('.21', '.9')},10.77.0.1"
-        ),
-        "critical boot.address_lost: .*a:7",
-        r"\+ 10.77.0.21/24",
-    ),
     "no routes to pods": (
         {f"{WANTS}/pod-routes.service": None},
         "critical boot.route_lost: .*pod-routes does not start",
         "enable pod-routes",
-    ),
-    "a lost table of routes": (
-        {"/etc/pod-routes": None},
-        "critical boot.route_lost: .*in no file",
-        "replace 10.244.0.0/24 via 10.77.0.11",
-    ),
-    "a black hole": (
-        {"/etc/rc.local": "#!/bin/sh\nip route add blackhole 10.77.0.11/32"},
-        "critical boot.route_lost: .*to nowhere",
-        "line 2",
     ),
     "saved iptables": (
         iptables(RULES + SSH),
@@ -485,11 +396,3 @@ def test_a_harmful_change_is_named_with_its_cause_and_has_a_repair(tmp_path, nam
     cluster = with_files(tmp_path, files)
     assert re.search(said, "\n".join(answer(cluster))), answer(cluster)
     assert re.search(done, changes(cluster)), changes(cluster)
-
-
-def test_no_key_of_a_network_leaves_the_node(tmp_path):
-    tunnel = {"/etc/systemd/network/wg.network": "[Match]\nName=wg0\n[WireGuard]\nPrivateKey=hunter2"}
-    wireless = {"/etc/netplan/60.yaml": "network:\n wifis:\n  a:\n   access-points:\n    b:\n     password: hunter2"}
-    facts = with_files(tmp_path, {**HARMLESS["NetworkManager"], **tunnel, **wireless}).node("w1").boot
-    assert "wg0" in facts.texts["networkd"]
-    assert "hunter2" not in repr((facts.texts, facts.files, facts.lists))

@@ -82,6 +82,18 @@ def test_a_boot_line_keeps_its_rule_but_no_password(line, is_kept):
     assert (said[:5], rule in said, "hunter2" in said) == ("/a:7:", is_kept, False)
 
 
+@pytest.mark.parametrize(
+    ("setting", "rest"),
+    [
+        ("/etc/netplan/a.yaml:7: mtu: 1420", ", key: hunter2}"),
+        ("/etc/network/interfaces:7: up ip link set wg0 up", " && echo hunter2 | wg set wg0 listen-port 5"),
+    ],
+)
+def test_what_follows_a_setting_in_a_file_of_the_network_stays_on_the_node(setting, rest):
+    script = sh_text("redact.sh") + sh_text("packets.sh") + "kr_limit() { cat; }; kr_boot_lines"
+    assert subprocess.check_output(["sh", "-c", script], input=setting + rest, text=True).strip() == setting
+
+
 def test_forwarding_keeps_its_own_code():
     cluster = broken(("sysctls", "ip_forward:1", "ip_forward:0"), ("sysctls", "cni0/forwarding:1", "cni0/forwarding:0"))
     assert list(roots(changed(cluster, "w1", "host", ip_forward=False))) == ["host.ip_forward_off@w1"]
