@@ -13,3 +13,8 @@ removed_features:
     ``cannot_settle``.'
   - encryption_proof - the options ``host`` and ``do`` are removed. Use one task without them, or none, because ``judge``
     makes the proof itself.
+minor_changes:
+  - command - ``kuberevive diagnose --evidence FILE`` judges a saved evidence archive without the cluster, also one of 1.3.0.
+    ``kuberevive diagnose --save-evidence`` (``kuberevive_save_evidence``) saves one.
+  - evidence - the archive has the facts of every host and all that a diagnosis has read. ``evidence.yml`` therefore also asks
+    the pods, and runs the site's own checks.

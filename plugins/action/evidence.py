@@ -5,18 +5,18 @@ from __future__ import annotations
 
 import base64
 import gzip
-import json
 import shutil
 import tarfile
+from dataclasses import replace
 from pathlib import Path
 from typing import Any
 
 from ansible.errors import AnsibleConnectionFailure, AnsibleError
 
+from ..plugin_utils._actions.offline import facts_to_save
 from ..plugin_utils._actions.step_base import StepBase
 from ..plugin_utils._report.terminal import plain
 from ..plugin_utils._run.options import check_options
-from ..plugin_utils.codec import to_plain
 
 _BYTES = 1024 * 1024  # of one log
 _LIMIT = 180  # seconds for one node
@@ -28,18 +28,36 @@ class ActionModule(StepBase):
     KIND = "evidence"
 
     def run(self, tmp: str | None = None, task_vars: dict[str, Any] | None = None) -> dict[str, Any]:
-        """Collect this node's logs or, with `pack`, archive all collected logs."""
+        """Collect this node's logs or, with `pack`, archive all collected logs with the facts."""
         check_options("evidence", self._task.args)
         variables = task_vars or {}
         self.begin(str(variables.get("inventory_hostname", "")), variables)
         folder = Path(str(self._task.args["directory"])).expanduser() / f"evidence-{self.store.run_id}"
         try:
-            return _packed(folder) if self._task.args.get("pack") else self._collected(folder)
+            if not self._task.args.get("pack"):
+                return self._collected(folder)
+            self._add_facts(folder)
+            return _packed(folder)
         except OSError as error:  # no reason not to repair the cluster
             return {"changed": False, "path": "", "msg": f"the evidence could not be written: {error}"}
 
+    def _add_facts(self, folder: Path) -> None:
+        """Write all that a diagnosis needs below `folder`, unless no node responds."""
+        if not any(node.reachable for node in self.cluster_known().hosts):
+            return
+        if self._task.delegate_to:
+            self.forget_own_connection()
+        scope = replace(self.scope("diagnosis"), inside=self.variables.get("ansible_play_hosts_all") or ())
+        try:
+            files = facts_to_save(self, self.store, scope)
+        finally:
+            self.leave()
+        for name, text in files.items():
+            (folder / name).parent.mkdir(mode=0o700, parents=True, exist_ok=True)
+            (folder / name).write_text(text, encoding="utf-8")
+
     def _collected(self, folder: Path) -> dict[str, Any]:
-        """Write this node's facts and logs below `folder`, and return the task's result."""
+        """Write this node's logs below `folder`, and return the task's result."""
         node = self.store.node(self.host)
         if node is None or not node.reachable:
             return {
@@ -56,7 +74,6 @@ class ActionModule(StepBase):
             return {"changed": False, "msg": f"no evidence from this node: {answer.why}"}
         place = folder / self.host
         place.mkdir(mode=0o700, parents=True, exist_ok=True)
-        (place / "facts.json").write_text(json.dumps(to_plain(node), indent=2, sort_keys=True), encoding="utf-8")
         for name, text in answer.values.items():
             (place / f"{plain(name).replace('/', '-')}.log").write_bytes(gzip.decompress(base64.b64decode(text)))
         return {"changed": False, "msg": f"collected {len(answer.values)} logs"}

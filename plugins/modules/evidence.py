@@ -10,7 +10,9 @@ short_description: Collect logs and facts of the nodes, without secrets
 version_added: 1.0.0
 description:
   - Copies the logs of the last day (kubelet, container runtime, control plane, kernel), disks and processes of a node
-    to the controller, and what M(kuberevive.cluster.node_info) has found on it.
+    to the controller.
+  - The archive also gets the facts behind the run's last report, so that C(kuberevive diagnose --evidence) can judge
+    it. Without such a report, O(pack) first reads what a diagnosis would read after M(kuberevive.cluster.node_info).
   - Keys, tokens, passwords and credentials in URLs are replaced on the node. Read the files before you give them to
     others, because a log can contain secrets of an unusual form.
 options:

@@ -3,15 +3,17 @@
 from __future__ import annotations
 
 import dataclasses
+import inspect
 import json
 import types
 import typing
 from collections.abc import Callable
+from contextlib import suppress
 from datetime import datetime
 from functools import cache
 from typing import Any, TypeVar
 
-__all__ = ["INTERNAL", "for_yaml", "from_plain", "to_plain"]
+__all__ = ["INTERNAL", "Misfit", "for_yaml", "from_plain", "from_untrusted", "to_plain"]
 
 T = TypeVar("T")
 # The metadata of a field that only decisions read: to_plain leaves the field out of reports and stored data.
@@ -25,6 +27,8 @@ def to_plain(value: Any) -> Any:
     if isinstance(value, datetime):
         return value.isoformat()
     if isinstance(value, dict):
+        if isinstance(next(iter(value), ""), tuple):  # JSON has no such keys
+            return [to_plain(pair) for pair in value.items()]
         return {str(k): to_plain(v) for k, v in value.items()}
     if isinstance(value, list | tuple | set | frozenset):
         return [to_plain(v) for v in value]
@@ -93,3 +97,75 @@ def _reader_of_fields(kind: Any) -> Callable[[Any], Any]:
         return whole
 
     return read
+
+
+class Misfit(ValueError):
+    """Data does not have the shape of its type. The message names the field, never the value."""
+
+
+def from_untrusted(kind: type[T], data: Any, lacking: list[str]) -> T:
+    """Rebuild a dataclass from plain data of anybody and any version, and check every value. Raises Misfit.
+
+    An unknown field is ignored. A missing one gets its default or an empty value, and `lacking` gets its name.
+    """
+    result: T = _checked(kind, data, lacking, kind.__name__)
+    return result
+
+
+def _checked(kind: Any, data: Any, lacking: list[str], place: str) -> Any:
+    """Return the data as a value of this type."""
+    if kind is Any or type(data) is kind or (kind is float and type(data) is int):
+        return data
+    origin, args = typing.get_origin(kind), typing.get_args(kind)
+    if origin in (typing.Union, types.UnionType):
+        return None if data is None and type(None) in args else _checked(args[0], data, lacking, place)
+    if origin is typing.Literal and data in args:
+        return data
+    if origin is dict and isinstance(data, dict | list):
+        pairs = data if isinstance(data, list) else ([_key(args[0], key), value] for key, value in data.items())
+        return dict(_checked(tuple[args], pair, lacking, place) for pair in pairs)  # type: ignore[valid-type]
+    if origin in (tuple, list, frozenset) and isinstance(data, list):
+        kinds = args if origin is tuple and args[-1] is not ... else args[:1] * len(data)
+        if len(kinds) == len(data):
+            return origin(_checked(*pair, lacking, place) for pair in zip(kinds, data, strict=True))
+    elif kind is datetime and isinstance(data, str):
+        with suppress(ValueError):
+            return datetime.fromisoformat(data)
+    elif hasattr(kind, "_fields") and isinstance(data, list):  # a NamedTuple
+        return _checked_fields(kind, dict(zip(kind._fields, data, strict=False)), lacking)
+    elif dataclasses.is_dataclass(kind) and isinstance(data, dict):
+        return _checked_fields(kind, data, lacking)
+    raise Misfit(f"{place} has a value of another type")
+
+
+def _key(kind: Any, key: str) -> object:
+    return int(key) if kind is int and key.isdecimal() else key
+
+
+def _checked_fields(kind: Any, data: dict[str, Any], lacking: list[str]) -> Any:
+    """Build a dataclass or a NamedTuple. No release has doubled the fields of one, so such data is something else."""
+    hints, required = _fields_of(kind)
+    missing = [name for name in hints if name not in data]
+    if len(missing) * 2 > len(hints):
+        raise Misfit(f"{kind.__name__} lacks most of its fields")
+    lacking += (f"{kind.__name__}.{name}" for name in missing)
+    given = {name: _empty(hints[name]) for name in missing if name in required} | data
+    return kind(**{n: _checked(t, given[n], lacking, f"{kind.__name__}.{n}") for n, t in hints.items() if n in given})
+
+
+@cache
+def _fields_of(kind: Any) -> tuple[dict[str, Any], set[str]]:
+    """Return the type of each field, and the names of those without a default."""
+    parameters, hints = inspect.signature(kind).parameters, typing.get_type_hints(kind)
+    required = {name for name, parameter in parameters.items() if parameter.default is parameter.empty}
+    return {name: hints[name] for name in parameters}, required
+
+
+def _empty(kind: Any) -> Any:
+    """Return the plain data of this type's empty value, or None if it has none."""
+    if dataclasses.is_dataclass(kind):
+        hints, required = _fields_of(made := typing.cast(Any, kind))
+        return to_plain(made(**{name: _empty(hints[name]) for name in required}))
+    if typing.get_origin(kind) in (tuple, list, frozenset, dict):
+        return []
+    return kind() if kind in (str, int, float, bool) else None

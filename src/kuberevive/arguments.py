@@ -68,6 +68,8 @@ def read(command: Command, words: Sequence[str]) -> Request:
             action.nargs, action.required = "*", False  # addresses stand where it expects playbooks
     options = {name: value for name, value in vars(cli.parser.parse_intermixed_args(rest)).items() if value is not None}
     addresses = [str(each) for each in options.pop("args", ())]
+    if own.evidence is not None:  # an archive needs no nodes
+        return Request(command, own, addresses, options, flags)
     if command.name == "list-backups" and not addresses and not _has_default_inventory():
         options.setdefault("inventory", ["localhost,"])  # the playbook connects to no host
     _check_nodes(command, addresses, options.get("inventory", []))
@@ -91,12 +93,15 @@ def _parser(command: Command) -> argparse.ArgumentParser:
         allow_abbrev=False,
     )
     parser.error = _refuse  # type: ignore[method-assign]  # its own prints the usage, and exits
-    parser.set_defaults(run=None, output=None, repair=False)
+    parser.set_defaults(run=None, output=None, repair=False, evidence=None, save_evidence=False)
     add = parser.add_argument
     add("--allow", action="append", default=[], metavar="NAME", help="consent to a repair that the report names")
     add("--yes", "-y", action="store_true", help="never ask; this gives no consent")
     add("--json", action="store_true", help="print the result as JSON, and all else to stderr")
     add("--accept-host-keys", action="store_true", help="trust SSH host keys that are not known yet")
+    if command.name == "diagnose":
+        add("--save-evidence", action="store_true", help="also save facts and logs as evidence-RUN.tar.gz")
+        add("--evidence", metavar="FILE", help="judge such an archive instead of a cluster")
     if command.name == "rollback":
         add("--run", metavar="ID", help="the run to undo, as kuberevive runs lists it")
     if command.name == "check-reboot":
@@ -124,6 +129,8 @@ def _has_default_inventory() -> bool:
 def _check_nodes(command: Command, addresses: Sequence[str], inventories: Sequence[str]) -> None:
     """Require either valid addresses or an existing inventory. Ansible would only warn, and run without hosts."""
     if file := next((each for each in addresses if os.path.isfile(each)), ""):
+        if file.endswith("gz"):
+            raise UsageError(f"{file} is a file: if it has evidence, write kuberevive diagnose --evidence {file}")
         raise UsageError(f"{file} is a file: if it is the inventory, write -i {file}")
     if addresses and inventories:
         raise UsageError(f"give an address ({addresses[0]}) or an inventory (-i), not both")

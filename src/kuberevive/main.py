@@ -76,6 +76,10 @@ def _run(command: Command, words: Sequence[str]) -> dict[str, Any]:
 
     request = read(command, words)
     command, own = request.command, request.own  # --repair selects another playbook
+    if own.evidence is not None:
+        from kuberevive.evidence import diagnose_archive  # noqa: PLC0415  # loads all checks, which takes a second
+
+        return diagnose_archive(request)
     is_preview = any(request.options.get(name) for name in ("check", *LISTING))
     may_ask, terminal = os.isatty(0) and not own.yes and not is_preview, Terminal(2 if own.json else 1)
     with tempfile.TemporaryDirectory(prefix="kuberevive-") as directory:

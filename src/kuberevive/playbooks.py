@@ -81,6 +81,7 @@ class Playbooks:
     def _values(self) -> dict[str, Any]:
         own = self._request.own
         found = {"kuberevive_run": own.run, self._request.command.output: own.output}
+        found["kuberevive_save_evidence"] = "true" if own.save_evidence else None
         return {name: value for name, value in found.items() if value is not None}
 
     def _run(self, playbook: str, options: dict[str, Any], values: dict[str, Any], allow: Sequence[str]) -> Result:

@@ -138,7 +138,7 @@ def test_no_key_in_anything_the_runs_wrote(story: Story) -> None:
     for archive in story.out.rglob("evidence-*.tar.gz"):
         subprocess.run(["tar", "-xzf", archive, "-C", archive.parent], check=True)
     for path in story.out.rglob("*"):
-        if path.name in ("output.txt", "report.json") or path.parent.parent.name.startswith("evidence-"):
+        if path.name in ("output.txt", "report.json", "cluster.json") or path.parts[-3].startswith("evidence-"):
             assert [line[:12] for line in _grep(path, "-F", keys)] == [], path
             assert _grep(path, "-E", {"-----BEGIN [A-Z ]*PRIVATE KEY-----"}) == [], path
 

@@ -8,9 +8,10 @@ from typing import Any
 
 from ansible.errors import AnsibleError
 
+from .._diagnose.node_gates import expected_down
 from .._inspect.boot.boot import BOOT
 from .._repair.registry import KINDS, StepKind
-from .._run.groups import control_plane, groups_of
+from .._run.groups import control_plane, groups_of, hosts_of
 from .._run.judgement import settings_of
 from .._run.preflight import problems
 from .._run.store import RunStore
@@ -24,6 +25,7 @@ from .step_base import StepBase
 __all__ = ["repair", "settings_of_task"]
 
 _AGE = 10  # seconds for which the facts of a host are reused
+_AT_ONCE = 20  # hosts that are inspected
 
 
 def repair(work: StepBase, task_vars: dict[str, Any]) -> dict[str, Any]:
@@ -56,13 +58,19 @@ def repair(work: StepBase, task_vars: dict[str, Any]) -> dict[str, Any]:
 
 
 def _evaluated(work: StepBase, kind: StepKind, scope: Scope, task_vars: dict[str, Any]) -> tuple[Judgement, Cluster]:
-    """Inspect the module's host and the control plane, and judge them as a recovery does in the phase of this kind."""
+    """Inspect and judge as a recovery of the play's hosts does: each once, and then the host and the control plane."""
     scope = replace(scope, check_mode=bool(work._task.check_mode), phases=(kind.phase,))
-    hosts = list(dict.fromkeys([scope.host, *control_plane(scope.groups)]))
     is_of_boot = kind.kind.startswith("boot_")  # these repair what only the next boot would show
+    sections = (*LAYERS, BOOT) if is_of_boot else LAYERS
+    hosts = list(dict.fromkeys([scope.host, *control_plane(scope.groups)]))
+    in_play = set(task_vars.get("ansible_play_hosts_all") or ()) - expected_down(scope.settings) - set(hosts)
     work.begin(scope.host, task_vars)
     try:
-        look(work, hosts, task_vars, (*LAYERS, BOOT) if is_of_boot else LAYERS, _AGE)
+        look(work, hosts, task_vars, sections, _AGE)
+        with work.store.locked("play-inspected"):
+            new = [name for name in hosts_of(scope.groups) if name in in_play and work.store.node(name) is None]
+            for first in range(0, len(new), _AT_ONCE):
+                look(work, new[first : first + _AT_ONCE], task_vars, sections, _AGE)
         return evaluate(work, scope, {"asks_next_boot": True} if is_of_boot else {})
     finally:
         work.leave()

@@ -62,7 +62,7 @@ def functions_work(work: Work, functions: Collection[str]) -> Criterion:
 
     If nothing fails now, only the second half is asked.
     """
-    # Only the second look finds these causes. A test does not repeat that look, so their absence proves nothing.
+    # These findings name the suspected cause. The change itself removes them, so their absence proves nothing.
     before = [each for each in work.proofs_known() if each.finding not in (*CODES, *OF_FILES)]
     left: set[_Key] = set()
 

@@ -124,13 +124,13 @@ class Work(Protocol):
         """Inspect this host, the control plane and the first few of these hosts again."""
 
     def findings_now(self) -> tuple[Finding, ...]:
-        """Inspect this host and the control plane again, and return the findings."""
+        """Return the findings of judgement_now."""
 
     def cluster_now(self) -> Cluster:
-        """Inspect again, ask the pods again, and return the cluster."""
+        """Return the cluster of judgement_now."""
 
     def judgement_now(self) -> tuple[Judgement, Cluster]:
-        """Inspect again, take the second look at what fails, and plan."""
+        """Inspect again, make the follow-up reads that are due, and plan."""
 
     def apply_partner(self, step: Step, trials: tuple[OpenTrial, ...]) -> bool:
         """Apply and report another step, of any host, as the partner of these trials. Return whether it succeeded."""

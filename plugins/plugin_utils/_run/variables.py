@@ -25,7 +25,8 @@ VARIABLES = {
     _PREFIX + name: kind
     for kind, names in {
         "list": "allow backup_recipients control_plane_groups etcd_groups expected_down undo worker_groups",
-        "bool": "anonymous_auth backup_images backup_needed canary_pods etcd_compare etcd_restore evidence renew_all",
+        "bool": "anonymous_auth backup_images backup_needed canary_pods etcd_compare etcd_restore evidence renew_all "
+        "save_evidence",
         "days": "renew_within",
         "seconds": "max_clock_skew settle_seconds",
         "count": "backup_keep_days backup_keep_weeks keep_runs",

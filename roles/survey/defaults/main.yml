@@ -6,6 +6,8 @@ kuberevive_allow: [] # noqa: var-naming[no-role-prefix]
 kuberevive_report_dir: "{{ lookup('ansible.builtin.env', 'PWD') }}" # noqa: var-naming[no-role-prefix]
 # Whether logs are copied to that directory before the first repair of a broken cluster.
 kuberevive_evidence: true # noqa: var-naming[no-role-prefix]
+# Whether a diagnosis saves its facts and logs there, for kuberevive diagnose --evidence.
+kuberevive_save_evidence: false # noqa: var-naming[no-role-prefix]
 # Seconds to wait after repairs for the control plane to settle.
 kuberevive_settle_seconds: 240 # noqa: var-naming[no-role-prefix]
 # All time limits are multiplied by this whole number, for slow disks, links and API servers; see docs/limits.md.

@@ -17,6 +17,10 @@ argument_specs:
         description: Whether logs are copied to that directory before the first repair of a broken cluster.
         type: bool
         default: true
+      kuberevive_save_evidence:
+        description: Whether a diagnosis saves its facts and logs there, for kuberevive diagnose --evidence.
+        type: bool
+        default: false
       kuberevive_settle_seconds:
         description: Seconds to wait after repairs for the control plane to settle.
         type: raw # a number, with or without a unit

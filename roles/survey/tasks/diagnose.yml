@@ -9,6 +9,12 @@
   vars:
     survey_show: diagnosis
 
+- name: Save the facts and the logs
+  ansible.builtin.include_tasks: logs.yml
+  when:
+    - kuberevive_save_evidence | kuberevive.cluster.typed('bool')
+    - inventory_hostname in survey_judgement.keep_logs_of + ansible_play_batch[:1]
+
 - name: Delete the canary pods
   ansible.builtin.import_tasks: canary_end.yml
 

@@ -5,6 +5,7 @@
   run_once: true
 - name: Inspect the node
   kuberevive.cluster.node_info:
+    control_plane: true
 
 - name: Collect the evidence
   ansible.builtin.import_tasks: logs.yml

@@ -1,0 +1,82 @@
+"""kuberevive diagnose --evidence: judges a saved archive in this process, without a playbook or a connection."""
+
+from __future__ import annotations
+
+import json
+import os
+from collections.abc import Mapping
+from pathlib import Path
+from typing import Any
+
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._actions.offline import judge_archive
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._actions.reporting import Report, painted
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._report import report as files
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._report.calendar import calendar_text
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._report.calendar.calendar import calendar
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._report.terminal import filled, plain, width
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._run import call, rerun
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._run.evidence_archive import ArchiveError
+from kuberevive import process
+from kuberevive.arguments import Request
+from kuberevive.commands import UsageError
+
+__all__ = ["diagnose_archive"]
+
+_DIRECTORY = "kuberevive_report_dir"
+_NOT_HEALTHY = 2
+
+
+def diagnose_archive(request: Request) -> dict[str, Any]:
+    """Print and save the report of the archive, and return the outcome that --json prints."""
+    path, directory = Path(request.own.evidence).expanduser(), _report_directory(request)
+    # The inventory is not in the archive, so the suggested commands leave its place open.
+    typed = {"args": ["diagnose"], "inventory": ["INVENTORY"]}
+    os.environ[call.VARIABLE] = call.Call("kuberevive", [], typed, "").encoded()
+    try:
+        report = judge_archive(path, rerun.repair_command({}))
+        text = report.text(painted, full=bool(request.options.get("verbosity")))
+        saved = _save(report, Path(directory).expanduser()) if directory else {}
+    except ArchiveError as error:
+        raise UsageError(plain(f"{path}: {error}")) from None
+    except Exception as error:  # values of the right types can still contradict each other
+        why = f"{type(error).__name__}: {str(error)[:200]}"
+        raise UsageError(
+            plain(f"{path}: its facts cannot be judged ({why}). If nobody edited it, report this bug")
+        ) from None
+    note = (
+        f"This is the cluster as it was at {report.cluster.now:%Y-%m-%d %H:%M:%S %Z}, from the archive {path}. "
+        "No node was contacted: diagnose the cluster again before you repair it."
+    )
+    lines = [*filled(note, width(), rest=""), text.rstrip("\n"), ""]
+    process.write(2 if request.own.json else 1, "\n".join(lines).encode(errors="replace"))
+    return {**saved, "exit_code": _NOT_HEALTHY if report.end[1] else 0, "errors": []}
+
+
+def _report_directory(request: Request) -> str:
+    """Return where the reports go. Refuse every other option, because none could have its effect."""
+    given = request.options.get("extra_vars", [])
+    variables: Mapping[str, Any] = {name: value for each in given for name, value in rerun.own_variables(each).items()}
+    unused = [
+        *request.addresses,
+        *(request.flags[name] for name in request.options if name not in ("verbosity", "extra_vars")),
+        *(f"--{name}".replace("_", "-") for name in ("allow", "save_evidence") if getattr(request.own, name)),
+        *(f"-e {name}" for name in variables if name != _DIRECTORY),
+        *("-e" for each in given if not rerun.own_variables(each)),
+    ]
+    if unused:
+        raise UsageError(
+            f"--evidence judges the archive with the nodes and the settings that it has: leave out {unused[0]}. "
+            f"Only -v, --json and -e {_DIRECTORY}=DIR go with it"
+        )
+    return str(variables.get(_DIRECTORY, ".") or "")
+
+
+def _save(report: Report, directory: Path) -> dict[str, Any]:
+    """Write the files of a diagnosis, and return the content of report.json, or nothing if it could not be written."""
+    if not (saved := report.save(directory)):
+        return {}
+    cluster = report.cluster
+    certificates = calendar(cluster, [node.name for node in (*cluster.hosts, *cluster.unseen)])
+    files.put(directory, "certificates.json", calendar_text.as_json(certificates, report.run_id))
+    content: dict[str, Any] = json.loads(Path(saved).read_text(encoding="utf-8"))
+    return content

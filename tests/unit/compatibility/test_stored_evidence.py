@@ -1,0 +1,16 @@
+"""Each archive in tests/fixtures/evidence opens whole, and gives the findings in the file beside it."""
+
+from __future__ import annotations
+
+import pytest
+from builders.evidence import FIXTURES, findings_in
+
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._run.evidence_archive import read_archive
+
+
+@pytest.mark.parametrize("name", sorted(path.stem for path in FIXTURES.glob("*.txt")))
+def test_an_archive_gives_its_findings(name):
+    archive = FIXTURES / f"{name}.tar.gz"
+    states = (state for node in read_archive(archive).cluster.hosts for state in node.sections.values())
+    assert [state for state in states if "in the archive" in state] == []
+    assert findings_in(archive) == (FIXTURES / f"{name}.txt").read_text(encoding="utf-8")
