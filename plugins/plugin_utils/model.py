@@ -394,7 +394,7 @@ class Step(Generic[Args_co]):
     """One repair on one node. args are plain JSON values, none of them secret."""
 
     kind: str
-    # One of _repair.registry.PHASES: the play that runs the step.
+    # One of _repair.phases.PHASES: the play that runs the step.
     phase: str
     host: str
     # imperative, for the operator: "renew 9 certificates".

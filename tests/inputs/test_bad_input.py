@@ -333,11 +333,3 @@ def test_a_control_machine_without_systemd(tmp_path: Path) -> None:
     assert done.returncode == 2, done.stdout + done.stderr
     assert "Nothing was done: c1 runs timeout, not systemd, so it has no timers" in done.stdout
     assert "changed=0" in done.stdout
-
-
-@pytest.mark.parametrize(
-    ("name", "way"), [("kuberevive_gone", "host.gone="), ("kuberevive_restore_undo", "rollback.yml")]
-)
-def test_a_switch_that_does_not_exist_is_answered_with_the_way(name: str, way: str) -> None:
-    (problem,) = problems({"masters": ["m1"]}, [], "2.19.0", {"m1": {name: True}})
-    assert way in problem

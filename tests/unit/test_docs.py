@@ -217,7 +217,8 @@ def test_the_figures_of_interrupted_repairs_are_those_of_the_recorded_runs() -> 
         ("pki.admin_conf_missing", True),
         ("pki.cert_expired", False),
         ("kubelet.down", False),
-        ("host.swap_on", False),
+        ("host.swap_on", True),
+        ("kubelet.endpoint_unresolved", True),
     ],
 )
 def test_the_catalogue_marks_the_repairs_that_can_ask_for_a_consent(code: str, is_marked: bool) -> None:

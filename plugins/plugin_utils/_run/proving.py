@@ -13,6 +13,7 @@ from .._diagnose.functions.large_packets import losses
 from .._diagnose.functions.node_ports import closed_ports
 from .._diagnose.functions.ring import sample
 from .._diagnose.scheduling.closed_nodes import closed_hosts
+from .._repair.phases import PHASE
 from .._repair.registry import KINDS
 from ..model import Cluster, Finding, Judgement, Step
 from . import settling
@@ -27,8 +28,6 @@ _CAUSES = "causes"
 _OF_OBJECTS = ("rbac_objects", "node_mark")
 _AFTER_CANARIES = (*_OF_OBJECTS, "trial_close")  # the goal of a trial may need a canary for its test
 _NO_OBSTACLE = ("webhook_restore", "trial_close")  # their failure says nothing about their node
-# The other phases change etcd or keys, which is only safe in the order of their plays.
-_REPEATABLE = ("host", "runtime", "kubelet", "apiserver", "rbac", "controllers", "kubelet_serving")
 _SAMPLE = 5  # nodes that get a canary although nothing is known against them
 _MOST = 100  # nodes that get a canary because of a finding or a repair
 _IDLE = ("kubelet.down", "runtime.down")  # no function works on such a node, so none is tested there
@@ -96,7 +95,7 @@ def late_steps(judgement: Judgement, cluster: Cluster) -> list[Step]:
     due = [
         step
         for step in judgement.steps
-        if step.phase in _REPEATABLE
+        if PHASE[step.phase].is_repeatable
         and step.host not in stopped
         and (step.kind in _AFTER_CANARIES or any(f"{code}@{step.host}" in chain for code in step.codes))
         and (KINDS[step.kind].is_partial or (step.kind, step.host) not in cluster.attempts)
@@ -120,7 +119,7 @@ def _cause_steps(judgement: Judgement, cluster: Cluster) -> list[Step]:
     return [
         step
         for step in judgement.steps
-        if step.phase in _REPEATABLE
+        if PHASE[step.phase].is_repeatable
         and (step.kind, step.host) not in cluster.attempts
         and any(f"{code}@{step.host}" in chain for code in step.codes)
     ]

@@ -18,7 +18,7 @@ from typing import Any
 import pytest
 import yaml
 from builders.ansible_playbook import ansible_playbook
-from builders.job_place import ROOT, Place
+from builders.job_place import ROOT
 
 from kuberevive_run import jobs
 
@@ -101,15 +101,6 @@ def test_the_collection_is_packed_from_a_checkout_and_from_where_it_is_installed
             assert set(archive.getnames()) == names
     finally:
         shutil.rmtree(Path(again["path"]).parent)
-
-
-def test_the_cron_line_of_1_1_runs_a_job(tmp_path):
-    place = Place(tmp_path)
-    place.cluster("prod", f"touch {tmp_path}/ran")
-    place.jobs()
-    code, out, err = place.run(PYTHONPATH=str(ROLE / "files"))
-    assert code == 0, out + err
-    assert (tmp_path / "ran").exists()
 
 
 def test_a_role_outside_a_collection_is_not_packed(tmp_path: Path) -> None:

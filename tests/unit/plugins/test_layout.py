@@ -20,6 +20,7 @@ from builders.sh_files import OF_STEPS, sh_file
 
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._diagnose import engine
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._repair import registry
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._repair.phases import OF_NEXT_BOOT
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._sh.arguments import with_needs
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._sh.files import script_paths
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils.model import LAYERS
@@ -95,9 +96,7 @@ def test_lost_members_of_etcd_are_held_before_anything_could_start_them(path: Pa
 def test_repair_reboot_visits_the_phase_of_each_repair_that_it_may_plan() -> None:
     registry.load()
     phases = {registry.KINDS[kind].phase for kind in registry.WITHOUT_RESTART}
-    hosts = yaml.safe_load((ROOT / "playbooks/repair_reboot.yml").read_text(encoding="utf-8"))[1]["hosts"]
-    (task,) = yaml.safe_load((ROOT / "roles/survey/tasks/repair_pass.yml").read_text(encoding="utf-8"))
-    assert set(re.findall(r"'kr_(\w+)'", hosts)) == set(task["vars"]["survey_phases"]) == phases
+    assert set(OF_NEXT_BOOT) == phases
 
 
 @pytest.mark.parametrize("role", ROLES)

@@ -157,7 +157,7 @@ def _clock(node: Node, cluster: Cluster) -> Verdict:
 def _swap(node: Node, cluster: Cluster) -> Verdict:
     """Swap is on, or will be after the next boot, and the kubelet does not start with it.
 
-    Repair: `swap_off`: disables swap and comments out its line in fstab.
+    Repair: `swap_off`: disables swap, and with consent comments out its line in fstab.
     """
     host = facts_of(node, HostFacts)
     if not host.fail_swap_on:

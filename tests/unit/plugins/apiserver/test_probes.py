@@ -100,7 +100,7 @@ def found(node: Node) -> dict[str, Finding]:
 
 
 def planned(node: Node, **settings: Any) -> dict[str, Any]:
-    cluster = Cluster((node,), NOW, settings=settings)
+    cluster = Cluster((node,), NOW, frozenset({"repair.apply=apiserver_probes"}), settings)
     steps, refusals = plan(cluster, judge(cluster, ["apiserver"])[0])
     assert refusals == ()
     (step,) = [s for s in steps if s.kind == "apiserver_probes"]
@@ -177,6 +177,20 @@ def test_the_probes_are_repaired_while_the_kubelet_restarts_the_api_server(liste
     node = master(listening=listening, readyz=0, anonymous=None)
     assert not [line for line in found(node)["apiserver.probe_unauthorized"].evidence if "HTTP 401" in line]
     assert planned(node)["kubeadm"]["remove"] == ["anonymous-auth"]
+
+
+@pytest.mark.parametrize(
+    ("version", "settings", "consents"),
+    [
+        ("v1.36.3", {}, ["repair.apply=apiserver_probes"]),
+        ("v1.36.3", {"kuberevive_anonymous_auth": True}, []),
+        ("v1.31.4", {}, []),
+    ],
+)
+def test_no_path_is_opened_to_anonymous_requests_unasked(version, settings, consents):
+    cluster = Cluster((master(MANIFEST.replace("v1.36.3", version)),), NOW, settings=settings)
+    steps, refusals = plan(cluster, judge(cluster, ["apiserver"])[0])
+    assert ([refusal.consent for refusal in refusals], bool(steps)) == (consents, not consents)
 
 
 def test_since_1_32_only_the_paths_of_health_are_opened() -> None:

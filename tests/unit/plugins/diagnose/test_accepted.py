@@ -18,7 +18,9 @@ from ansible_collections.kuberevive.cluster.plugins.plugin_utils._run.variables 
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils.model import Finding, Judgement, Step
 
 HEALTHY = captured("current", "healthy")
-NO_FORWARDING = changed(changed(HEALTHY, "w1", "host", ip_forward=False), "m2", "host", ip_forward=False)
+NO_FORWARDING = changed(changed(HEALTHY, "w1", "host", ip_forward=False), "m2", "host", ip_forward=False).allowing(
+    frozenset({"repair.apply=ip_forward"})
+)
 TODAY = HEALTHY.now.date()
 
 

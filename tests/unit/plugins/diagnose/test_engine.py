@@ -155,7 +155,7 @@ def kinds(monkeypatch: pytest.MonkeyPatch) -> dict[str, registry.StepKind]:
         return registry.Planned(f"mend {node.name}", {"n": len(findings)})
 
     for name, phase in (("late", "kubelet"), ("early", "host")):
-        registry.StepKind(name, phase, 10, planned, undo=registry.Undoing("needless")).register()
+        registry.StepKind(name, phase, 10, planned, free="a test", undo=registry.Undoing("needless")).register()
     return own
 
 

@@ -73,6 +73,6 @@ def test_the_repair_leaves_what_does_not_start_at_boot(shell, tmp_path):
     fstab.write_text("/a none swap sw\n/b none swap noauto\n")
     machine = Machine(tmp_path, shell, places={"/etc/fstab": fstab})
     machine.program("systemctl", '[ "$1" != list-units ] || printf "%s.swap loaded inactive dead\\n" b c')
-    answer = machine.run("swap_off.sh", names="", units="c.swap")
+    answer = machine.run("swap_off.sh", names="", lasting="true", units="c.swap")
     assert fstab.read_text().splitlines()[1:] == ["#/a none swap sw", "/b none swap noauto"]
     assert [line for line in answer.lines if "masked" in line] == ["masked c.swap, which would enable swap again"]

@@ -251,7 +251,7 @@ def test_swap_is_wrong_only_where_kubelet_refuses_it() -> None:
     assert found(node(replace(on, fail_swap_on=False))) == []
     later = replace(FINE, fstab_swaps=("/dev/sda2",))
     assert [f.severity for f in found(node(later))] == ["warning"]
-    steps, _ = plan(cluster(node(on)), tuple(found(node(on))))
+    steps, _ = plan(cluster(node(on)).allowing(frozenset({"repair.apply=swap_off"})), tuple(found(node(on))))
     assert found(registry.KINDS["swap_off"].after(node(on), steps[0].args)) == []
 
 

@@ -41,7 +41,7 @@ RENAMED = {"hostname": "dhcp-7", "name_sources": ("client certificate=w1", "host
 
 
 def test_a_changed_host_name_is_restored() -> None:
-    subject = changed(**RENAMED)
+    subject = changed(**RENAMED).allowing(frozenset({"repair.apply=host_name"}))
     answer = decided(subject, "kubelet.host_name_changed")
     assert answer is not None
     ((step, start), _) = answer

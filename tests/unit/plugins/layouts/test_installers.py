@@ -31,7 +31,8 @@ def with_cert(cluster, host, name, **changes):
 
 
 def step(cluster, kind):
-    (found,) = (each for each in judged(cluster).steps if each.kind == kind)
+    allowed = cluster.allowing(frozenset({f"repair.apply={kind}"}))
+    (found,) = (each for each in judged(allowed).steps if each.kind == kind)
     return found
 
 

@@ -173,7 +173,7 @@ def test_a_load_balancer_that_does_not_run_is_started_where_its_address_is_dead(
         ("m2", "host.balancer_stopped@m1"),
         ("w1", "host.balancer_stopped@m1"),
     ]
-    (step,), _ = plan(subject, (stopped,))
+    (step,), _ = plan(subject.allowing(frozenset({"repair.apply=service_start"})), (stopped,))
     assert (step.args["start"], step.args["attempt"]) == ([], ["keepalived"])
     disabled = (*host.units, Unit("keepalived", "loaded", "inactive", "disabled"))
     assert not found(changed(subject, "m1", "host", units=disabled), "host.balancer_stopped"), "it may be an old one"

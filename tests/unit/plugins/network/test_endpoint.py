@@ -63,7 +63,7 @@ def test_the_line_of_the_others_is_added(others: tuple[str, ...], reason: str) -
     subject = cluster(LOST, *others)
     findings = tuple(f for f in judge(subject, ("kubelet",))[0] if f.code == "kubelet.endpoint_unresolved")
     assert [f.host for f in findings] == [f"m{i}" for i, way in enumerate((LOST, *others), 1) if way == LOST]
-    steps, refusals = plan(subject, findings[:1])
+    steps, refusals = plan(subject.allowing(frozenset({"repair.apply=hosts_entry"})), findings[:1])
     assert [reason in r.reason for r in refusals] == ([True] if reason else [])
     assert [(s.args["name"], s.args["address"]) for s in steps] == ([] if reason else [("api.example", "10.0.0.9")])
     for step in steps:

@@ -69,7 +69,8 @@ def test_a_stopped_systemd_resolved_is_started() -> None:
     subject = lacking(
         "w1", units=(unit,), resolver=RESOLVED, resolver_state="missing", resolver_instead="/etc/resolv.conf"
     )
-    (step,), refused = decided(subject, "kubelet.resolver_missing")
+    assert decided(subject, "kubelet.resolver_missing")[0] == ()
+    (step,), refused = decided(subject.allowing(frozenset({"repair.apply=service_start"})), "kubelet.resolver_missing")
     assert (step.kind, step.args["start"], refused) == ("service_start", ["systemd-resolved"], ())
     after = registry.KINDS[step.kind].after(subject.node("w1"), step.args)
     assert judge(replace(subject, nodes=(*subject.masters, after)))[0] == ()

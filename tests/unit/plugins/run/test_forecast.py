@@ -56,7 +56,7 @@ def test_it_stays_refused_if_that_step_is_outside_the_limit() -> None:
 
 
 def test_what_no_step_clears_stays_refused_and_every_consent_is_kept(tmp_path: Path) -> None:
-    cluster = changed(refusing(), "w1", "host", ip_forward=False)
+    cluster = changed(refusing(), "w1", "host", ip_forward=False).allowing(frozenset({"repair.apply=ip_forward"}))
     now = judged(cluster)
     assert now.steps
     told = before_run(now, cluster)
@@ -77,7 +77,9 @@ def test_what_the_run_decides_later_is_not_called_refused() -> None:
 
 @pytest.mark.parametrize("profile", PROFILES)
 def test_check_predicts_nothing_critical_for_a_run_that_ends_healthy(profile: str) -> None:
-    judgement, cluster = checked(captured(profile, "power-loss"))
+    unattended, __ = checked(captured(profile, "power-loss"))
+    assert [(finding.id, finding.severity) for finding in unattended.findings] == [("host.swap_on@m3", "warning")]
+    judgement, cluster = checked(captured(profile, "power-loss").allowing(frozenset({"repair.apply=swap_off"})))
     assert judgement.findings == ()
     assert judgement.forecast
     assert {f.code for f in judgement.forecast.awaited} == {"etcd.member_unreachable", "apiserver.down"}
@@ -105,7 +107,7 @@ def test_check_does_not_leave_a_node_not_ready_whose_kubelet_it_would_start() ->
 
 
 def test_check_keeps_what_no_step_repairs_with_its_consequences() -> None:
-    cluster = changed(refusing(), "w1", "host", ip_forward=False)
+    cluster = changed(refusing(), "w1", "host", ip_forward=False).allowing(frozenset({"repair.apply=ip_forward"}))
     lost = Node("w2", ("workers",), reachable=False, why="no route")
     judgement, after = checked(replace(cluster, nodes=(*cluster.nodes, lost)))
     left = {finding.code for finding in judgement.findings}
