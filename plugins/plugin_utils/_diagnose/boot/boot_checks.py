@@ -90,7 +90,7 @@ def _sysctls(node: Node, cluster: Cluster) -> Iterator[Verdict]:
 def _addresses(node: Node, cluster: Cluster) -> Iterator[Verdict]:
     """The boot would not give the node an address that it uses. A warning if the address is leased.
 
-    Repair: `boot_edit`, with consent.
+    Repair: `boot_edit`, with consent, only if the network's manager does not start.
     """
     return _verdicts("boot.address_lost", node, cluster)
 
@@ -99,7 +99,7 @@ def _addresses(node: Node, cluster: Cluster) -> Iterator[Verdict]:
 def _routes(node: Node, cluster: Cluster) -> Iterator[Verdict]:
     """The boot would not set the default route, or one to other nodes or their pods.
 
-    Repair: `boot_edit`, with consent.
+    Repair: `boot_edit`, with consent, only if the unit that sets the route does not start.
     """
     return _verdicts("boot.route_lost", node, cluster)
 

@@ -103,9 +103,10 @@ class Interfaces:
                 (setup.is_skipped or setup.unit.startswith("NetworkManager")) and not is_today(setup),
             )
         )
-        if any(is_today(setup) and self.is_tried(setup) and not setup.obstacle for setup in found):
-            found = [setup for setup in found if is_today(setup) or not self.is_tried(setup)]  # the others lost then
-        return next(iter(found), None)
+        # An unchanged file that has lost at the last boot, or was skipped, says nothing about the next one.
+        has_winner = any(is_today(setup) and self.is_tried(setup) and not setup.obstacle for setup in found)
+        rivals = (own for own in found if is_today(own) or not (self.is_tried(own) and (has_winner or own.is_skipped)))
+        return next(rivals, None)
 
     def netplan_error(self) -> str:
         """Return the error that netplan's generator has found, with its place."""

@@ -273,6 +273,11 @@ def test_a_route_without_a_mark_is_looked_up_in_the_leases_of_dhclient(tmp_path,
     assert more in said(cluster) if more else answer(cluster) == [LEASED]
 
 
+def test_an_unused_profile_says_nothing_about_the_automatic_one(tmp_path):
+    files, states = ifcfg("DEVICE=eth0\nONBOOT=no"), {"NetworkManager.service": "active"}
+    assert answer(site(tmp_path, files, True, edits=[DYNAMIC], unit_states=states)) == [LEASED]
+
+
 def test_the_gateway_of_a_lease_is_lost_with_dhcp(tmp_path):
     edits = [("routes", "proto static", "proto dhcp"), DYNAMIC]
     assert answer(site(tmp_path, networkd("DHCP=ipv4"), edits=edits)) == [LEASED]
