@@ -12,6 +12,7 @@ from datetime import datetime
 from typing import Any, TypeVar
 
 from .._inspect.backup import FORMAT, SNAPSHOT, Index, Machine, Receipt
+from .._inspect.text.paths import is_inside
 from ..codec import to_plain
 from .errors import BackupError
 
@@ -76,7 +77,7 @@ def _unsafe(machine: Machine) -> list[str]:
         for each in machine.entries
         if not (is_plain_path(each.path) and _MODE.fullmatch(each.mode) and _OWNER.fullmatch(each.owner))
         or each.kind not in ("file", "link", "directory")
-        or any(each.path.startswith(f"{link}/") for link in links)
+        or any(is_inside(each.path, link) for link in links)
         or (each.kind == "link" and not (each.target.isprintable() and machine.resolved(each.path) in there))
     ]
     places = (machine.held_dir, machine.manifests_dir, *machine.stateful, *machine.programs, *machine.units)

@@ -8,6 +8,7 @@ from __future__ import annotations
 from collections.abc import Iterator
 
 from .._inspect.kubelet.kubelet import AdminCredential, KubeletFacts, StaticPod
+from .._inspect.text.paths import is_inside
 from ..model import Node, facts_of
 
 __all__ = ["leaked", "logs_in_as_admin", "mount_of", "mounted_by", "named_below", "named_by"]
@@ -104,7 +105,7 @@ def _plain(path: str) -> str:
 
 def _inside(path: str, mount: str) -> bool:
     """Tell whether the path is below the mount, unless the mount is a top-level directory or a large tree."""
-    return mount.count("/") > 1 and mount not in _WHOLE and path.startswith(mount + "/")
+    return mount.count("/") > 1 and mount not in _WHOLE and is_inside(path, mount)
 
 
 def logs_in_as_admin(node: Node) -> bool:

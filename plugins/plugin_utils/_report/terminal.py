@@ -6,12 +6,25 @@ import os
 import re
 import shutil
 import textwrap
-from collections.abc import Callable, Iterable
+from collections.abc import Callable, Iterable, Sequence
 from typing import Literal, NamedTuple
 
 from .._diagnose.log_lines import tidy
 
-__all__ = ["WIDTH", "Line", "Paint", "Tone", "command", "filled", "has_command", "plain", "printed", "width", "wrapped"]
+__all__ = [
+    "WIDTH",
+    "Line",
+    "Paint",
+    "Tone",
+    "aligned",
+    "command",
+    "filled",
+    "has_command",
+    "plain",
+    "printed",
+    "width",
+    "wrapped",
+]
 
 WIDTH = 80  # without a terminal
 _NARROWEST = 40
@@ -32,6 +45,17 @@ class Line(NamedTuple):
 
     text: str
     tone: Tone = ""
+
+
+def aligned(rows: Sequence[Sequence[str]], right: int | None = None) -> list[str]:
+    """Return the rows of a table with padded columns. The column `right` is aligned to the right."""
+    widths = [max(map(len, column)) for column in zip(*rows, strict=True)]
+    return [
+        "  ".join(
+            cell.rjust(widths[at]) if at == right else cell.ljust(widths[at]) for at, cell in enumerate(row)
+        ).rstrip()
+        for row in rows
+    ]
 
 
 def width() -> int:

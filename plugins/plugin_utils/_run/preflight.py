@@ -12,6 +12,7 @@ from .._diagnose.node_gates import EXPECTED_DOWN, briefly, gone_consent
 from .._diagnose.nodes.backups import RESTORE
 from .._diagnose.object_edits import CHANGE
 from .._diagnose.sizes import grouped
+from .._inspect.text.versions import numbers_of
 from .._repair.binding import name_of
 from .._repair.consents import APPLY, CONSENTS, removal_consent, removals
 from .._repair.registry import KINDS, load
@@ -185,7 +186,7 @@ def _variables(own: Mapping[str, Mapping[str, object]]) -> list[str]:
 
 def _too_old(package: str, version: str, oldest: tuple[int, ...]) -> list[str]:
     """Return a list with one error message if the version is below the oldest supported, else an empty list."""
-    if tuple(int(p) for p in version.split(".")[:2] if p.isdigit()) >= oldest:
+    if numbers_of(version) >= oldest:
         return []
     wanted = ".".join(map(str, oldest))
     return [f"{package} {version} is too old: install {wanted} or newer on the machine that runs the playbooks"]

@@ -11,6 +11,7 @@ from collections.abc import Iterator
 
 from ..._inspect.text.manifests import ManifestUnreadable, pod_of
 from ..._inspect.text.mounts import paths_of
+from ..._inspect.text.paths import is_below
 
 __all__ = ["named_in", "values_of"]
 
@@ -77,5 +78,5 @@ def _volumes(text: str) -> Iterator[str]:
         host = volume.get("hostPath") if isinstance(volume, dict) else None
         if isinstance(host, dict) and host.get("type") in ("File", "Directory", "Socket", "CharDevice", "BlockDevice"):
             path = str(host.get("path")).rstrip("/")
-            if path and not any(f"{each}/".startswith(f"{path}/") for each in of_flags):
+            if path and not any(is_below(each, path) for each in of_flags):
                 yield path

@@ -7,7 +7,7 @@ from dataclasses import dataclass
 
 from ..._inspect.etcd.etcd_gateway import Member, Reply
 
-__all__ = ["Change", "foreign", "gate", "heard", "initial_cluster", "next_change", "silent", "version_of"]
+__all__ = ["Change", "foreign", "gate", "heard", "initial_cluster", "next_change", "silent"]
 
 
 @dataclass(frozen=True)
@@ -79,12 +79,3 @@ def heard(answer: Reply) -> bool:
     answer.
     """
     return answer.http > 0 or any(f"curl: ({code})" in answer.error for code in (35, 51, 52, 56, 60))
-
-
-def version_of(text: str) -> tuple[int, int]:
-    """Parse the major and minor version; return (0, 0) if that fails."""
-    parts = text.split(".")
-    try:
-        return int(parts[0]), int(parts[1])
-    except (ValueError, IndexError):
-        return 0, 0

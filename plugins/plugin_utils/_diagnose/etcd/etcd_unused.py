@@ -10,6 +10,7 @@ from datetime import datetime, timezone
 from ..._inspect.etcd.etcd import EtcdFacts
 from ..._inspect.etcd.etcd_unseen import Below
 from ..._inspect.host.host import MissingMount
+from ..._inspect.text.paths import is_below
 from ...model import Cluster, Node
 
 __all__ = ["below_mounts", "missing_mounts", "places", "runs_elsewhere", "unsearched", "unused_data"]
@@ -25,7 +26,7 @@ def missing_mounts(facts: EtcdFacts, mounts: tuple[MissingMount, ...]) -> tuple[
     return tuple(
         f"{m.mount} is not mounted; according to {m.source}, {m.device} should be mounted there"
         for m in mounts
-        if any(f"{place}/".startswith(f"{m.mount.rstrip('/')}/") for place in places(facts))
+        if any(is_below(place, m.mount) for place in places(facts))
     )
 
 

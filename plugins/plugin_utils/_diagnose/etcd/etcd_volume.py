@@ -6,6 +6,7 @@ import posixpath
 from dataclasses import dataclass
 
 from ..._inspect.text.manifests import component_of, pod_of
+from ..._inspect.text.paths import is_inside
 from ...model import Node
 
 __all__ = ["Unmounted", "unmounted"]
@@ -38,7 +39,7 @@ def unmounted(node: Node) -> Unmounted | None:
     mounts = (m for m in component_of(pod, "etcd")["volumeMounts"] if m.get("name") in paths and not m.get("readOnly"))
     line = next((n for n, text in enumerate(facts.manifest.content.splitlines(), 1) if "--data-dir" in text), 0)
     pairs = [(str(paths[m["name"]]), str(m.get("mountPath"))) for m in mounts]
-    places = tuple(each for each in pairs if not facts.cert_file.startswith(f"{each[0]}/"))
+    places = tuple(each for each in pairs if not is_inside(facts.cert_file, each[0]))
     return Unmounted(
         posixpath.normpath(facts.data_flag), facts.manifest.path, line, tuple(map(" at ".join, pairs)), places
     )

@@ -7,12 +7,13 @@ from collections.abc import Callable, Iterator
 from datetime import timedelta
 
 from ..._inspect.records import FileFact
+from ..._inspect.text.versions import numbers_of
 from ...model import Cluster, Node
 
 __all__ = ["older_than_others"]
 
 _LATER = timedelta(days=7)  # nodes of one cluster are set up, upgraded and renewed within days
-_IMAGE = re.compile(r"""^[\s-]*image: *["']?\S+:v?(\d+)\.(\d+)\.(\d+)""", re.MULTILINE)
+_IMAGE = re.compile(r"""^[\s-]*image: *["']?\S+:(v?\d+\.\d+\.\d+)""", re.MULTILINE)
 
 
 def older_than_others(node: Node, cluster: Cluster) -> tuple[str, ...]:
@@ -44,7 +45,7 @@ _MANIFESTS: dict[str, Callable[[Node], FileFact | None]] = {
 
 def _version(manifest: FileFact | None) -> tuple[int, ...]:
     found = _IMAGE.search(manifest.content) if manifest is not None else None
-    return tuple(map(int, found.groups())) if found else ()
+    return numbers_of(found[1]) if found else ()
 
 
 def _text(version: tuple[int, ...]) -> str:

@@ -6,6 +6,7 @@ import re
 
 from ..._inspect.host.host import Disk
 from ..._inspect.host.kernel import KernelFacts
+from ..._inspect.text.paths import is_below
 from ...model import Node
 from ..edits.failure_rules import matching
 
@@ -17,9 +18,7 @@ FSCK = "unmount it and run fsck (xfs_repair for XFS); for the root file system, 
 def disk_with(node: Node, path: str) -> Disk | None:
     """Return the disk that this path is on, or None if unknown."""
     disks = node.host.disks if node.host is not None and path else ()
-    return max(
-        (d for d in disks if f"{path}/".startswith(f"{d.mount.rstrip('/')}/")), key=lambda d: len(d.mount), default=None
-    )
+    return max((d for d in disks if is_below(path, d.mount)), key=lambda d: len(d.mount), default=None)
 
 
 def disk_lines(kernel: KernelFacts, disk: Disk, *rows: str, within: float = float("inf")) -> list[str]:

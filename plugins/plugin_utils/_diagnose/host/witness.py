@@ -10,6 +10,7 @@ import shlex
 from collections.abc import Collection, Iterator
 
 from ..._inspect.host.kernel import KernelFacts, SilentMount
+from ..._inspect.text.paths import is_below
 from ...model import Cluster, Finding, Severity, once
 from ..edits.components import COMPONENTS, RUNTIME
 from ..edits.failure_rules import search
@@ -183,7 +184,7 @@ def _mounts(seen: Symptoms) -> Iterator[Testimony]:
     for (fstype, server, error), mounts in grouped(
         ((m.fstype, m.server, m.error), m) for m in seen.host.silent_mounts
     ).items():
-        held = [path for path in seen.host.cut_off if any(f"{path}/".startswith(f"{m.mount}/") for m in mounts)]
+        held = [path for path in seen.host.cut_off if any(is_below(path, m.mount) for m in mounts)]
         lines = [line for line in logged(seen.kernel, "kernel_server_silent") if server and f" {server} " in line]
         of_pods = any("/pods/" in mount.mount or "/plugins/" in mount.mount for mount in mounts)
         how = "was shut down after an error" if fstype == "xfs" else f"fails: {error}" if error else "hangs"

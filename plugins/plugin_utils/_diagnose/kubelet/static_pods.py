@@ -7,6 +7,7 @@ from dataclasses import dataclass
 
 from ..._inspect.kubelet.static_pods import StaticPod
 from ..._inspect.text.manifests import CONTROL_PLANE
+from ..._inspect.text.versions import numbers_of
 from ...model import Cluster, Node
 
 __all__ = ["STRAY", "Shadow", "not_started", "own_manifests", "running", "shadows", "tag_of", "upgraded", "versions"]
@@ -63,8 +64,8 @@ def _tag(pod: StaticPod) -> str:
 
 def _version(pod: StaticPod) -> tuple[int, ...]:
     """Return the version in the pod's image tag without a vendor's suffix, or () if the tag is no version."""
-    found = re.match(r"v?(\d+)\.(\d+)\.(\d+)", _tag(pod))
-    return tuple(map(int, found.groups())) if found else ()
+    numbers = numbers_of(_tag(pod))[:3]
+    return numbers if len(numbers) == 3 else ()
 
 
 def upgraded(node: Node, cluster: Cluster) -> dict[str, tuple[str, str]]:

@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+from ..._inspect.text.paths import is_inside
 from ...model import Cluster, Node
 from ..node_gates import is_blank
 from ..pki.identity import ca_of
@@ -16,7 +17,7 @@ def has_lost_directory(node: Node) -> bool:
         return False
     if api.manifest is not None or api.unit or kubelet.ca is None or kubelet.ca.state != "missing":
         return False
-    return not any(each.state == "ok" and each.path.startswith(f"{node.layout.conf_dir}/") for each in node.pki.certs)
+    return not any(each.state == "ok" and is_inside(each.path, node.layout.conf_dir) for each in node.pki.certs)
 
 
 def ca_key_holders(cluster: Cluster) -> list[str] | None:

@@ -10,6 +10,7 @@ from dataclasses import dataclass
 from ..._inspect.backup import Machine, Pair
 from ..._inspect.edits.history import History
 from ..._inspect.text.flags import flag_values
+from ..._inspect.text.paths import is_inside
 from ...model import Node
 from ..node_gates import is_blank
 from ..pki.identity import CAS, account_files
@@ -65,7 +66,7 @@ def wanted(node: Node, history: History) -> Wanted:
     manifests = (node.kubelet.manifests, _NETWORK) if node.kubelet is not None else ()
     trees = {path for path in (node.layout.conf_dir, *keys, *manifests, *mounts) if not is_of_system(path)}
     data = (node.etcd.data_dir,) if node.etcd is not None and node.etcd.here and node.etcd.data_dir else ()
-    tops = (path for path in sorted(trees) if not any(path.startswith(f"{other}/") for other in trees))
+    tops = (path for path in sorted(trees) if not any(is_inside(path, other) for other in trees))
     units = tuple(name for name in _units(node) if name in BESIDE or name == _shim(node))
     services = {"runtime": SETTINGS.get(node.runtime.kind, ())} if node.runtime is not None else {}
     services |= {name: SETTINGS.get(name, ()) for name in units}

@@ -14,6 +14,7 @@ from ..records import FileFact, Section
 from ..text.flags import flag_values, flags_of
 from ..text.logs import last_log_lines, written_at
 from ..text.manifests import ManifestUnreadable, command_line, component_of, pod_of
+from ..text.paths import is_below, is_inside
 from ..text.scalars import integer
 from . import etcd_gateway
 from .etcd_content import Newest, Position, Resource, hash_errors, hashes, newest_objects, position, resources, used
@@ -224,11 +225,11 @@ def parse(section: Section) -> EtcdFacts:
     facts = EtcdFacts(
         present=True,
         manifest=manifest,
-        manifest_held=manifest.path if manifest and _inside(manifest.path, held) else held_by(service),
+        manifest_held=manifest.path if manifest and is_inside(manifest.path, held) else held_by(service),
         held_dir=held,
         manifests_dir=section.value("manifests_dir"),
         apiserver_manifest=apiserver,
-        apiserver_held=apiserver if _inside(apiserver, held) else held_by(unit_of(section, "kube-apiserver")),
+        apiserver_held=apiserver if is_inside(apiserver, held) else held_by(unit_of(section, "kube-apiserver")),
         readd=section.value("readd"),
         unit=unit,
         service=service,
@@ -246,10 +247,6 @@ def parse(section: Section) -> EtcdFacts:
     facts = _with_unit_flags(facts, section) if manifest is None else _with_flags(facts)
     facts = replace(facts, blocked=blocked(section, facts.blocked.user))
     return _with_answers(_with_hold_note(_with_data(facts, section), section), section)
-
-
-def _inside(path: str, directory: str) -> bool:
-    return bool(path and directory) and path.startswith(directory + "/")
 
 
 def wal_of(manifest: str) -> str:
@@ -326,7 +323,7 @@ def _path_on_node(pod: dict[str, Any], container: dict[str, Any], path: str) -> 
     """Translate a path of the container to the node; append ": no hostPath" if its volume is no plain hostPath."""
     sources = {v.get("name"): (v.get("hostPath") or {}).get("path", "") for v in pod["spec"].get("volumes") or []}
     mounts = {str(m.get("mountPath", "")).rstrip("/"): m for m in container.get("volumeMounts") or []}
-    place = max((p for p in mounts if path and f"{path}/".startswith(f"{p}/")), key=len, default="")
+    place = max((p for p in mounts if is_below(path, p)), key=len, default="")
     if not place:
         return path
     source = str(sources.get(mounts[place].get("name")) or "").rstrip("/")
@@ -347,7 +344,9 @@ def _with_data(facts: EtcdFacts, section: Section) -> EtcdFacts:
     wal = section.value("wal_dir", f"{directory}/member/wal")
     db = section.file(f"{directory}/member/snap/db")
     db_used, db_page = used(section.value("db_meta"))
-    times = [f.mtime for path, f in section.files.items() if _inside(path, f"{directory}/member") or _inside(path, wal)]
+    times = [
+        f.mtime for path, f in section.files.items() if is_inside(path, f"{directory}/member") or is_inside(path, wal)
+    ]
     not_looked_at = _not_looked_at(facts, directory, wal)
     other_data, found = unseen(section)
     return replace(

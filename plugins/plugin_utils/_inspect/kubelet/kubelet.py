@@ -29,6 +29,7 @@ from ..records import FileFact, Section
 from ..runtime.churn import Churn, parse_churn
 from ..text.kubeconfig import Kubeconfig, User, read_kubeconfig
 from ..text.logs import lines
+from ..text.paths import is_inside
 from ..text.yaml_text import first_yaml
 from .earlier_node_names import NODE_PREFIX, older_names
 from .kubelet_state import Checkpoint, checkpoints
@@ -421,7 +422,7 @@ def _admin_credentials(section: Section, client: Cert | None, cert_dir: str) -> 
     certs = [client] if client and client.kind == "kubeconfig" else []
     for path, fact in section.files.items():
         # The link and the dated file behind it are one credential.
-        if path.startswith(f"{cert_dir}/") and fact.usable and not fact.link:
+        if is_inside(path, cert_dir) and fact.usable and not fact.link:
             certs.append(_cert(section, path, path, ()))
     return tuple(AdminCredential(c.path, c.subject) for c in certs if ADMIN_GROUPS.intersection(c.organizations))
 

@@ -8,6 +8,7 @@ from datetime import datetime
 from ..layout import Layout
 from ..records import FileFact, Section
 from ..text.kubeconfig import User, read_kubeconfig
+from ..text.versions import numbers_of
 from .accounts import AccountKey, Token, account_keys, tokens
 from .certificates import (
     Authorities,
@@ -270,7 +271,6 @@ def _served(section: Section, certs: list[Cert]) -> tuple[Served, ...]:
 
 def _renew_command(kubeadm: str) -> str:
     """Return the renewal command of that kubeadm version, or "". The command left alpha in 1.20."""
-    parts = kubeadm.split(".")
-    if len(parts) < 2 or not parts[1].isdigit():
+    if not (numbers := numbers_of(kubeadm)):
         return ""
-    return "kubeadm certs renew" if int(parts[1]) >= 20 else "kubeadm alpha certs renew"
+    return "kubeadm certs renew" if numbers >= (1, 20) else "kubeadm alpha certs renew"

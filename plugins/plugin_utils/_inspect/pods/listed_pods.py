@@ -63,7 +63,7 @@ def _first(row: _Row, key: str) -> str:
 
 
 def _pod(row: _Row, node: _Row) -> ListedPod:
-    started = _first(row, "started").replace("Z", "+00:00")
+    started = _first(row, "started")
     return ListedPod(
         namespace=_first(row, "namespace"),
         name=_first(row, "name"),

@@ -211,9 +211,7 @@ def _by_api(section: Section) -> dict[str, Any]:
         "objects": objects,
         "grants": tuple(grants),
         "config_maps": tuple(names),
-        "oldest": datetime.fromisoformat(first.replace("Z", "+00:00"))
-        if (first := min(filter(None, created), default=""))
-        else None,
+        "oldest": datetime.fromisoformat(first) if (first := min(filter(None, created), default="")) else None,
         "auth_config": None if auth.why else _auth_config(next(_objects(auth)).get("data") or {}),
         "version": "" if version.why else str(json.loads("".join(version.lines))["gitVersion"]).removeprefix("v"),
         "aggregated": tuple(AggregatedApi(row[0], row[1], row[2]) for row in _rows(apis) if row[1] != "Local"),

@@ -10,6 +10,8 @@ from functools import cache, reduce
 from pathlib import Path
 from typing import Any
 
+from ..text.versions import numbers_of
+
 __all__ = [
     "OF_COREDNS",
     "OLDEST",
@@ -85,8 +87,8 @@ class Defaults:
 
 def minor_of(version: str) -> int | None:
     """Return the minor version (36 for 1.36.3 or v1.36), or None if the text is not a version."""
-    parts = version.removeprefix("v").split(".")
-    return int(parts[1]) if len(parts) > 1 and parts[0] == "1" and parts[1].isdigit() else None
+    numbers = numbers_of(version)
+    return numbers[1] if numbers[:1] == (1,) else None
 
 
 @cache

@@ -15,7 +15,7 @@ __all__ = ["Line", "LogTail", "is_relayed", "last_log_lines", "lines", "moment",
 _CRI = re.compile(r"^(\d{4}-\d\d-\d\dT\S+) (?:stdout|stderr) [FP] (.*)$")
 _DOCKER = '{"log":'
 _JOURNAL = re.compile(r"^(\d{4}-\d\d-\d\dT\d\d:\d\d:\d\d)([+-]\d\d):?(\d\d) \S+ [^ :]+: (.*)$")
-_MOMENT = re.compile(r"^(\d{4}-\d\d-\d\dT\d\d:\d\d:\d\d)(\.\d+)?(Z|[+-]\d\d:\d\d)$")
+_MOMENT = re.compile(r"\d{4}-\d\d-\d\dT\d\d:\d\d:\d\d(?:\.\d+)?(?:Z|[+-]\d\d:\d\d)")
 _ATTEMPT = re.compile(r"/(\d+)\.log$")
 _RELAYED = re.compile(
     r"(?:calling|admission|conversion) webhook|error trying to reach service|failing or missing response from"
@@ -80,12 +80,7 @@ def lines(text: str) -> tuple[Line, ...]:
 
 def moment(text: str) -> datetime | None:
     """Parse an RFC 3339 time of any precision as UTC, or return None."""
-    match = _MOMENT.match(text)
-    if match is None:
-        return None
-    seconds, fraction, zone = match.groups()
-    whole = datetime.fromisoformat(seconds + (fraction or ".0")[:7].ljust(7, "0") + zone.replace("Z", "+00:00"))
-    return whole.astimezone(timezone.utc)
+    return datetime.fromisoformat(text).astimezone(timezone.utc) if _MOMENT.fullmatch(text) else None
 
 
 def _line(raw: str) -> Line:

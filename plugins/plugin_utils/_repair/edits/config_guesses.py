@@ -10,6 +10,7 @@ from collections.abc import Collection, Iterable, Mapping
 from difflib import get_close_matches
 
 from ..._inspect.text.manifests import ManifestUnreadable, pod_of
+from ..._inspect.text.paths import is_below
 from .config_guards import is_alike
 from .config_syntax import block_end, indent_of
 from .line_changes import lines_of, text_of
@@ -132,7 +133,7 @@ def mounted(text: str, paths: Iterable[str]) -> str | None:
 
 
 def _is_below(path: str, directory: object) -> bool:
-    return isinstance(directory, str) and f"{path}/".startswith(directory.rstrip("/") + "/")
+    return isinstance(directory, str) and is_below(path, directory)
 
 
 def _with_item(text: str, key: str, item: list[str]) -> str:

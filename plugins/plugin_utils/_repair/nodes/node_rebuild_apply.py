@@ -24,6 +24,7 @@ from ..._inspect.etcd.etcd_gateway import coded
 from ..._inspect.pki.certificates import load_pems, signer
 from ..._inspect.text.flags import initial_members
 from ..._inspect.text.manifests import ManifestUnreadable, image_of, pod_of
+from ..._inspect.text.paths import is_inside
 from ..._transport.answer import Answer
 from ...model import Cluster, Node, Step
 from ..step_report import Part
@@ -92,7 +93,7 @@ def _read_peer(work: Work, step: Step[RebuildArgs]) -> tuple[Machine, _Files]:
         for each in machine.entries
         if each.part not in NOT_FROM_PEERS
         and (
-            not each.path.startswith(f"{machine.manifests_dir}/")
+            not is_inside(each.path, machine.manifests_dir)
             or each.path in step.args["manifests"]
             or not machine.manifests_dir
         )

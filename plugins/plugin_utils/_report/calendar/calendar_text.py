@@ -11,7 +11,7 @@ from typing import Any
 
 from ...codec import to_plain
 from .. import report
-from ..terminal import plain
+from ..terminal import aligned, plain
 from .calendar import Calendar, Row, Unknown
 
 __all__ = ["SCHEMA", "as_csv", "as_json", "as_text", "counts", "ending"]
@@ -44,11 +44,10 @@ def ending(calendar: Calendar) -> str:
 
 def as_text(calendar: Calendar) -> str:
     """Render the calendar as a table, followed by what could not be inspected and a summary line."""
-    cells = [_HEADS, *(_cells(row) for row in calendar.rows)]
-    widths = [max(len(line[i]) for line in cells) for i in range(len(_HEADS))]
-    lines = ["", _line(_HEADS, widths)]
-    for row, line in zip(calendar.rows, cells[1:], strict=True):
-        lines.append(_line(line, widths))
+    head, *table = aligned([_HEADS, *map(_cells, calendar.rows)], right=_RIGHT)
+    lines = ["", head]
+    for row, line in zip(calendar.rows, table, strict=True):
+        lines.append(line)
         if row.reason:
             lines.append(f"    {plain(row.reason)}")
     if calendar.unknown:
@@ -110,14 +109,6 @@ def _cells(row: Row) -> tuple[str, ...]:
         plain(row.signed_by or row.issuer),
         plain(renewed),
     )
-
-
-def _line(cells: Sequence[str], widths: Sequence[int]) -> str:
-    padded = [
-        cell.rjust(width) if i == _RIGHT else cell.ljust(width)
-        for i, (cell, width) in enumerate(zip(cells, widths, strict=True))
-    ]
-    return "  ".join(padded).rstrip()
 
 
 def _verdict(calendar: Calendar) -> str:

@@ -8,6 +8,7 @@ from collections.abc import Iterator, Sequence
 from ...._diagnose.etcd import etcd_replacement as decide
 from ...._diagnose.etcd.etcd_membership import entry_of, namesake
 from ...._inspect.etcd import etcd_gateway as gateway
+from ...._inspect.text.versions import numbers_of
 from ...._transport.waiting import scaled, wait
 from ...step_report import Part
 from ...work import StepRefused, Work
@@ -93,7 +94,7 @@ class EtcdMembers(EtcdClient):
         if why:
             raise StepRefused("quorum", why)
         status = gateway.status(self.ask_peer("/v3/maintenance/status"))
-        if status is None or decide.version_of(status.version) < (3, 4):
+        if status is None or numbers_of(status.version) < (3, 4):
             raise StepRefused(
                 "version", f"etcd {status.version if status else '?'} does not support learners, which need version 3.4"
             )

@@ -10,6 +10,7 @@ from typing import Any
 from ...._inspect.backup import BACKUP
 from ...._inspect.etcd.etcd_gateway import coded
 from ...._inspect.text.manifests import ManifestUnreadable, address_pattern, image_of, pod_of
+from ...._inspect.text.versions import numbers_of
 from ...._inspect.text.yaml_text import load_yaml
 from ...encryption.encryption_client import EncryptionClient, NotRead
 from ...etcd.etcd_args import PeerArgs
@@ -52,7 +53,7 @@ def _recover_etcd(work: Work, of: LostManifest) -> tuple[str, str]:
 
     Refuse unless its image is the newest on the node: another version of etcd could convert the data.
     """
-    minor = int(of["version"].split(".")[1])
+    minor = numbers_of(of["version"])[1]
     config = {
         "apiVersion": f"kubeadm.k8s.io/v1beta{2 + (minor >= 22) + (minor >= 31)}",
         "kind": "ClusterConfiguration",
@@ -73,9 +74,9 @@ def _recover_etcd(work: Work, of: LostManifest) -> tuple[str, str]:
     return text, source
 
 
-def _version(image: str) -> list[int]:
-    """Return the numbers in the image's tag."""
-    return [int(number) for number in re.findall(r"\d+", image.rpartition(":")[2])]
+def _version(image: str) -> tuple[int, ...]:
+    """Return the version in the image's tag."""
+    return numbers_of(image.rpartition(":")[2])
 
 
 def _image(text: str, component: str = "etcd") -> str:

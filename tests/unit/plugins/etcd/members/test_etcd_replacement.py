@@ -74,11 +74,6 @@ def test_the_new_member_gets_its_own_name_into_the_list() -> None:
     assert text == "m3=https://m3:2380,m1=https://m1:2380,m2=https://m2:2380"
 
 
-@pytest.mark.parametrize(("text", "version"), [("3.4.23", (3, 4)), ("3.6.16", (3, 6)), ("", (0, 0)), ("x.y", (0, 0))])
-def test_versions(text: str, version: tuple[int, int]) -> None:
-    assert decide.version_of(text) == version
-
-
 def test_numbers_are_decimal_strings_and_what_is_missing_is_zero() -> None:
     body = (
         '{"header":{"cluster_id":"18279088359085474780","member_id":"9758730494805324881","raft_term":"3"},'
