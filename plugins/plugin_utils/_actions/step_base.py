@@ -410,7 +410,8 @@ class StepBase(ActionBase):
         if not why and (not answer.done or answer.rc != 0):
             why = " / ".join((answer.rest or answer.lines)[-3:]) or f"exit code {answer.rc}"
         failed = f"{title}: {why}" if why else ""
-        return Part(answer.changed, tuple(answer.lines), answer.backup, failed, tuple(answer.diff))
+        lines, passing = tuple(answer.lines), tuple(answer.passing)
+        return Part(answer.changed, lines, answer.backup, failed, tuple(answer.diff), passing=passing)
 
     def _assignments(self, script: str, args: Mapping[str, object]) -> list[str]:
         """Return the sh assignments that precede the script. Raise AnsibleError if an argument is missing."""

@@ -13,8 +13,6 @@ from .registry import KINDS
 __all__ = ["Part", "StepReport", "StepState", "Wait"]
 
 StepState = Literal["would", "done", "failed", "refused"]  # would: --check only recorded it
-# Each line with which a repair reports a change that the next boot may take back has these words.
-_PASSING = "until the next boot"
 
 
 @dataclass(frozen=True)
@@ -34,12 +32,16 @@ class Part:
     consent: str = ""
     # Its bound form, if the consent is for another step than this one.
     bound_consent: str = ""
+    # Those of the lines that tell of a change which the next boot may take back.
+    passing: tuple[str, ...] = ()
 
     def then(self, part: Part) -> Part:
         """Combine this result with that of the next part."""
         changed, lines = self.changed or part.changed, (*self.lines, *part.lines)
         backup, failed, diff = part.backup or self.backup, part.failed or self.failed, (*self.diff, *part.diff)
-        return Part(changed, lines, backup, failed, diff, part.consent, part.bound_consent)
+        return Part(
+            changed, lines, backup, failed, diff, part.consent, part.bound_consent, (*self.passing, *part.passing)
+        )
 
 
 @dataclass(frozen=True)
@@ -67,6 +69,8 @@ class StepReport:
     undoable: bool = False
     # The form of the consent that allows only this kind of step on this host.
     bound_consent: str = ""
+    # As in Part, if the step is done.
+    passing: tuple[str, ...] = ()
 
     @classmethod
     def of(cls, step: Step, state: StepState, done: Part) -> StepReport:
@@ -77,7 +81,9 @@ class StepReport:
         whole = cls(step.kind, step.host, step.title, step.codes, state, done.lines, done.backup, msg)
         undoable = state == "done" and done.changed and step.kind in KINDS and KINDS[step.kind].undo.is_due(step.args)
         bound = done.bound_consent or bind(done.consent, step.kind, step.host)
-        whole = replace(whole, consent=done.consent, bound_consent=bound)
+        whole = replace(
+            whole, consent=done.consent, bound_consent=bound, passing=done.passing if state == "done" else ()
+        )
         warnings = step.warnings if state == "done" and done.changed else ()
         return replace(whole, lines=(*done.lines, *warnings), diff=done.diff, undoable=undoable)
 
@@ -85,11 +91,6 @@ class StepReport:
     def why(self) -> str:
         """Return why the step failed or was refused, without the title and state that begin `msg`."""
         return self.msg.removeprefix(f"{self.title}: ").removeprefix("refused: ")
-
-    @property
-    def passing(self) -> tuple[str, ...]:
-        """Return the lines about changes that the next boot may take back."""
-        return tuple(line for line in self.lines if _PASSING in line and self.state == "done")
 
     @property
     def undone(self) -> bool:

@@ -1,6 +1,7 @@
 # shellcheck shell=sh
 # Helpers for every repair. The action prepends: KR_RUN (run id), KR_STEP (kind@host) and KR_ARG_<NAME> values.
-# Lines for the action: @changed | @did TEXT | @backup PATH | @refused CODE TEXT | @value KEY VALUE | @done
+# Lines for the action: @changed | @did TEXT | @passing TEXT | @backup PATH | @refused CODE TEXT | @value KEY VALUE |
+# @done
 # Optional: may_reset precheck
 umask 077
 # Backup locations, the best first. One per line, because some scripts split words only at newlines.
@@ -15,6 +16,7 @@ KR_FORMAT=1
 # kr_did TEXT: report a change. From then on kr_as_seen no longer refuses, so that the step finishes what it began.
 kr_did() { kr_ignore_changes; printf '@changed\n@did %s\n' "$1"; }
 kr_note() { printf '@did %s\n' "$1"; }
+kr_passing() { printf '@passing %s\n' "$1"; } # a note about a change that the next boot may take back
 kr_value() { printf '@value %s %s\n' "$1" "$2"; }
 
 # kr_safe TEXT: print a message without the secrets that a tool's error in it may repeat.

@@ -11,6 +11,8 @@ class Answer:
     def __init__(self, rc: int, stdout: str, stderr: str) -> None:
         self.rc = rc
         self.lines: list[str] = []
+        # Those of the lines that tell of a change which the next boot may take back.
+        self.passing: list[str] = []
         self.values: dict[str, str] = {}
         self.changed = False
         self.done = False
@@ -38,6 +40,9 @@ class Answer:
             self.changed = True
         elif word == "@did":
             self.lines.append(text)
+        elif word == "@passing":
+            self.lines.append(text)
+            self.passing.append(text)
         elif word == "@backup":
             self.backup = text
         elif word == "@diff":

@@ -20,11 +20,11 @@ if ! kr_clock_is_right; then
   kr_zone=--utc
   ! grep -qsx LOCAL /etc/adjtime || kr_zone=--localtime
   if ! kr_have hwclock; then
-    kr_note "hwclock is not installed, so the clock may only be right until the next boot"
+    kr_passing "hwclock is not installed, so the clock may only be right until the next boot"
   elif kr_limit 20 hwclock --systohc --noadjfile "$kr_zone" 2>/dev/null; then
     kr_did "set the hardware clock"
   else
-    kr_note "the hardware clock could not be set, so the clock may only be right until the next boot"
+    kr_passing "the hardware clock could not be set, so the clock may only be right until the next boot"
   fi
   kr_note "if the battery of the hardware clock is dead, only a time server keeps the clock right after a power cut"
 fi

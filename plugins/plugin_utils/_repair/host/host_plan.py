@@ -39,7 +39,7 @@ def _plan_swap(node: Node, cluster: Cluster, findings: tuple[Finding, ...]) -> P
     if not edits:
         return Planned(now, {"names": names, "lasting": False})
     if names and consent not in cluster.allow and not cluster.asks_next_boot:
-        return Planned(f"{now} until the next boot", {"names": names, "lasting": False}, sh={"returns": True})
+        return Planned(f"{now} until the next boot", {"names": names, "lasting": False})
     title = f"{now}, also after a reboot" if names else "keep swap disabled after a reboot"
     args: _SwapArgs = {"names": names, "lasting": True}
     return Planned(f"{title}: {', '.join(edits)}", args, consent, sh={"units": list(host.swap_units)}, covers=edits)

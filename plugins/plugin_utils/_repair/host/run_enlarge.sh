@@ -7,7 +7,8 @@ if [ "$(kr_df /run 2)" -lt "$KR_ARG_KIB" ]; then
   kr_limit 20 mount -o "remount,size=${KR_ARG_KIB}k,nr_inodes=$KR_ARG_INODES" /run </dev/null ||
     kr_fail "/run could not be enlarged"
   kr_journal "enlarge /run to $KR_ARG_KIB KiB"
-  kr_did "enlarged /run to $(kr_mib "$KR_ARG_KIB") until the next boot"
+  kr_did "enlarged /run to $(kr_mib "$KR_ARG_KIB")"
+  kr_passing "/run has that size until the next boot"
   # systemd refuses to load units while /run is full.
   kr_reload_units
 fi

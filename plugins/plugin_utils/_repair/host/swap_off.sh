@@ -1,8 +1,8 @@
 # shellcheck shell=sh
 # Turn off this node's swap (KR_ARG_NAMES, as /proc/swaps writes them). KR_ARG_LASTING: also keep it off, in
-# fstab and systemd units. KR_ARG_RETURNS: these stay as they are, and turn swap on again.
+# fstab and systemd units.
 # Writes only: /etc/fstab.
-# Optional: lasting names returns units
+# Optional: lasting names units
 kr_ignore_changes # this script decides by the present content of the files
 
 # kr_swap_fits: refuse unless all swapped pages fit into memory, or the kernel would kill processes (etcd among them) to
@@ -60,7 +60,6 @@ kr_swap_units() {
 kr_swap_off() {
   kr_swap_fits
   kr_swap_now
-  [ -z "${KR_ARG_RETURNS:-}" ] || kr_note "swap is only off until the next boot, after which the kubelet does not start"
   [ -n "${KR_ARG_LASTING:-}" ] || return 0
   kr_swap_fstab
   kr_swap_units

@@ -89,7 +89,8 @@ kr_nftables_lasting() {
     esac
   done
   [ -z "$kr_at_boot" ] || kr_include "$kr_f" "$kr_at_boot" || KR_PASSING=", $(printf %s "$kr_all" | tr ':\n' ' ,')"
-  [ -z "$KR_PASSING" ] || kr_note "nftables keeps the rules in ${KR_PASSING#, } only until the next boot: add them to \
+  [ -z "$KR_PASSING" ] ||
+    kr_passing "nftables keeps the rules in ${KR_PASSING#, } only until the next boot: add them to \
 the file that makes the chain"
 }
 

@@ -85,7 +85,7 @@ kr_by_iptables() {
     kr_file_on_close "$kr_f"
   done
   [ -n "${kr_lasting:-}" ] ||
-    kr_note "no file of rules is read at boot, so these rules last until the next boot"
+    kr_passing "no file of rules is read at boot, so these rules last until the next boot"
 }
 
 # kr_reaches_refusal LIST PATTERN CHAIN: succeed if the chain, or one that it jumps to, has a rule with the pattern. The

@@ -73,7 +73,8 @@ elif ! kr_has_it; then
   kr_journal "address $KR_ARG_ADDRESS/32 dev $KR_ARG_INTERFACE"
   kr_limit 5 ip -4 addr add "$KR_ARG_ADDRESS/32" dev "$KR_ARG_INTERFACE" ||
     kr_fail "$KR_ARG_ADDRESS could not be added to $KR_ARG_INTERFACE"
-  kr_did "added $KR_ARG_ADDRESS to $KR_ARG_INTERFACE until the next boot"
+  kr_did "added $KR_ARG_ADDRESS to $KR_ARG_INTERFACE"
+  kr_passing "$KR_ARG_INTERFACE has $KR_ARG_ADDRESS until the next boot"
 fi
 if [ "$KR_ARG_DO" = add ]; then
   for kr_m in $KR_ARG_MEMBERS; do kr_from_old "$kr_m"; done

@@ -36,7 +36,7 @@ def apply(work: Work, step: Step[PacketPathArgs]) -> Iterator[Part]:
     part = on_trial(work, step, acts, replace(criterion, seconds=_PATIENCE)).part
     yield part
     if part.changed and args["changes"] and not part.failed:
-        yield Part(lines=tuple(args["notes"]), diff=tuple(args["diff"]))
+        yield Part(lines=tuple(args["notes"]), diff=tuple(args["diff"]), passing=tuple(args["passing"]))
 
 
 def _in_kernel(work: Work, title: str, host: str, row: str, back: str) -> Act:

@@ -46,6 +46,8 @@ class PacketPathArgs(TypedDict):
     connections: list[list[str]]
     diff: list[str]
     notes: list[str]
+    # Those of the notes that say how long a change lasts.
+    passing: list[str]
 
 
 def _restartable(cluster: Cluster) -> tuple[str, ...]:
@@ -87,6 +89,7 @@ def _plan(node: Node, cluster: Cluster, findings: tuple[Finding, ...]) -> Planne
         connections=[[each.host, each.client, each.server] for each in failed if each.client not in _ASKING],
         diff=diff,
         notes=notes,
+        passing=list(dict.fromkeys(_lasts(cluster, lost) for lost in mending.mended)),
     )
     return Planned(title, args, _CONSENT)
 
@@ -111,12 +114,15 @@ def _diff(lost: Lost) -> Iterator[str]:
         yield from (f"+ {line}" for line in each.now or [shlex.join(each.do)] * (not is_removal))
 
 
-def _notes(cluster: Cluster, lost: Lost) -> Iterator[str]:
+def _lasts(cluster: Cluster, lost: Lost) -> str:
     lasts = f"the change of the {lost.kind} on {lost.host} lasts until the next boot"
     if line := at_boot(world_of(cluster).kernels[lost.host], lost):
-        yield f"{lasts}, when the fault returns: correct {line}"
-    else:
-        yield f"{lasts}; no file was found with that fault"
+        return f"{lasts}, when the fault returns: correct {line}"
+    return f"{lasts}; no file was found with that fault"
+
+
+def _notes(cluster: Cluster, lost: Lost) -> Iterator[str]:
+    yield _lasts(cluster, lost)
     if lost.stays:
         yield f"other packets, as from pods to the internet or to other ports of nodes, still meet: {lost.culprit}"
 

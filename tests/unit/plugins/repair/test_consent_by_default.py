@@ -116,7 +116,7 @@ def test_swap_goes_off_unasked_and_stays_off_only_with_consent(facts, shown):
 def test_without_that_consent_the_script_touches_no_unit(shell, tmp_path):
     machine = Machine(tmp_path, shell)
     machine.program("systemctl", f"case $1 in mask | stop | daemon-reload) echo $* >>{tmp_path}/called ;; esac")
-    answer = machine.run("swap_off.sh", names="", lasting="", returns="true", units="dev-zram0.swap")
+    answer = machine.run("swap_off.sh", names="", lasting="", units="dev-zram0.swap")
     assert (answer.done, answer.changed) == (True, False)
     assert not (tmp_path / "called").exists()
 

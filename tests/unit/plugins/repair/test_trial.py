@@ -59,7 +59,15 @@ def step_of(kind, count):
         "connection_setting": {"changes": [files]},
         "network_revert": {"path": names[0], "content": "new", "pods": []},
         "object_change": {"master": "m1", "requests": [_request(each) for each in edits], "functions": []},
-        "packet_path": {"changes": kernel, "restarts": [], "connections": [], "functions": [], "notes": [], "diff": []},
+        "packet_path": {
+            "changes": kernel,
+            "restarts": [],
+            "connections": [],
+            "functions": [],
+            "notes": [],
+            "passing": [],
+            "diff": [],
+        },
     }
     return planned(kind, args[kind]), names
 
