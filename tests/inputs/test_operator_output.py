@@ -96,8 +96,8 @@ def test_a_repair_is_one_line_a_node(tmp_path: Path) -> None:
     seen = [line for line in lines if line.startswith("host  ")]
     assert rc == 2
     assert sorted(seen) == [
-        "host         m2: done: free about 2.4 GiB on / (/var/log/vmware-1.log, /var/log/vmware-2.log,",
-        "host         m3: done: disable swap (/swap.img), also after a reboot",
+        "host         m2: done: free about 2.4 GiB on / (/var/log/vmware-1.log,",
+        "host         m3: done: disable swap (/swap.img) until the next boot",
         "host         w1: failed: enable kubelet: no such unit; saved files:",
     ]
     assert lines[lines.index(seen[-1]) + 1].strip() == "/var/lib/kuberevive/1"
@@ -166,7 +166,16 @@ def test_other_tasks_and_those_of_a_verbose_run_are_printed_by_ansible(
 
 
 def test_diff_shows_what_check_mode_predicts(tmp_path: Path) -> None:
-    _, lines = play(tmp_path, "recover-power-loss", "--check", "--diff", "--tags", "host")
+    _, lines = play(
+        tmp_path,
+        "recover-power-loss",
+        "--check",
+        "--diff",
+        "--tags",
+        "host",
+        "-e",
+        "kuberevive_allow=repair.apply=swap_off",
+    )
     assert lines[lines.index("A run would make these repairs:") + 1] == "   steps 1, 2, 3 of the plan above"
     assert lines[-1].startswith("Verdict: predicted: ")
     assert "-swap is on (/swap.img), and the kubelet does not start with it" in lines
