@@ -194,7 +194,7 @@ def _ask(
     answer = run_probe(action, host, task_vars, script, known, is_connected=host == task_vars.get("inventory_hostname"))
     if isinstance(answer, str):
         has_bastion = "bastion" in task_vars.get("groups", {}).get("all", ()) and "ansible_ssh_common_args" not in own
-        return unreachable(host, groups, answer + _BASTION * has_bastion, datetime.now(timezone.utc)), 0
+        return unreachable(host, groups, answer + _BASTION if has_bastion else answer, datetime.now(timezone.utc)), 0
     received = datetime.now(timezone.utc)
     text = str(answer.get("stdout", ""))
     if answer.get("rc") and "@kuberevive" not in text:

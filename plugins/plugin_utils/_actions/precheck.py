@@ -93,7 +93,7 @@ def _pods(work: Work, step: Step, listed: dict[str, list[ListedPod] | str]) -> P
     due = (*choice.due, *choice.postponed)
     # The successor of a DaemonSet's pod has another name, and is the same pod to the operator.
     covered = tuple(f"{pod.workload} {pod.node if pod.kind == 'DaemonSet' else pod.name}" for pod in due)
-    count = restarting(len(choice.due)) + f", and {len(choice.postponed)} in a later run" * bool(choice.postponed)
+    count = restarting(len(choice.due)) + (f", and {len(choice.postponed)} in a later run" if choice.postponed else "")
     return Precheck("", choice.lines() or ("no pod is left to replace",), count, covered)
 
 

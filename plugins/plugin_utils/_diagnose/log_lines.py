@@ -60,7 +60,7 @@ def innermost(error: str) -> str:
     text = re.sub(r'\\+"', '"', error).strip()
     if wrappers := _PASSED_ON.match(text):
         is_quoted = wrappers[0].count('"') % 2 == 1
-        text = text[wrappers.end() :].removesuffix('"' * is_quoted).removesuffix(": unknown") or text
+        text = text[wrappers.end() :].removesuffix('"' if is_quoted else "").removesuffix(": unknown") or text
     while len(text) > _LONG and (outer := _ATTEMPT.match(text) or _PASSED_ON.match(text)):
         text = text[outer.end() :]
     return text

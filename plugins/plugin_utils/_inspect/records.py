@@ -270,7 +270,7 @@ def _finish(section: Section) -> None:
         if file is not None and file.state == "ok":
             # If awk saw fewer bytes than the file has, it dropped NULs. One byte more means that it added a final
             # newline.
-            content = text + "\0" if 0 <= seen < file.size else text.removesuffix("\n" * (seen == file.size + 1))
+            content = text + "\0" if 0 <= seen < file.size else text.removesuffix("\n" if seen == file.size + 1 else "")
             section.files[path] = replace(file, content=content)
     for path in section.promised - set(section.bodies):
         if section.state == "ok" and section.files[path].state == "ok":

@@ -67,7 +67,7 @@ def hunks_of(diff: Iterable[str]) -> tuple[str, ...]:
 def bind_more(consent: str, kind: str, host: str, shown: Collection[str]) -> str:
     """Return the bound consents with further things that their question shows."""
     more = f".{_digests(kind, host, shown)}" if shown else ""
-    return " ".join(each + more * is_bound(each) for each in names_in(consent))
+    return " ".join(name + more if is_bound(name) else name for name in names_in(consent))
 
 
 def for_host(given: Bound, host: str) -> frozenset[str]:

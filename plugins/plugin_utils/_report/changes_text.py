@@ -59,7 +59,7 @@ def _entries(node: NodeChanges, most: int | None) -> Iterator[tuple[tuple[object
             else f"{file.path} was not changed lately"
         )
         diff = diff_of(file, most)
-        yield (file.path, diff), Entry(f"{what}; {file.comparison}{':' * bool(diff)}", diff=diff)
+        yield (file.path, diff), Entry(f"{what}; {file.comparison}{':' if diff else ''}", diff=diff)
     compared = {file.path for file in files}
     for kind in ("file", "package"):
         if events := [e for e in reversed(node.events) if e.kind == kind and e.subject not in compared]:

@@ -46,7 +46,7 @@ class PrintedPlan:
             for number, same in enumerate(self.plan, 1)
             if same & keys
         ]
-        return f"step{'s' * (len(found) > 1)} {', '.join(found)} of the plan above" if found else ""
+        return f"step{'s' if len(found) > 1 else ''} {', '.join(found)} of the plan above" if found else ""
 
 
 def _hosts(keys: Iterable[tuple[str, ...]]) -> list[str]:

@@ -173,7 +173,7 @@ def _repairs(
     elif all(step.state == "would" for step in done):
         numbers = told.numbers(done, writer.names)
         more = writer.done([step for step in done if not told.has(step)], again)
-        yield Section(title, [Entry(f"{numbers}{', and also' * bool(more)}"), *more] if numbers else more)
+        yield Section(title, [Entry(f"{numbers}{', and also' if more else ''}"), *more] if numbers else more)
     else:
         well = [step for step in done if not step.undone and step.lines and told.plan]
         changes = [Entry(line) for line in writer.changes(well)]

@@ -77,7 +77,7 @@ def replayed(tree: Tree, log: Log) -> State:
     # The log has no hole from this position on.
     unbroken = holes[-1] if holes else 0
     is_cut = bool(entries) and (entries[unbroken][0] > applied + 1 or entries[-1][0] < log.commit)
-    gaps = Gaps((*tree.gaps.ranges, *[(tree.revision + 1, END)] * is_cut))
+    gaps = Gaps((*tree.gaps.ranges, *([(tree.revision + 1, END)] if is_cut else [])))
     machine, following = _Machine(tree, gaps), 0
     for at, (index, request) in enumerate(entries):
         while following < len(anchors) and anchors[following][0] <= at:
@@ -91,7 +91,9 @@ def replayed(tree: Tree, log: Log) -> State:
     has_end = bool(entries) and not is_cut and (covered < END or entries[-1][0] >= applied)
     # A log that ends before the database does says nothing about the revisions after its last anchor.
     reach = anchors[-1][1] if anchors and entries[-1][0] < applied else END
-    unlogged = Gaps([(0, covered), *[(reach + 1, END)] * (reach < tree.revision), *[(END, END)] * is_cut])
+    unlogged = Gaps(
+        [(0, covered), *([(reach + 1, END)] if reach < tree.revision else []), *([(END, END)] if is_cut else [])]
+    )
     sums = _sums(entries)
     return State(
         items=dict(machine.objects()),

@@ -14,7 +14,7 @@ _TOP = Path(__file__).parents[1]
 def script_paths() -> dict[str, Path]:
     """Map the name of each sh file to its path. Names are unique, and those of _sh/runtime/ begin with runtime/."""
     runtimes = _TOP / "_sh" / "runtime"
-    return {"runtime/" * (path.parent == runtimes) + path.name: path for path in sorted(_TOP.rglob("*.sh"))}
+    return {("runtime/" if path.parent == runtimes else "") + path.name: path for path in sorted(_TOP.rglob("*.sh"))}
 
 
 def script_path(name: str) -> Path:

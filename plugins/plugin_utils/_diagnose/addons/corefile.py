@@ -186,5 +186,5 @@ def probe_flaw(text: str, path: object, port: object) -> Flaw | None:
         return None
     what, line, at = f"does not answer the probe of {path} on port {port}", f"    {plugin} :{port}", min(own, default=0)
     if own:
-        return Flaw(at + 1, what, replaced(text, at, at + 1, line + " {" * ("{" in words[at])))
+        return Flaw(at + 1, what, replaced(text, at, at + 1, line + (" {" if "{" in words[at] else "")))
     return Flaw(0, what, replaced(text, server.lines[0] + 1, server.lines[0] + 1, line))

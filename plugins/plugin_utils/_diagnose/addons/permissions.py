@@ -122,7 +122,7 @@ def _own_grant(cluster: Cluster, user: str, kind: str, scope: str) -> Grant | No
 
 
 def _path(kind: str, scope: str, name: str) -> str:
-    return f"/apis/{_GROUP}/v1/{f'namespaces/{scope}/' * bool(scope)}{kind.lower()}s/{name}"
+    return f"/apis/{_GROUP}/v1/{f'namespaces/{scope}/' if scope else ''}{kind.lower()}s/{name}"
 
 
 def _new(kind: str, scope: str, name: str, **content: Any) -> ObjectEdit:

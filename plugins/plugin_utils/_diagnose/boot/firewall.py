@@ -107,10 +107,10 @@ def _described(needs: list[Need]) -> str:
     own = [need for need in needs if need.hook != "forward"]
     ports = dict.fromkeys(need.port or f"protocol {need.protocol}" for need in own if need.protocol)
     words = [f"port {briefly(list(ports))}"] if ports else []
-    words += ["the way of replies"] * any(need.is_reply for need in own)
-    words += ["the loopback interface"] * (_LOOPBACK in own)
+    words += ["the way of replies"] if any(need.is_reply for need in own) else []
+    words += ["the loopback interface"] if _LOOPBACK in own else []
     of_pods = (need.hook == "forward" or not (need.protocol or need.is_reply or need == _LOOPBACK) for need in needs)
-    return " and ".join((*words, *["the network of the pods"] * any(of_pods)))
+    return " and ".join((*words, *(["the network of the pods"] if any(of_pods) else [])))
 
 
 def closed(machine: Machine) -> Iterator[Closed]:
@@ -226,7 +226,7 @@ def _iptables(lines: Iterable[str]) -> list[Chain]:
     for line in lines:
         words = [
             _LONG_OPTIONS.get(word, word)
-            for word in re.sub(r"^\s*\[\d+:\d+\]|^:", lambda m: "-P " * (m[0] == ":"), line).split()
+            for word in re.sub(r"^\s*\[\d+:\d+\]|^:", lambda m: "-P " if m[0] == ":" else "", line).split()
         ]
         verb, chain, *rest = (*words, "", "")
         if verb in ("-P", "-N"):

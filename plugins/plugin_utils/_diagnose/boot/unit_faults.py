@@ -156,7 +156,7 @@ def _holds(systemd: Systemd, test: str, path: str) -> bool | None:
     if state == "hidden" or path.startswith(_PASSING):
         return None
     fitting = {"d": ("directory",), "f": ("empty", "file", "program"), "x": ("program", "directory")}
-    return state in fitting[test] if test in fitting else state not in ("missing", "empty" * (test == "s"))
+    return state in fitting[test] if test in fitting else state not in ("missing", "empty" if test == "s" else "")
 
 
 _CONDITIONS = {

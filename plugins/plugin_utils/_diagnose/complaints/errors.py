@@ -47,7 +47,7 @@ class Forbidden:
     def __str__(self) -> str:
         """Say what is denied, without the user: "list endpointslices.discovery.k8s.io"."""
         what = ".".join(filter(None, (self.resource, self.group)))
-        return f"{self.verb} {what}{f' in {self.namespace}' * bool(self.namespace)}"
+        return f"{self.verb} {what}{f' in {self.namespace}' if self.namespace else ''}"
 
 
 @dataclass(frozen=True)

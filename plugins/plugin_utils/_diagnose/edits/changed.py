@@ -118,7 +118,7 @@ def _unexplained_edits(cluster: Cluster, node: Node) -> list[_Edit]:
 def _describe_edit(edit: _Edit) -> str:
     """Describe the edit for a summary: "--etcd-servers (line 24) in PATH"."""
     words = list(
-        dict.fromkeys(f"{d.key or 'text'} ({'removed at ' * (d.new is None)}line {d.line})" for d in edit.lines)
+        dict.fromkeys(f"{d.key or 'text'} ({'removed at ' if d.new is None else ''}line {d.line})" for d in edit.lines)
     )
     rest = f" and {counted(words[_MAX_LINES:], 'more line')}" if words[_MAX_LINES:] else ""
     return f"{', '.join(words[:_MAX_LINES])}{rest} in {edit.path}" if words else edit.path

@@ -63,7 +63,7 @@ class Failure:
     def lines(self) -> tuple[str, ...]:
         """Return each place as a line of evidence: "FILE:LINE: KEY=VALUE"."""
         return tuple(
-            f"{p.file}{f':{p.line}' * bool(p.line)}{f': {p.key}' * bool(p.key)}{f'={p.value}' * bool(p.value)}"
+            f"{p.file}{f':{p.line}' if p.line else ''}{f': {p.key}' if p.key else ''}{f'={p.value}' if p.value else ''}"
             for p in self.places
         )
 

@@ -30,7 +30,7 @@ def losses(found: Salvage) -> Iterator[str]:
     if found.gaps:
         known = f", among them {found.lost_changes} recent ones" if found.lost_changes else ""
         yield (
-            f"changes are lost in {found.gaps} place{'s' * (found.gaps > 1)} from revision {found.first_gap} "
+            f"changes are lost in {found.gaps} place{'s' if found.gaps > 1 else ''} from revision {found.first_gap} "
             f"on{known}: objects that were last changed then are missing, or in an earlier state"
         )
     elif found.is_damaged:
@@ -62,7 +62,9 @@ def losses(found: Salvage) -> Iterator[str]:
 def _risks(found: Salvage) -> Iterator[str]:
     if found.unread:
         why = "; ".join(found.key_problems) or "no key on the control plane nodes fits, or their form is unknown"
-        risk = " Kubernetes deletes those whose owner or claim is lost, a volume with its data, and" * bool(found.gaps)
+        risk = (
+            " Kubernetes deletes those whose owner or claim is lost, a volume with its data, and" if found.gaps else ""
+        )
         yield (
             f"{found.unread} objects could not be read ({why}), so{risk} a damaged one makes every list of its"
             f" resource fail: {_some(found.closed)}"

@@ -85,7 +85,7 @@ def questions_for(cluster: Cluster, listing: Listing) -> dict[str, list[Due]]:
     """Map each node that has a pod to ask from to its questions."""
     places = {host: replace(place, pods=_two(place.pods)) for host, place in serving(listing).items()}
     ring = [host for host, place in places.items() if place.all_pods]
-    skipped = {*lacking(cluster, listing.services), *["pod_to_pod"] * (len(ring) < 2)}
+    skipped = {*lacking(cluster, listing.services), *(["pod_to_pod"] if len(ring) < 2 else [])}
     return {
         host: [
             each

@@ -42,7 +42,7 @@ def upgrade_unfinished(node: Node, cluster: Cluster) -> Verdict:
     old, new = max(found.values())
     what, version = (f"etcd on {node.name}", "VERSION") if "etcd" in found else (node.name, new)
     command = f"kubeadm upgrade apply {version}" + (
-        ", or kubeadm upgrade node if another node has finished" * (len(cluster.masters) > 1)
+        ", or kubeadm upgrade node if another node has finished" if len(cluster.masters) > 1 else ""
     )
     return Found(
         "critical" if not_started(node, cluster) else "warning",

@@ -144,8 +144,8 @@ def _rewritten(backends: list[Backend], masters: list[str], absent: dict[str, st
     taken = {each.found["name"] for each in backends if has_names and new[each.line]}
     before, after = model.string[: model.start("name" if has_names else "at")], model.string[model.end("at") :]
     for name, at in absent.items():
-        label = re.sub(r"[^\w.-]", "-", name) + "-api" * (name in taken) + " "
-        new[backends[0].line].append(f"{before}{label * has_names}{at}{after}")
+        label = re.sub(r"[^\w.-]", "-", name) + ("-api" if name in taken else "") + " "
+        new[backends[0].line].append(f"{before}{label if has_names else ''}{at}{after}")
     return with_lines(file, new)
 
 

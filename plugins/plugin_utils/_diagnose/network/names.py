@@ -49,7 +49,7 @@ def name_hop(cluster: Cluster, connection: Connection, facts: ClientFacts) -> Ho
         return hop
     file, number, line = entry
     rest = re.sub(rf"\s+{re.escape(name)}(?![^\s#])", "", line)
-    new = [f"{theirs} {name}", *[rest] * (len(rest.partition("#")[0].split()) > 1)]
+    new = [f"{theirs} {name}", *([rest] if len(rest.partition("#")[0].split()) > 1 else [])]
     title = f"give {name} the address {theirs} in /etc/hosts"
     return replace(
         hop,

@@ -23,7 +23,7 @@ def hop_verdict(node: Node, cluster: Cluster, code: str) -> Verdict:
     # One rule or route may stop many connections.
     faults = [(hop.origin or hop.says, hop.command) for __, hop in found]
     for __, hop in (found[faults.index(each)] for each in dict.fromkeys(faults)):
-        lines += [hop.says * (hop.says != first.says), hop.origin, hop.compared]
+        lines += [hop.says if hop.says != first.says else "", hop.origin, hop.compared]
         if hop.command:
             lines.append(f"to {hop.advice or 'repair it'} by hand: {hop.command}")
     later = (hop for path, own in found for hop in path.hops if hop.state == "fails" and hop.code and hop is not own)

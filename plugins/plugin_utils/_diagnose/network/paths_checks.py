@@ -60,7 +60,7 @@ def _taken(node: Node, cluster: Cluster) -> Verdict:
     shown = list({each.says: each for each in found[::-1]}.values())
     hops = [hop for each in shown if (hop := taken_hop(cluster, each.connection))]
     evidence = (
-        *(line for hop in hops for line in (hop.says * (hop is not hops[0]), hop.origin)),
+        *(line for hop in hops for line in ("" if hop is hops[0] else hop.says, hop.origin)),
         *(line for each in shown if each.cause for line in each.cause.evidence),
         *(f"to {hop.advice} by hand: {hop.command}" for hop in hops if hop.command),
         *(f"{Path(each.connection, ()).title}: {each.connection.error}" for each in found[:3]),

@@ -161,7 +161,7 @@ def _settings(file: ConfigFile) -> Iterator[_Setting]:
 
 def _extended(exempt: _Setting, servers: str) -> str:
     """Return the file's text with the servers at the end of the list, or "" if its form is unknown."""
-    line, comma = exempt.file.text.split("\n")[exempt.line - 1], "," * bool(exempt.value)
+    line, comma = exempt.file.text.split("\n")[exempt.line - 1], "," if exempt.value else ""
     new = f"{line[: exempt.end]}{comma}{servers}{line[exempt.end :]}"
     return with_lines(exempt.file, {exempt.line: [new]}) if exempt.end >= 0 else ""
 

@@ -132,7 +132,7 @@ def outline(node: Node) -> Machine:
     own = (etcd.unit or etcd.source, etcd.apiserver_unit or etcd.apiserver_manifest) if etcd and has_member else ()
     return Machine(
         name=node.name,
-        roles=tuple(dict.fromkeys((*node.groups, *["etcd"] * has_member))),
+        roles=tuple(dict.fromkeys((*node.groups, *(["etcd"] if has_member else [])))),
         node_name=node.kubelet.node_name if node.kubelet is not None else "",
         units=_units(node),
         runtime=runtime.kind if runtime is not None else "",

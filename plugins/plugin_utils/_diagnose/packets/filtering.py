@@ -169,7 +169,7 @@ class Passage:
             packet.state = packet.state if self._is_tracked else frozenset({"untracked"})
         elif act.kind not in ("accept", "return"):
             raise self._doubt(chain, at)
-        return "accept" * (act.kind == "accept")
+        return "accept" if act.kind == "accept" else ""
 
     def _redirect(self, chain: Chain, at: int, act: Act) -> None:
         """Translate the destination. A hand-made rule may lead to another address of the same server."""
@@ -202,7 +202,7 @@ class Passage:
         tool = "nftables" if chain.tool == "nft" else chain.tool
         says = f"{'the policy' if text is None else 'a rule'} of the {tool} chain {chain.name} on {self._host} {does}"
         words = re.sub(r"-m \w+|--reject-with \S+|counter|/32", "", "drop" if text is None else text).split()
-        words += [chain.name] if chain.tool != "nft" else ["policy", chain.hook] * (text is None)
+        words += [chain.name] if chain.tool != "nft" else (["policy", chain.hook] if text is None else [])
 
         def elsewhere(kernel: Kernel) -> str:
             other = next((each for each in kernel.chains if each.key == chain.key), None)
@@ -210,7 +210,7 @@ class Passage:
                 return "no such chain"
             if text is None:
                 return f"the policy {other.policy}"
-            return "no such rule" * all(each.text != text for each in other.rules)
+            return "no such rule" if all(each.text != text for each in other.rules) else ""
 
         owner = owner_of(chain, text or "")
         if chain.hook and at >= len(chain.rules) - 1:

@@ -160,6 +160,6 @@ def _detached(kernel: Kernel, host: str, outer: Link, own: Address) -> Lost:
         made.append(changes.set_link(end, f"master {name}", "nomaster", master=name))
         # Without this, a pod does not reach itself through a Service.
         hairpin = changes.set_link(end, "type bridge_slave hairpin on", "type bridge_slave hairpin off", master=name)
-        made += [replace(hairpin, was="")] * ("PROMISC" not in kernel.own.link(name).flags)
+        made += [replace(hairpin, was="")] if "PROMISC" not in kernel.own.link(name).flags else []
     says = f"the interface {outer.name} of the pod at {own.address} is detached from the bridge {name} of {host}"
     return Lost(host, "interface", says, tuple(made))

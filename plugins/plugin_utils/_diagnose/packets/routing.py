@@ -197,7 +197,7 @@ def _wrong_rule(world: World, host: str, packet: Packet, rule: RouteRule, route:
     lost = Lost(
         *(host, "ip rule", f"an ip rule on {host} {does}", (), f"ip rule {rule.priority}: {rule.text}"),
         words=("rule", *(word for word in rule.text.split() if word not in ("from", "all", "lookup"))),
-        elsewhere=lambda kernel: "no such rule" * all(each.text != rule.text for each in kernel.own.rules),
+        elsewhere=lambda kernel: "no such rule" if all(each.text != rule.text for each in kernel.own.rules) else "",
         command=" ".join(changes.delete_route_rule(rule).do),
     )
     to, is_refusal = word_after(rule.text, "to"), route is None or route.kind != "unicast"
@@ -229,5 +229,5 @@ def _narrowed(world: World, packet: Packet) -> list[str]:
     if not packet.iif:
         return ["from all to {} iif lo"]
     port = f"dport {packet.dport}" if packet.dport else f"sport {packet.sport}"
-    only = f" ipproto {packet.protocol} {port}" * (not world.is_pod(packet.daddr))
+    only = f" ipproto {packet.protocol} {port}" if not world.is_pod(packet.daddr) else ""
     return [f"from {each} to {{}}{only}" for each in world.group(packet.saddr)]

@@ -99,13 +99,13 @@ def _exception(chain: Chain, scope: Scope, verdict: str) -> Change:
         heads = {"saddr": f"{ip} saddr", "daddr": f"{ip} daddr", "state": "ct state", "protocol": "meta l4proto"}
         heads |= {name: f"{scope['protocol'][0]} {name}" for name in scope if name.endswith("port")}
         words = [f"{heads[name]} {{ {', '.join(values)} }}" for name, values in scope.items() if name != "flags"]
-        text = " ".join(words) + " tcp flags ack" * ("flags" in scope)
+        text = " ".join(words) + (" tcp flags ack" if "flags" in scope else "")
         comment = f"kuberevive-{zlib.crc32(text.encode()):08x}"
         text, undo = f'{text} {verdict} comment "{comment}"', ("nft-delete", *chain.key[1:], comment)
     else:
         heads = {**_OPTIONS, "state": "-m conntrack --ctstate"}
         words = [f"{heads[name]} {','.join(values)}" for name, values in scope.items() if name != "flags"]
-        text = " ".join(words) + " --tcp-flags ACK ACK" * ("flags" in scope)
+        text = " ".join(words) + (" --tcp-flags ACK ACK" if "flags" in scope else "")
         text += f" -m comment --comment kuberevive -j {verdict.upper()}"
         undo = _command(chain, "-D", chain.name, text)
     rule = Rule(text, lambda: (*conditions(scope), Act(verdict)))

@@ -185,7 +185,7 @@ def _try_overlays(trip: Trip, connection: Connection) -> None:
 
 
 def _bridge_switch(packet: Packet) -> str:
-    return f"net/bridge/bridge-nf-call-ip{'6' * (version_of(packet.daddr) == 6)}tables"
+    return f"net/bridge/bridge-nf-call-ip{'6' if version_of(packet.daddr) == 6 else ''}tables"
 
 
 def _source(trip: Trip, host: str, packet: Packet) -> str:

@@ -32,7 +32,7 @@ def read_iptables(tool: str, saved: str, ipsets: str | None) -> Iterator[Chain]:
         for name, text in re.findall(r"(?m)^-A (\S+) ?(.*)", body):
             rules.setdefault(name, []).append(Rule(text.strip(), partial(_steps, text, policies, ipsets)))
         for name, policy in policies.items():
-            hook, is_nat = name.lower() * (policy != "-"), table == "nat"
+            hook, is_nat = "" if policy == "-" else name.lower(), table == "nat"
             priority = 100 if is_nat and hook in ("input", "postrouting") else _PRIORITIES.get(table, 0)
             yield Chain(tool, family, table, name, tuple(rules.get(name, ())), hook, priority, policy.lower(), is_nat)
 
@@ -102,7 +102,7 @@ def _in_set(name: str, ends: list[str], ipsets: str | None, is_negated: bool) ->
         return match(f"ipset {name}")
     fields: list[str] = []
     for kind, end in zip(made[2].split(","), ends, strict=False):
-        fields += ["protocol"] * (kind == "port" and made[1] == "hash")
+        fields += ["protocol"] if kind == "port" and made[1] == "hash" else []
         fields.append(end[0] + ("port" if kind == "port" else "addr"))
     rows = tuple(tuple(re.sub(r",(tcp|udp|sctp|icmp\w*):", r",\1,", entry).split(",")) for entry, __ in entries)
     return Match(tuple(fields), rows, is_negated)

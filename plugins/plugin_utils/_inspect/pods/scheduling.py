@@ -27,7 +27,7 @@ class Taint:
 
     def __str__(self) -> str:
         """Return the taint as kubectl writes it."""
-        return f"{self.key}{'=' * bool(self.value)}{self.value}:{self.effect}"
+        return f"{self.key}{'=' if self.value else ''}{self.value}:{self.effect}"
 
 
 @dataclass(frozen=True)

@@ -32,7 +32,7 @@ def skipped(machine: Machine, manager: str) -> list[str]:
     texts = dict.fromkeys(met.text for met in _closed(machine, manager).refused.values())
     is_off = not machine.systemd.is_active(f"{manager}.service")
     off = f"{manager} is off now; after the boot it closes all other ports, also those of applications"
-    return [*(f"the new rules come before {text}" for text in texts), *[off] * is_off]
+    return [*(f"the new rules come before {text}" for text in texts), *([off] if is_off else [])]
 
 
 def openings(machine: Machine, manager: str) -> Iterator[Mend]:
@@ -57,7 +57,7 @@ def openings(machine: Machine, manager: str) -> Iterator[Mend]:
 
 def _iptables(chain: str, need: Need) -> str:
     options = {"-s": need.source, "-d": need.destination, "-p": need.protocol, "--dport": need.port.replace("-", ":")}
-    options["-m conntrack --ctstate"] = "RELATED,ESTABLISHED" * need.is_reply
+    options["-m conntrack --ctstate"] = "RELATED,ESTABLISHED" if need.is_reply else ""
     tests = "".join(f" {option} {value}" for option, value in options.items() if value)
     return f'-I {chain}{tests} -m comment --comment "{_COMMENT}" -j ACCEPT'
 

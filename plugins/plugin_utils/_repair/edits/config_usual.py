@@ -58,7 +58,7 @@ def usual_flags(node: Node, component: str) -> dict[str, str]:
 def usual_lines(node: Node, component: str) -> list[str]:
     """Return the manifest's usual lines other than flags, without their indentation."""
     values = _values(node, component)
-    paths = [values.get("pki", "") + "/etcd" * (component == "etcd"), values.get("own", "")]
+    paths = [values.get("pki", "") + ("/etcd" if component == "etcd" else ""), values.get("own", "")]
     others = (pod.image for name, pod in own_manifests(node).items() if name not in ("etcd", component))
     images = {f"{image.rpartition('/')[0]}/{component}:{image.rpartition(':')[2]}" for image in others}
     return [

@@ -145,7 +145,7 @@ def _without_failing_line(trouble: ConfigProblem, component: str, places: list[P
     )
     for place, and_later in (*((each, False) for each in places), (places[0], True)):
         if text := with_optional(component, files.values(), place, and_later=and_later):
-            what = f"{place.key} in line {place.line} of {place.file}{' and those below it' * and_later}"
+            what = f"{place.key} in line {place.line} of {place.file}{' and those below it' if and_later else ''}"
             yield RevertCandidate(f"make {what} optional", {place.file: text}, is_harmless=True)
     yield from reverts
 

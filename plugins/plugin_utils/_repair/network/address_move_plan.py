@@ -244,7 +244,11 @@ def _plan_follow(node: Node, cluster: Cluster, findings: tuple[Finding, ...]) ->
     if former_addresses(node, cluster):
         raise Refuse("this node has another address itself, and must be moved first", later=True)
     found = outdated(node, cluster)
-    args: _SwapArgs = {"old": list(found), "new": list(found.values()), "stopped": list(_CONTROLLERS * node.is_master)}
+    args: _SwapArgs = {
+        "old": list(found),
+        "new": list(found.values()),
+        "stopped": list(_CONTROLLERS) if node.is_master else [],
+    }
     title = f"replace {', '.join(f'{old} with {new}' for old, new in found.items())}, and restart the kubelet"
     return Planned(title, args, sh={**_file_args(node, cluster), "do": "move"})
 

@@ -58,7 +58,7 @@ def apply(work: Work, step: Step[RebuildArgs]) -> Iterator[Part]:
     )
     yield work.outcome(answer, step.title)
     if "masters" not in machine.roles:
-        files = without_privileged_keys(files, machine, ("etcd-ca",) * is_saved)
+        files = without_privileged_keys(files, machine, ("etcd-ca",) if is_saved else ())
     if not is_saved:
         files = _adapted(work, step, machine, files, answer)
     yield work.outcome(work.pipe(PUT, _put_args(machine, files, step.args["source"])), step.title)
@@ -197,7 +197,9 @@ def _put_args(machine: Machine, files: _Files, source: str) -> dict[str, Any]:
             )
         )
         path = f"{machine.held_dir}/{entry.path.rpartition('/')[2]}" if entry.path in held else entry.path
-        return "|".join((entry.kind, entry.mode, entry.owner, "keep" * is_kept, coded(entry.target or data), path))
+        return "|".join(
+            (entry.kind, entry.mode, entry.owner, "keep" if is_kept else "", coded(entry.target or data), path)
+        )
 
     held = {machine.resolved(each) for each in machine.stateful if each.startswith("/")}
     place = [(Entry(machine.held_dir, "directory", "700"), b"")] if held else []

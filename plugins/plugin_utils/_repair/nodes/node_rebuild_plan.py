@@ -91,7 +91,7 @@ def _consent(node: Node, cluster: Cluster, is_saved: bool = False) -> str:
     """
     own, whole = _CONSENT.replace("HOST", node.name), restore_consent(cluster)
     is_covered = is_saved and node in cluster.control_plane
-    if given := next((name for name in (own, *[whole] * is_covered) if name in cluster.allow), ""):
+    if given := next((name for name in (own, *([whole] if is_covered else [])) if name in cluster.allow), ""):
         return given
     if is_covered and all(is_blank(each) or not each.reachable for each in cluster.etcd_hosts):
         lacks = lacks_of(cluster.backup.index.machines) if cluster.backup is not None else []
@@ -143,7 +143,7 @@ def _peer_args(node: Node, peer: Node, cluster: Cluster, keeps_etcd: bool) -> Re
         else admin.server,
         "manifests": _shared_manifests(peer, cluster) if is_alike else [],
     }
-    programs = ["- etcd"] * (peer.kubelet is None) or [f"{version or '-'} kubelet"]
+    programs = (["- etcd"] if peer.kubelet is None else []) or [f"{version or '-'} kubelet"]
     return with_sh(args, {"programs": programs, "hostname": name if is_named_by_host else ""})
 
 
@@ -185,7 +185,7 @@ def _peer(node: Node, cluster: Cluster) -> Node | None:
     is_worker = node not in cluster.control_plane
 
     def is_usable(peer: Node) -> bool:
-        needed = ("ca",) * (not node.is_etcd_only) + ("etcd-ca",) * cluster.is_etcd_host(node)
+        needed = (("ca",) if not node.is_etcd_only else ()) + (("etcd-ca",) if cluster.is_etcd_host(node) else ())
         cas = [ca_of(peer, name) or (peer.kubelet.ca if peer.kubelet and name == "ca" else None) for name in needed]
         has_all = not cluster.is_etcd_host(node) or (peer.etcd is not None and peer.etcd.parses)
         has_all = has_all and (not node.is_master or (peer.apiserver is not None and peer.apiserver.parses))

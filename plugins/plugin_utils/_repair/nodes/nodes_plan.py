@@ -61,7 +61,7 @@ def _mark_args(node: Node, cluster: Cluster) -> dict[str, object]:
 
 def _plan_mark(node: Node, cluster: Cluster, findings: tuple[Finding, ...]) -> Planned:
     args = _mark_args(node, cluster)
-    return Planned(f"give it the label{' and the taint' * bool(args['taints'])} of a control plane node back", args)
+    return Planned(f"give it the label{' and the taint' if args['taints'] else ''} of a control plane node back", args)
 
 
 StepKind(

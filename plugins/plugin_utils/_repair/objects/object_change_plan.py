@@ -74,7 +74,7 @@ def _plan(node: Node, cluster: Cluster, findings: tuple[Finding, ...]) -> Planne
     if any(each.restarts or each.awaits for each in chosen):
         check_all_included(cluster, "the add-on")
     title = "; ".join(
-        each.title + f", and replace the pods of {each.restarts}" * bool(each.restarts) for each in chosen
+        each.title + (f", and replace the pods of {each.restarts}" if each.restarts else "") for each in chosen
     )
     consent = " ".join(dict.fromkeys(each.consent for each in chosen))
     if not allowed:

@@ -96,7 +96,7 @@ def _plan(node: Node, cluster: Cluster, findings: tuple[Finding, ...]) -> Planne
 
 def _why_not(lost: Lost) -> str:
     why = f"{lost.owner} manages this" if lost.owner else "no safe change is known"
-    return f"{lost.says}; {why}" + f". On {lost.host}: {by_hand(lost)}" * bool(by_hand(lost))
+    return f"{lost.says}; {why}" + (f". On {lost.host}: {by_hand(lost)}" if by_hand(lost) else "")
 
 
 def _restart(cluster: Cluster, owner: str, host: str) -> dict[str, Any]:
@@ -111,7 +111,7 @@ def _diff(lost: Lost) -> Iterator[str]:
         if each.was:
             yield f"- {each.was}"
         is_removal = {"del", "delete-rule", "-D"} & set(each.do[:5])
-        yield from (f"+ {line}" for line in each.now or [shlex.join(each.do)] * (not is_removal))
+        yield from (f"+ {line}" for line in each.now or ([shlex.join(each.do)] if not is_removal else []))
 
 
 def _lasts(cluster: Cluster, lost: Lost) -> str:

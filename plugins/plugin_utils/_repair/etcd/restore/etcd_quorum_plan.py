@@ -253,7 +253,9 @@ def _consent(best: Source, cluster: Cluster, findings: tuple[Finding, ...]) -> s
 def _further_consents(best: Source) -> list[str]:
     """Return the additional consents that a damaged source needs: an operator who names it may not know the damage."""
     is_unprotected = bool(best.unchecked) or (best.salvage is not None and best.salvage.is_unprotected)
-    return [_OF_DAMAGED] * (best.kind == "snapshot" and best.has_gaps) + [_UNPROTECTED] * is_unprotected
+    return ([_OF_DAMAGED] if best.kind == "snapshot" and best.has_gaps else []) + (
+        [_UNPROTECTED] if is_unprotected else []
+    )
 
 
 def _content(best: Source) -> str:

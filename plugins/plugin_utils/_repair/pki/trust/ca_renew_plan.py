@@ -87,7 +87,7 @@ def _plan_renew(node: Node, cluster: Cluster, findings: tuple[Finding, ...]) -> 
     names = ", ".join(ca.name for ca in cas)
     has_expired = any(ca.expired(cluster.now) for ca in cas)
     if _CONSENT not in cluster.allow:
-        pods = ", and replaces the pods of kube-proxy and CoreDNS" * has_expired
+        pods = ", and replaces the pods of kube-proxy and CoreDNS" if has_expired else ""
         raise Refuse(
             f"renewing {names} restarts etcd, the control plane and all kubelets, one after the other{pods}", _CONSENT
         )

@@ -70,7 +70,7 @@ def _plan(node: Node, cluster: Cluster, findings: tuple[Finding, ...]) -> Planne
         f"{component}|{file.path}"
         for name, components in READERS.items()
         for file in files_of(node, name)[:1]
-        for component in (*components, *["kube-scheduler"] * (name == "ca"))
+        for component in (*components, *(["kube-scheduler"] if name == "ca" else []))
     ]
     args: NewKeysArgs = {"made": made, "unheld": unheld_of_etcd(node, cluster) or unheld(node, cluster)}
     sh = {"mark": NEW_KEYS, "loaded": loaded}

@@ -219,8 +219,8 @@ def _source(node: Node, cluster: Cluster, file: SharedFile, key: str) -> _Source
     anew = ". If no copy is left anywhere, the whole cluster can move to new keys"
     raise Refuse(
         f"no control plane node has a {file.path} that is known to be right: restore it from a backup, and do not"
-        f" restart the control plane before{backup_hint(cluster)}{anew * is_certain}",
-        TO_NEW * is_certain,
+        f" restart the control plane before{backup_hint(cluster)}{anew if is_certain else ''}",
+        TO_NEW if is_certain else "",
         wants_backup=True,
     )
 
