@@ -22,7 +22,6 @@ next_boot:
       - '^m1: would not come back'
       - '^w1: would not come back'
       - names the feature gate CSIMigration
-      - sshd does not accept this login any more. AllowGroups sudo ops
       - clean.conf:1 deletes /etc/cni/net.d/
       - the route to 10.244.0.0/24 is lost, because pod-routes does not start
     repair: [boot.edit]

@@ -39,7 +39,7 @@ next_boot:
         sed -i '/^Address=/s,\.99/,.21/,' /etc/systemd/network/10-lab.network
         echo "Gateway=$(ip route show default | cut -d ' ' -f 3)" >>/etc/systemd/network/10-lab.network
         sync
-    repair: [boot.edit]
+    repair: [boot.edit, repair.apply=swap_off, repair.apply=ip_forward, repair.apply=bridge_netfilter]
 rebooted: [m1, w1]
 rebooted_leaves:
   host.mount_missing: [w1] # the disk does not exist; the repair only lets the boot go on without it

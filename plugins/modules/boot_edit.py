@@ -10,9 +10,9 @@ short_description: Correct the files that the next boot reads, so that what work
 version_added: 1.3.0
 description:
   - Needs the consent C(boot.edit), which shows each change. It takes back a line that the running component has not
-    started with, makes a mount optional, writes down an address, a route or a mount that is in no file, or adds rules
-    for the cluster to those that a firewall has saved. Nothing is restarted or reloaded, except systemd's list of
-    units.
+    started with, enables a unit of the site or sshd, writes down a mount that is in no file, sets the hardware clock,
+    or adds rules for the cluster to those that a firewall has saved. Nothing is restarted or reloaded, except systemd's
+    list of units.
   - Only C(repair-reboot.yml) plans it.
   - C(rollback.yml) undoes this repair only if C(kuberevive_undo) names it, because the node would not come back after
     its next boot.

@@ -6,11 +6,12 @@ from __future__ import annotations
 
 DOCUMENTATION = r"""
 module: boot_restore
-short_description: Bring back what the next boot needs, where that overrules no edit
+short_description: Bring back what the kubelet, the runtime or the control plane needs at the next boot
 version_added: 1.3.0
 description:
-  - Enables a unit, makes a program executable, restores a lost program from its running process, copies a lost file
-    from the other nodes if theirs are equal, or sets the hardware clock. Nothing is restarted.
+  - Enables one of their units, makes one of their programs executable, restores a lost one from its running process, or
+    copies a lost file from the nodes of this cluster that have the same distribution and versions. Nothing is
+    restarted.
   - Only C(repair-reboot.yml) plans it.
   - C(rollback.yml) undoes this repair only if C(kuberevive_undo) names it, because the node would not come back after
     its next boot.
@@ -25,7 +26,7 @@ extends_documentation_fragment:
 """
 
 EXAMPLES = r"""
-- name: Bring back what the next boot needs, where that overrules no edit
+- name: Bring back what the kubelet, the runtime or the control plane needs at the next boot
   kuberevive.cluster.boot_restore:
   register: repair
 

@@ -103,6 +103,8 @@ class Story:
     rebooted_leaves: frozenset[tuple[str, str]] = frozenset()  # the warnings that only that power cut shows
     # Runs of check-reboot at the very end: before (sh for m1), limit, rc, finds (all codes), says (patterns of lines).
     # Also faults (injected first), and repair (the consents with which repair-reboot must then repair it all).
+    # cut: the nodes that lose their power before. untouched: the consents with which repair-reboot must change nothing.
+    # by_hand: node -> sh, the operator's edits before the repair.
     next_boot: tuple[dict[str, Any], ...] = ()
     # Playbook -> the most tasks, forks, ssh calls and API requests of one more run on the healthy cluster.
     budget: dict[str, dict[str, int]] = field(default_factory=dict)

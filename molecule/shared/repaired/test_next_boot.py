@@ -20,6 +20,9 @@ def test_check_reboot_answers_and_changes_nothing(story: Story) -> None:
     for number, case in enumerate(story.next_boot, 1):
         for fault in case.get("faults", ()):
             lab("break", "--name", story.lab, fault)
+        if "cut" in case:
+            lab("cut", "--name", story.lab, *case["cut"])
+            lab("start", "--name", story.lab, "--wait", *case["cut"])
         if "before" in case:
             ask(story, "m1", case["before"])
         before, limit = digest(story), ("--limit", case["limit"]) if "limit" in case else ()
@@ -27,6 +30,12 @@ def test_check_reboot_answers_and_changes_nothing(story: Story) -> None:
         assert (run.rc, {code for code, _ in run.findings}) == (case.get("rc", 0), set(case.get("finds", ()))), run.text
         assert [each for each in case["says"] if not re.search(each, run.text, re.MULTILINE)] == [], run.text
         assert (run.changed, digest(story)) == (0, before)
+        if "untouched" in case:
+            allow = json.dumps({"kuberevive_allow": case["untouched"]})
+            run = play(story, "repair-reboot", f"next-boot-{number}-untouched", "-e", allow)
+            assert (run.rc, run.changed, digest(story)) == (2, 0, before), run.text
+        for node, script in case.get("by_hand", {}).items():
+            ask(story, node, script)
         if "repair" in case:
             _repair(story, f"next-boot-{number}", case["repair"])
 

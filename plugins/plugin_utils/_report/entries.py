@@ -6,6 +6,7 @@ import re
 from collections.abc import Collection, Iterable
 from typing import NamedTuple
 
+from .._diagnose.cold.answers import RebootJudgement
 from .._diagnose.log_lines import tidy
 from .._diagnose.sizes import counted, grouped
 from .._repair.consents import meaning, names_in
@@ -100,6 +101,8 @@ class Writer:
         if not judgement.findings:
             if judgement.forecast:
                 return Section("No problem is expected to be left.", [])
+            if isinstance(judgement, RebootJudgement) and judgement.outlook.state != "would_come_back":
+                return Section("No finding, but not all is proven to come back: see the answers.", [])
             but = ", but vital checks had no result" if judgement.unproven else ""
             return Section(f"No {'other ' if judgement.accepted else ''}problems found{but}.", [])
         roots: dict[tuple[str, str], list[tuple[Finding, tuple[Finding, ...]]]] = {}

@@ -5,7 +5,7 @@ from __future__ import annotations
 from collections.abc import Iterator
 from typing import Any, NamedTuple
 
-from .._diagnose.cold.answers import Answer, Outlook, QuorumAnswer
+from .._diagnose.cold.answers import Answer, Outlook, QuorumAnswer, Reason
 from .._diagnose.log_lines import tidy
 from .._diagnose.node_gates import briefly
 from .._diagnose.sizes import counted, grouped
@@ -42,9 +42,13 @@ def _words(state: str) -> str:
     return state.replace("_", " ")
 
 
+def _text(reason: Reason) -> str:
+    return f"{tidy(reason.text)} (as at the last boot)" if reason.survived else tidy(reason.text)
+
+
 def _line(answer: Answer) -> str:
     """Return "NAME: ANSWER: REASONS"."""
-    texts = [tidy(reason.text) for reason in answer.reasons]
+    texts = [_text(reason) for reason in answer.reasons]
     more = [f"and {len(texts) - _MOST} more"] if len(texts) > _MOST else []
     why = "; ".join([*texts[:_MOST], *more])
     return f"{answer.name}: {_words(answer.state)}{why and f': {why}'}"
@@ -54,12 +58,19 @@ def _quorum_line(quorum: QuorumAnswer) -> str:
     return f"etcd quorum: {_words(quorum.state)}: {quorum.why}"
 
 
+def _whole_line(answer: Answer, outlook: Outlook) -> str:
+    """Return the line of an answer. That of a cluster which comes back names the nodes which do not."""
+    lost = [node.name for node in outlook.nodes if node.failures]
+    is_partial = answer is outlook.cluster and answer.state == "would_come_back" and lost
+    return f"{_line(answer)}, except for {briefly(lost)}" if is_partial else _line(answer)
+
+
 def as_lines(outlook: Outlook) -> Iterator[Line]:
     """Yield one line for each node, and then those for the cluster or the quorum. None is wrapped, so grep works."""
     for answer in outlook.answers:
-        yield Line(_line(answer), tone_of(answer.state))
+        yield Line(_whole_line(answer, outlook), tone_of(answer.state))
         if answer.state != "at_risk":
-            yield from (Line(f"   risk: {tidy(reason.text)}", "warning") for reason in answer.risks)
+            yield from (Line(f"   risk: {_text(reason)}", "warning") for reason in answer.risks)
         yield from (Line(f"   note: {tidy(reason.text)}") for reason in answer.notes)
     if outlook.quorum is not None:
         yield Line(_quorum_line(outlook.quorum), tone_of(outlook.quorum.state))
@@ -74,7 +85,7 @@ def as_rows(outlook: Outlook, names: NodeNames) -> tuple[RebootRow, ...]:
             "risk: ": () if answer.state == "at_risk" else answer.risks,
             "note: ": answer.notes,
         }
-        reasons = tuple(kind + tidy(reason.text) for kind, same in kinds.items() for reason in same)
+        reasons = tuple(kind + _text(reason) for kind, same in kinds.items() for reason in same)
         return RebootRow("", _words(answer.state), tone_of(answer.state), reasons)
 
     alike = grouped((row(node), node.name) for node in outlook.nodes)
@@ -99,6 +110,8 @@ def summary(outlook: Outlook) -> str:
     if outlook.cluster is not None:
         state = outlook.cluster.state
         forms = {"could_not_tell": "could not tell of the cluster", "at_risk": "the cluster would be at risk"}
+        if lost := names.get("would_not_come_back"):
+            forms["would_come_back"] = f"the cluster would come back, except for {briefly(lost)}"
         parts.append(f"after a power cut, {forms.get(state, f'the cluster {_words(state)}')}")
     if outlook.quorum is not None:
         is_unknown = outlook.quorum.state == "could_not_tell"
@@ -110,7 +123,7 @@ def as_data(outlook: Outlook) -> dict[str, Any]:
     """Return the key `reboot` of report.json."""
 
     def one(answer: Answer) -> dict[str, Any]:
-        return {**to_plain(answer), "state": answer.state, "line": _line(answer)}
+        return {**to_plain(answer), "state": answer.state, "line": _whole_line(answer, outlook)}
 
     return {
         "state": outlook.state,

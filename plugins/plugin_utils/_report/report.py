@@ -112,7 +112,11 @@ def _end_of_reboot(judgement: RebootJudgement, usual: tuple[str, str]) -> tuple[
     states = {"would_not_come_back": "broken", "could_not_tell": "not_proven"}
     if state := states.get(judgement.outlook.state):
         return state, f"{reboot_text.summary(judgement.outlook)}. The report above gives the reasons."
-    return usual if usual[0] in ("predicted", "undone") else ("healthy", "")
+    if usual[0] in ("predicted", "undone"):
+        return usual
+    if any(answer.has_untried_risk for answer in judgement.outlook.answers):
+        return "not_proven", f"{reboot_text.summary(judgement.outlook)}. No boot is known to have survived that risk."
+    return "healthy", ""
 
 
 def _is_renewal(refusal: Refusal) -> bool:

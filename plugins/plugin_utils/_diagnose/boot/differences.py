@@ -9,13 +9,16 @@ from typing import Literal, NamedTuple
 from ..._inspect.boot.boot import Row
 from ...model import Node
 
-__all__ = ["STATES", "WORKLOADS", "Difference", "Effect", "Mend", "comment_out", "replace_in", "unchanged"]
+__all__ = ["STATES", "UNTESTED", "WORKLOADS", "Difference", "Effect", "Mend", "comment_out", "replace_in", "unchanged"]
 
 # fails: the node would not come back. risk: it would, unless something else goes wrong. survived: a risk that the last
 # boot has had, too. unknown: only a boot can tell.
 Effect = Literal["fails", "risk", "survived", "unknown"]
 
 WORKLOADS = "workloads"  # as Difference.about: only the pods of applications suffer
+
+# With these statuses, timeout(1) has ended a test, or a program for the test is missing.
+UNTESTED = (-1, 124, 127, 137, 143)
 
 # What is wrong with a path in that state of BootFacts.paths.
 STATES = {
@@ -32,7 +35,7 @@ class Mend(NamedTuple):
 
     verb: Literal[
         "comment", "delete", "replace", "word", "option", "insert", "mount", "source", "write", "away",
-        "executable", "readable", "lf", "keep", "program", "command", "enable", "disable", "unmask", "clock",
+        "executable", "lf", "keep", "program", "command", "enable", "disable", "unmask", "clock",
         "copy",  # the file of the other nodes
         "open",  # the plan adds rules to the saved ones of the firewall `new`
         "syntax",  # the plan corrects the file

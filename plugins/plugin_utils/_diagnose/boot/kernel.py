@@ -96,13 +96,18 @@ def _with_host(node: Node, **facts: Any) -> Node:
 def _forwarding(machine: Machine, values: list[_Value]) -> Iterator[Difference]:
     plugins = set(machine.node.kubelet.needs.plugins if machine.node.kubelet else ())
     is_mended = bool(plugins & _FORWARDING_PLUGINS) or machine.host.runtime_unit == "docker"
-    effect: Effect = "risk" if is_mended else "fails"
+
+    def effect(line: _Value) -> Effect:
+        return "fails" if not is_mended else "risk" if machine.boot.is_newer(line.row.path) else "survived"
+
     until = ", until the network plugin turns it on" * is_mended
     line = _last(values, *_FORWARD)
     if line and line.value == "0":
         summary = f"{line.row.place} turns IPv4 forwarding off{until}"
         mends = (comment_out(line.row),) if not line.row.path.endswith(".conf") or line.key != _FORWARD[0] else ()
-        yield Difference("host.ip_forward_off", summary, effect, mends, derive=partial(_with_host, ip_forward=False))
+        yield Difference(
+            "host.ip_forward_off", summary, effect(line), mends, derive=partial(_with_host, ip_forward=False)
+        )
     elif line or (is_mended and machine.host.ip_forward is not None):
         yield Difference("host.ip_forward_off", derive=partial(_with_host, ip_forward=True))
     elif machine.host.ip_forward and not machine.boot.is_container:
@@ -111,7 +116,7 @@ def _forwarding(machine: Machine, values: list[_Value]) -> Iterator[Difference]:
     line = _last(values, "net.ipv6.conf.all.forwarding")
     if line and line.value == "0":
         summary, derive = f"{line.row.place} turns IPv6 forwarding off{until}", partial(_with_host, ipv6_forward=False)
-        yield Difference("host.ipv6_forward_off", summary, effect, (comment_out(line.row),), derive=derive)
+        yield Difference("host.ipv6_forward_off", summary, effect(line), (comment_out(line.row),), derive=derive)
 
 
 def _bans(machine: Machine, module: str) -> list[Row]:

@@ -16,12 +16,14 @@ import yaml
 from ..._inspect.boot.boot import Row
 from ..._inspect.host.host import HostFacts
 from ..._inspect.kubelet.kubelet import KubeletFacts
+from ..._inspect.rbac.rbac_defaults import minor_of
 from ...model import Node, facts_of
+from .devices import changed_loader_files
 from .differences import STATES, Difference, Mend, comment_out
 from .machine import Machine
 from .programs import REJECTED, flag_back, flags
 
-__all__ = ["KubeletSettings", "kubelet_settings"]
+__all__ = ["KubeletSettings", "containerd_socket", "kubelet_settings"]
 
 _DURATION = r"0|-?(\d+(\.\d+)?(ns|us|ms|s|m|h))+"
 _QUANTITY = re.compile(r"(\d+(?:\.\d+)?)(m|[kMGTPE]|[KMGTPE]i|e\d+)?")
@@ -69,7 +71,7 @@ _VALUES = {
 # The flags whose names are not those of their settings with dashes.
 _FLAGS = {
     **{"staticPodPath": "pod-manifest-path", "clusterDNS": "cluster-dns", "authorization.mode": "authorization-mode"},
-    "authentication.x509.clientCAFile": "client-ca-file",
+    **{"authentication.x509.clientCAFile": "client-ca-file", "failCgroupV1": "fail-cgroupv1"},
 }
 
 
@@ -82,6 +84,12 @@ class _Entry(NamedTuple):
     value: str
     # Its own line, and those below it that belong to it.
     rows: tuple[Row, ...]
+
+
+def containerd_socket(machine: Machine) -> str:
+    """Return where the next containerd listens, or "". Since 2.3, that is a setting of a plugin."""
+    settings = machine.boot.runtime_settings
+    return settings.get("plugins.io.containerd.server.v1.grpc.address") or settings.get("grpc.address", "")
 
 
 def _flag_of(key: str) -> str:
@@ -183,11 +191,22 @@ def kubelet_settings(machine: Machine, settings: KubeletSettings) -> Iterator[Di
         if settings.is_new(key):
             found.setdefault(key, settings.rejected(key, why, right))
     yield from found.values()
+    yield from _old_cgroups(settings)
     test = machine.boot.tests.get("gates")
     if said := _GATE.search(test.text if test else ""):
         gate, why = (said[1], "does not have") if said[1] else (said[2], "has locked to the other value")
         key = f"featureGates.{gate}" if f"featureGates.{gate}" in settings.entries else "featureGates"
         yield settings.rejected(key, f"names the feature gate {gate}, which this kubelet {why}")
+
+
+def _old_cgroups(settings: KubeletSettings) -> Iterator[Difference]:
+    """Yield a kubelet that refuses the node's cgroup v1, as it does by default since 1.35."""
+    kubelet, key = facts_of(settings.machine.node, KubeletFacts), "failCgroupV1"
+    is_refused = settings.value(key, str((minor_of(kubelet.version) or 0) >= 35)).lower() == "true"
+    if is_refused and not kubelet.has_cgroup_v2:
+        found = settings.rejected(key, f"is not false, so {kubelet.version} does not start with cgroup v1", "false")
+        # A new command line of the kernel may bring cgroup v2.
+        yield replace(found, effect="unknown", mends=()) if changed_loader_files(settings.machine) else found
 
 
 def _unparsable(node: Node) -> Node:
@@ -298,7 +317,7 @@ def _unfit(settings: KubeletSettings) -> Iterator[tuple[str, str, str]]:
     states = (re.search(r'"policyName": *"(\w+)"', row.text) for row in machine.boot.rows("cpu_policy"))
     for state in (state for state in states if state and state[1] != settings.value("cpuManagerPolicy", "none")):
         yield "cpuManagerPolicy", f"is not {state[1]}, as in its state file, so it does not start", state[1]
-    serves = machine.boot.runtime_settings.get("grpc.address", "")
+    serves = containerd_socket(machine)
     socket = settings.value("containerRuntimeEndpoint", "/run/containerd/containerd.sock").removeprefix("unix://")
     if serves and socket.removeprefix("/var") != serves.removeprefix("/var"):
         yield "containerRuntimeEndpoint", f"is not {serves}, where containerd listens", f"unix://{serves}"

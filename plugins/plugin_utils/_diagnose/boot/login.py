@@ -2,12 +2,11 @@
 
 from __future__ import annotations
 
-import re
 from collections.abc import Iterator
 from fnmatch import fnmatchcase
 
 from ..._inspect.boot.boot import BootFacts, Row
-from .differences import Difference, Effect, comment_out
+from .differences import UNTESTED, Difference, Effect
 from .machine import Machine
 from .programs import REJECTED
 from .services import first_line
@@ -16,29 +15,38 @@ __all__ = ["login"]
 
 # The settings that may be to blame, and how certain the refusal is.
 _Refusal = tuple[tuple[str, ...], Effect]
+_OF_PORTS = ("listenaddress", "port")
 _OF_KEYS = ("pubkeyauthentication", "authorizedkeysfile")
 _OF_PASSWORDS = ("passwordauthentication", "kbdinteractiveauthentication", "challengeresponseauthentication")
 
 
 def login(machine: Machine) -> Iterator[Difference]:
-    """Yield the new settings with which sshd would not start, or would refuse this login."""
+    """Yield the new settings with which sshd would not start, or would refuse this login.
+
+    None has a repair. Without its line, a block of Match applies to everybody, and a restriction to nobody.
+    """
     boot = machine.boot
-    test = boot.tests.get("sshd")
+    test, rows = boot.tests.get("sshd"), boot.rows("sshd")
     if test and test.rc == 255 and "privilege separation" not in test.text:
-        place = re.search(r"(/\S+?):? line (\d+)", test.text)
-        mends = (comment_out(Row(place[1], int(place[2]), "(the line that sshd rejects)")),) if place else ()
-        yield Difference(REJECTED, f"sshd does not start: {first_line(test.text)}", mends=mends)
+        line = f"; correct {rows[0].text} in {rows[0].place}" if rows else ""
+        yield Difference(REJECTED, f"sshd does not start: {first_line(test.text)}{line}")
+    elif test and test.rc in UNTESTED:
+        yield Difference(REJECTED, f"sshd could not test its configuration: {first_line(test.text)}", "unknown")
     session = (boot.dumps.login if boot.dumps else "").split()
-    if len(session) != 4 or not boot.login or not any(map(machine.systemd.is_active, ("ssh.service", "sshd.service"))):
+    changed = [path for path in boot.all("files.sshd") if boot.is_newer(path)]
+    if len(session) != 4 or not changed or not any(map(machine.systemd.is_active, ("ssh.service", "sshd.service"))):
         return
-    new = [row for row in boot.rows("sshd") if boot.is_newer(row.path)]
-    for keys, effect in (*_refusing(boot, session), *_methods(boot)):
+    has_socket = any(map(machine.systemd.is_active, ("ssh.socket", "sshd.socket")))
+    for keys, effect in (*_refusing(boot, session), *_methods(boot), *_confining(boot)):
         # Of several lines, those count whose value is in force.
-        rows = [row for row in new if _words(row)[0] in keys and _is_in_force(boot, row)]
-        if rows:
+        new = [row for row in rows if row.path in changed and _words(row)[0] in keys and _is_in_force(boot, row)]
+        if new:
             verb = "does not accept" if effect == "fails" else "may not accept"
-            summary = f"sshd {verb} this login any more: {rows[0].text} in {rows[0].place}"
-            yield Difference(REJECTED, summary, effect, tuple(map(comment_out, rows)))
+            yield Difference(REJECTED, f"sshd {verb} this login any more: {new[0].text} in {new[0].place}", effect)
+        elif effect == "fails" and not (has_socket and keys == _OF_PORTS):  # a line is gone, or the unit has an option
+            value = " ".join((keys[0], *boot.login.get(keys[0], ())))
+            summary = f"sshd may not accept this login any more: {changed[0]} has changed, and sshd -T says {value}"
+            yield Difference(REJECTED, summary, "unknown")
 
 
 def _words(row: Row) -> list[str]:
@@ -62,7 +70,7 @@ def _refusing(boot: BootFacts, session: list[str]) -> Iterator[_Refusal]:
 
     own = (f"[{session[2]}]", "[::]") if ":" in session[2] else (session[2], "0.0.0.0")
     if not {f"{address}:{session[3]}" for address in own} & set(boot.login.get("listenaddress", ())):
-        yield ("port", "listenaddress"), "fails"
+        yield _OF_PORTS, "fails"
     refuses = {
         "permitrootlogin": user == "root" and boot.login.get("permitrootlogin") in (("no",), ("forced-commands-only",)),
         "allowusers": "allowusers" in boot.login and not names("allowusers", [user]),
@@ -71,6 +79,14 @@ def _refusing(boot: BootFacts, session: list[str]) -> Iterator[_Refusal]:
         "denygroups": names("denygroups", groups),
     }
     yield from (((key,), "fails") for key, does in refuses.items() if does)
+
+
+def _confining(boot: BootFacts) -> Iterator[_Refusal]:
+    """Yield the settings that let the user in, but may give no shell on the machine."""
+    for key in ("forcecommand", "chrootdirectory"):
+        value = "".join(boot.login.get(key, ("none",)))
+        if value not in ("none", "/"):
+            yield (key,), "fails" if value.endswith(("internal-sftp", "sftp-server", "nologin", "false")) else "unknown"
 
 
 def _methods(boot: BootFacts) -> Iterator[_Refusal]:

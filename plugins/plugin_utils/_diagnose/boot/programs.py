@@ -16,15 +16,13 @@ from ...model import Node, facts_of
 from ..node_gates import briefly
 from ..pods.pod_needs import has_network_pods
 from ..sizes import grouped
-from .differences import STATES, Difference, Mend, comment_out, replace_in, unchanged
+from .differences import STATES, UNTESTED, Difference, Mend, comment_out, replace_in, unchanged
 from .machine import Machine
 from .services import first_line
 
 __all__ = ["REJECTED", "flag_back", "flags", "programs"]
 
 REJECTED, _LOST = "boot.setting_rejected", "boot.path_lost"
-# With these statuses, timeout(1) has ended a test, or a program for the test is missing.
-_UNTESTED = (-1, 124, 127, 137, 143)
 _FLAG = re.compile(r"""(?:unknown (?:shorthand )?flag: |for "(?:-\w, )?|bad flag syntax: |argument: )(-[-\w.]+)""")
 # The labels in Kubernetes' own namespaces that a kubelet may give itself.
 _OWN_LABEL = re.compile(
@@ -86,7 +84,7 @@ def _program(machine: Machine, need: NeededPath) -> Iterator[Difference]:
         if not is_main:  # else the unit has this fault
             mends = (Mend("executable", need.real),) if state == "file" else _named_anew(machine, need) or (mend,)
             yield Difference(_LOST, f"no pod starts: the program {need.path} {STATES[state]}", mends=mends)
-    elif test is not None and test.rc in _UNTESTED:
+    elif test is not None and test.rc in UNTESTED:
         yield Difference(REJECTED, f"{need.path} could not be tested: {first_line(test.text)}", "unknown")
     elif test is not None and test.rc:
         yield _rejected(machine, need, test.text, mend)
@@ -122,7 +120,7 @@ def _plugin(machine: Machine, need: NeededPath, state: str) -> Iterator[Differen
     else:
         is_moved = not any(need.path.startswith(f"{place}/") and names for place, names in kubelet.needs.programs)
         mends = (_named_anew(machine, need) if is_moved else ()) or (Mend("copy", need.real),)
-    if state in STATES or (test is not None and test.rc > 1 and test.rc not in _UNTESTED):
+    if state in STATES or (test is not None and test.rc > 1 and test.rc not in UNTESTED):
         is_installed = has_network_pods(machine.cluster) and name.startswith(("calico", "cilium", "flannel"))
         summary = f"pods get no network: {need.path} {STATES.get(state, 'does not run')}"
         summary += ", unless the network plugin installs it again" * is_installed

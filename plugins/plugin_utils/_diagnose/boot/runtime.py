@@ -16,7 +16,7 @@ from ...model import Node, facts_of
 from ..node_gates import briefly
 from ..runtime.cgroup_drivers import CGROUPFS, SYSTEMD
 from .differences import WORKLOADS, Difference, Mend, comment_out, replace_in, unchanged
-from .kubelet_settings import KubeletSettings
+from .kubelet_settings import KubeletSettings, containerd_socket
 from .machine import Machine
 from .programs import REJECTED
 from .services import first_line
@@ -110,7 +110,7 @@ def _harmful(machine: Machine, settings: dict[str, str], kind: str) -> Iterator[
     if set(boot.all("runtime_root")) - {"", root, *real}:
         yield "root", f"is {root}, which does not have its images"
     socket = facts_of(machine.node, RuntimeFacts).socket.removeprefix("/var")
-    if settings.get("grpc.address", socket).removeprefix("/var") != socket:
+    if (containerd_socket(machine) or socket).removeprefix("/var") != socket:
         yield "address", f"is not {socket}, where the kubelet connects"
     snapshotter = settings.get("containerd.snapshotter") or settings.get("snapshotter", "overlayfs")
     store = f"{root}/io.containerd.snapshotter.v1.{snapshotter}/metadata.db"
@@ -135,7 +135,7 @@ def _settings(machine: Machine, settings: dict[str, str]) -> Iterator[Difference
     """Yield the new settings that containerd can read, and with which no pod starts."""
     boot, default = machine.boot, settings.get("containerd.default_runtime_name", "runc").lower()
     kind = settings.get(f"containerd.runtimes.{default}.runtime_type", "")
-    values = {"root": settings.get("root", ""), "runtime_type": kind, "address": settings.get("grpc.address", "")}
+    values = {"root": settings.get("root", ""), "runtime_type": kind, "address": containerd_socket(machine)}
     rights = {"root": "".join(boot.all("runtime_root")[:1]), "runtime_type": _RUNC}
     for key, why in _harmful(machine, settings, kind):
         for row in [row for row in _new_lines(machine, rf"{key}\s*=") if values.get(key, "") in row.text][:1]:

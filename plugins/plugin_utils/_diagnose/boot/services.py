@@ -12,12 +12,12 @@ from ..._inspect.kubelet.kubelet import KubeletFacts
 from ...model import Node, facts_of
 from ..host.units import plane_units
 from ..network.connections import BALANCER_UNITS
-from .differences import Difference, Effect, Mend, comment_out
+from .differences import UNTESTED, Difference, Effect, Mend, comment_out
 from .machine import Machine
 
 __all__ = ["components", "first_line", "services"]
 
-_FAILS = "boot.unit_fails"
+_FAILS, _REJECTED = "boot.unit_fails", "boot.setting_rejected"
 _RESOLVED = "systemd-resolved.service"
 
 
@@ -33,6 +33,9 @@ def services(machine: Machine) -> Iterator[Difference]:
     for unit, effect in {**_helpers(machine), **dict.fromkeys(own, "fails")}.items():
         name = unit.removesuffix(".service")
         about = name if name.startswith(("kube-apiserver", "kube-controller", "kube-scheduler")) else ""
+        if unit not in own and effect == "risk" and _is_one_time(machine, unit):
+            yield from _left_alone(machine, unit)
+            continue
         for fault in machine.faults(unit):
             verb = "does not start" if fault.effect == "fails" else "may not start"
             found = Difference(_FAILS, f"{name} {verb}: {fault.why}", fault.effect, fault.mends, about)
@@ -45,10 +48,40 @@ def services(machine: Machine) -> Iterator[Difference]:
         if stopped and {"stop", "kill", "mask"} & set(command.words) and machine.boot.is_newer(command.row.path):
             yield Difference(_FAILS, f"{command.row.place} stops {stopped[0]}", mends=(comment_out(command.row),))
     yield from _resolver(machine)
-    for name, test in machine.boot.tests.items():
-        if name in BALANCER_UNITS and test.rc == 1:
-            summary = f"{name} rejects its configuration: {first_line(test.text)}"
-            yield Difference("boot.setting_rejected", summary, _of_balancer(machine, name))
+    yield from _balancers(machine)
+
+
+def _is_one_time(machine: Machine, unit: str) -> bool:
+    systemd = machine.systemd
+    return systemd.value(unit, "Type") == "oneshot" or systemd.value(unit, "RemainAfterExit") in ("yes", "true", "1")
+
+
+def _left_alone(machine: Machine, unit: str) -> Iterator[Difference]:
+    """Yield why a one-time unit of the site does not run again. It has no repair: a second run may wipe a disk."""
+    for fault in machine.faults(unit)[:1]:
+        summary = (
+            f"{unit.removesuffix('.service')} has run since the boot, and may not run at the next one: {fault.why}"
+        )
+        yield Difference(_FAILS, f"{summary}; only you know whether it should", "risk")
+
+
+def _balancers(machine: Machine) -> Iterator[Difference]:
+    """Yield the load balancers that reject their configuration."""
+    boot = machine.boot
+    for name, test in ((name, boot.tests[name]) for name in BALANCER_UNITS if name in boot.tests):
+        is_rejected = bool(test.rc)
+        if name == "keepalived":  # it also complains of lines with which it starts
+            files = boot.all("files.keepalived")
+            is_new = not files or not test.rc or any(boot.is_newer(path, name) for path in files)
+            is_rejected = is_new and bool(test.text.strip())
+        if test.rc in UNTESTED:
+            summary = f"{name} could not test its configuration: {first_line(test.text)}"
+            yield Difference(_REJECTED, summary, "unknown")
+        elif is_rejected:
+            said = test.text[max(0, test.text.find("[ALERT]")) :]  # haproxy begins with its version
+            yield Difference(
+                _REJECTED, f"{name} rejects its configuration: {first_line(said)}", _of_balancer(machine, name)
+            )
 
 
 def components(machine: Machine) -> list[str]:

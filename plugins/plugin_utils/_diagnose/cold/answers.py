@@ -22,6 +22,8 @@ class Reason:
     # The node and the component on which it was found, if any.
     host: str = ""
     about: str = ""
+    # Of a risk: the last boot has had it, too.
+    survived: bool = False
 
 
 @dataclass(frozen=True)
@@ -46,6 +48,11 @@ class Answer:
     def reasons(self) -> tuple[Reason, ...]:
         """Return the reasons that decide the answer."""
         return self.failures or self.unknown or self.risks
+
+    @property
+    def has_untried_risk(self) -> bool:
+        """Tell whether there is a risk that no boot is known to have survived."""
+        return not all(risk.survived for risk in self.risks)
 
 
 @dataclass(frozen=True)

@@ -12,13 +12,14 @@ from urllib.parse import quote, urlsplit
 
 from ..._inspect.addons.addon_facts import ApiObject, dig
 from ..._inspect.cold.cold_facts import ColdFacts
+from ..._inspect.text.logs import moment
 from ...model import Cluster, Node, once
 from ..addons.suspects import SERVICES
 from ..addons.workloads import DAEMONSETS, listing
 from ..controllers.leases import names_of
 from ..nodes.node_names import canonical_address
 
-__all__ = ["INGRESSES", "Objects", "Route", "Wait", "is_address", "name_of", "place_of", "pod_spec"]
+__all__ = ["INGRESSES", "Objects", "Route", "Wait", "is_address", "name_of", "place_of", "pod_spec", "written"]
 
 INGRESSES = "/apis/networking.k8s.io/v1/ingresses"
 _NAME = re.compile(r"[a-z0-9]([a-z0-9.-]*[a-z0-9])?")
@@ -39,6 +40,8 @@ class Wait:
     is_certain: bool = True
     # Whether the other nodes suffer, too.
     stops_cluster: bool = True
+    # When the objects that cause it were last written, in epoch seconds; 0 if that is unknown.
+    since: float = 0
 
 
 class Route(NamedTuple):
@@ -57,6 +60,16 @@ def name_of(whole: ApiObject) -> str:
 def pod_spec(whole: ApiObject) -> ApiObject:
     """Return the specification of a pod, or of the pods of a workload."""
     return dict(dig(whole, "spec", "template", "spec") or whole.get("spec") or {})
+
+
+def written(*objects: ApiObject) -> float:
+    """Return when the last of the objects was made or edited, in epoch seconds; 0 if one does not say."""
+    times = []
+    for about in (whole["metadata"] for whole in objects):
+        edits = [entry.get("time") for entry in about.get("managedFields") or () if not entry.get("subresource")]
+        is_untold = not edits and about.get("generation", 1) > 1
+        times += [moment(str(time)) for time in (None if is_untold else about.get("creationTimestamp"), *edits)]
+    return max(time.timestamp() for time in times if time) if all(times) else 0
 
 
 def place_of(url: str) -> tuple[str, int]:

@@ -18,6 +18,7 @@ from ..sizes import grouped
 from .answers import Answer, Outlook, Reason, RebootJudgement
 from .limit import limit_of
 from .quorum import after_cold_start, during_reboot, margin
+from .survived import is_survived
 
 __all__ = ["with_outlook"]
 
@@ -36,7 +37,7 @@ def with_outlook(judgement: Judgement, cluster: Cluster) -> RebootJudgement:
     unknown = grouped(("" if outcome.code in shared else outcome.host, outcome) for outcome in judgement.unproven)
 
     def answer(name: str) -> Answer:
-        return _answer(name, findings.get(name, ()), unknown.get(name, ()), known)
+        return _answer(name, findings.get(name, ()), unknown.get(name, ()), known, cluster)
 
     nodes = tuple(answer(node.name) if _was_read(node) else _unread(node) for node in asked)
     if not asked:
@@ -67,7 +68,9 @@ def _unread(node: Node) -> Answer:
     return Answer(node.name, unknown=(Reason("host.unreachable", text),))
 
 
-def _answer(name: str, findings: Iterable[Finding], unknown: Iterable[Outcome], known: Mapping[str, Finding]) -> Answer:
+def _answer(
+    name: str, findings: Iterable[Finding], unknown: Iterable[Outcome], known: Mapping[str, Finding], cluster: Cluster
+) -> Answer:
     """Sort a node's own findings into failures and risks. A failure is named by its root cause, wherever that is."""
     failures: list[Reason] = []
     unread: list[Reason] = []
@@ -79,7 +82,8 @@ def _answer(name: str, findings: Iterable[Finding], unknown: Iterable[Outcome], 
         if finding.severity == "critical":
             (unread if root.code == "host.unreachable" else failures).append(reason)
         elif finding.severity == "warning":
-            risks.append(Reason(finding.code, finding.summary, finding.host, finding.about))
+            survived = is_survived(finding, cluster)
+            risks.append(Reason(finding.code, finding.summary, finding.host, finding.about, survived))
     unread += [Reason(same[0].code, why, same[0].host) for why, same in grouped((o.why, o) for o in unknown).items()]
     return Answer(name, *(tuple(dict.fromkeys(reasons)) for reasons in (failures, unread, risks)))
 
@@ -94,34 +98,37 @@ def _with_last_apiserver(answer: Answer, cluster: Cluster) -> Answer:
 
 
 def _cold_start(cluster: Cluster, own: Answer, nodes: Sequence[Answer]) -> Answer:
-    """Answer for the whole cluster: its own findings, its quorum, and whether a control plane node is left."""
+    """Answer for the whole cluster: its own findings, its quorum, and whether a master and a worker are left."""
     by_name = {
         answer.name: replace(answer, failures=tuple(why for why in answer.failures if why.about != WORKLOADS))
         for answer in nodes
     }
-    masters = [by_name[node.name] for node in cluster.masters if node.name in by_name and not is_gone(node, cluster)]
-    quorum, plane = after_cold_start(cluster, by_name), _control_plane(masters)
+    present = [node for node in cluster.nodes if node.name in by_name and not is_gone(node, cluster)]
+    masters, workers = ([by_name[node.name] for node in present if node.is_master == role] for role in (True, False))
+    quorum = after_cold_start(cluster, by_name)
+    plane = _best(masters, "cold.control_plane", "control plane node", "its control plane depends")
+    work = _best(workers, "cold.workers", "worker", "its applications depend") if workers else Answer("")
     return replace(
         own,
         name="cluster",
-        failures=(*own.failures, *(quorum.failures or plane.failures)),
-        unknown=(*own.unknown, *(quorum.unknown or plane.unknown)),
-        risks=(*own.risks, *quorum.risks, *plane.risks, *_unlisted(cluster)),
+        failures=(*own.failures, *(quorum.failures or plane.failures or work.failures)),
+        unknown=(*own.unknown, *(quorum.unknown or plane.unknown or work.unknown)),
+        risks=(*own.risks, *quorum.risks, *plane.risks, *work.risks, *_unlisted(cluster)),
         notes=(*margin(cluster, by_name), *_expiries(cluster), *_backup(cluster)),
     )
 
 
-def _control_plane(masters: Sequence[Answer]) -> Answer:
-    """Return the best answer among the control plane nodes: one of them is enough."""
-    states = grouped((master.state, master.name) for master in masters)
-    code = "cold.control_plane"
+def _best(nodes: Sequence[Answer], code: str, role: str, depends: str) -> Answer:
+    """Return the best answer among the nodes of a role: one of them is enough."""
+    states = grouped((node.state, node.name) for node in nodes)
     if "would_come_back" in states:
         return Answer("")
     if names := states.get("at_risk"):
-        return Answer("", risks=(Reason(code, f"its control plane depends on {briefly(names)}"),))
+        survived = any(node.name in names and not node.has_untried_risk for node in nodes)
+        return Answer("", risks=(Reason(code, f"{depends} on {briefly(names)}", survived=survived),))
     if names := states.get("could_not_tell"):
-        return Answer("", unknown=(Reason(code, f"its control plane depends on {briefly(names)}"),))
-    return Answer("", failures=(Reason(code, "no control plane node would come back"),))
+        return Answer("", unknown=(Reason(code, f"{depends} on {briefly(names)}"),))
+    return Answer("", failures=(Reason(code, f"no {role} would come back"),))
 
 
 def _unlisted(cluster: Cluster) -> Iterator[Reason]:

@@ -53,7 +53,8 @@ def after_cold_start(cluster: Cluster, nodes: Mapping[str, Answer]) -> Answer:
     if len(sure) >= count.needed:
         return Answer("")
     if len(sure) + len(risky) >= count.needed:
-        return Answer("", risks=(Reason(_CODE, f"the etcd quorum depends on {briefly(risky)}"),))
+        survived = not any(nodes[name].has_untried_risk for name in risky)
+        return Answer("", risks=(Reason(_CODE, f"the etcd quorum depends on {briefly(risky)}", survived=survived),))
     unlisted = max(0, count.voters - len((*count.good, *count.unknown, *count.gone)))
     if len(sure) + len(risky) + len(unread) + unlisted >= count.needed:
         names = briefly(unread) or "members that the inventory lacks"

@@ -11,7 +11,7 @@ from ..addons.roles import NETWORK, PROXY, role_of
 from ..addons.suspects import SERVICES
 from ..network.connections import BALANCER_UNITS
 from ..sizes import grouped
-from .objects import Objects, Route, Wait, name_of, place_of, pod_spec
+from .objects import Objects, Route, Wait, name_of, place_of, pod_spec, written
 
 __all__ = ["registry_waits"]
 
@@ -22,11 +22,11 @@ _PORT = 5000
 def registry_waits(objects: Objects) -> Iterator[Wait]:
     """Yield a wait for each vital pod that pulls an image at its start, and for a registry that pulls its own."""
     for addon in (workload for workload in objects.daemonsets if role_of(name_of(workload)) in (PROXY, NETWORK)):
-        yield from (_of_vital(name_of(addon), image, frozenset(), objects) for image in _pulled(addon))
+        yield from (_of_vital([addon], image, frozenset(), objects) for image in _pulled(addon))
     static = ((node.name, pod) for node in objects.cluster.masters for pod in objects.static_pods(node))
     pulling = grouped((image, (host, pod)) for host, pod in static if _is_vital(pod) for image in _pulled(pod))
     for image, places in pulling.items():
-        yield _of_vital(name_of(places[0][1]), image, frozenset(host for host, __ in places), objects)
+        yield _of_vital([pod for __, pod in places], image, frozenset(host for host, __ in places), objects)
     yield from _of_registries(objects)
 
 
@@ -34,13 +34,13 @@ def _is_vital(pod: ApiObject) -> bool:
     return str(pod["metadata"]["name"]).startswith((*CONTROL_PLANE, *BALANCER_UNITS))
 
 
-def _of_vital(name: str, image: str, masters: frozenset[str], objects: Objects) -> Wait:
+def _of_vital(users: list[ApiObject], image: str, masters: frozenset[str], objects: Objects) -> Wait:
     """Return the wait of a static pod on these control plane nodes or, without any, of a DaemonSet."""
-    start, route = f"{name} pulls its image at every start", _route_of(image, objects)
+    start, route = f"{name_of(users[0])} pulls its image at every start", _route_of(image, objects)
     own = objects.hosts_of(objects.pods_of(route.service)) if route is not None else frozenset()
     if route is None or not own:
         text = f"{start}, so it stays down while {_registry_of(image)} does not answer"
-        return Wait("registry", text, _evidence(image), masters, is_certain=False)
+        return Wait("registry", text, _evidence(image), masters, is_certain=False, since=written(*users))
     text = f"{start} from the Service {name_of(route.service)}, which does not start without it"
     if not masters:
         return Wait("registry", text, _evidence(image), frozenset() if route.is_local else own)

@@ -13,7 +13,7 @@ from ..._inspect.addons.addon_facts import ApiObject, dig
 from ..._inspect.apiserver.webhooks import TEST_CONFIGURATION
 from ..addons.roles import NETWORK, PROXY, role_of
 from ..functions.policies.matching import Labels, selects
-from .objects import Objects, Wait, name_of, place_of, pod_spec
+from .objects import Objects, Wait, name_of, place_of, pod_spec, written
 
 __all__ = ["webhook_waits"]
 
@@ -40,23 +40,24 @@ class _Request(NamedTuple):
 
 def webhook_waits(objects: Objects) -> Iterator[Wait]:
     """Yield the most certain wait of each webhook with failurePolicy Fail that runs in the cluster."""
-    for title, hook in _closed_hooks(objects):
+    for title, hook, since in _closed_hooks(objects):
         if _may_matter(hook) and (service := _service_of(hook, objects)) is not None:
             sent = (request for request in _requests(service, objects) if _is_sent_to(hook, request, objects))
             if (first := next(sent, None)) is not None:
-                yield _wait(title, hook, first)
+                yield _wait(title, hook, first, since)
 
 
-def _closed_hooks(objects: Objects) -> Iterator[tuple[str, ApiObject]]:
-    """Yield each webhook with failurePolicy Fail, and KIND/NAME of its configuration."""
+def _closed_hooks(objects: Objects) -> Iterator[tuple[str, ApiObject, float]]:
+    """Yield each webhook with failurePolicy Fail, between KIND/NAME of its configuration and that object's time."""
     for kind in _KINDS:
         for configuration in objects.listed(f"/apis/admissionregistration.k8s.io/v1/{kind}"):
             name = configuration["metadata"]["name"]
             hooks = configuration.get("webhooks") or () if name != TEST_CONFIGURATION else ()
-            yield from ((f"{kind}/{name}", hook) for hook in hooks if hook.get("failurePolicy", "Fail") == "Fail")
+            closed = (hook for hook in hooks if hook.get("failurePolicy", "Fail") == "Fail")
+            yield from ((f"{kind}/{name}", hook, written(configuration)) for hook in closed)
 
 
-def _wait(configuration: str, hook: ApiObject, request: _Request) -> Wait:
+def _wait(configuration: str, hook: ApiObject, request: _Request, since: float) -> Wait:
     is_narrowed = bool(hook.get("matchConditions"))  # CEL, which is not evaluated here
     where = f" in {request.space}" if request.space else ""
     narrowing = f"the namespace {request.space} in its namespaceSelector" if request.space else "Nodes in its rules"
@@ -70,6 +71,7 @@ def _wait(configuration: str, hook: ApiObject, request: _Request) -> Wait:
         ),
         request.hosts,
         request.is_certain and not is_narrowed,
+        since=since,
     )
 
 

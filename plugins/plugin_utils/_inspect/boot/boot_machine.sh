@@ -1,5 +1,5 @@
 # shellcheck shell=sh
-# Part of section boot: fstab and the mounts, the next kernel and its modules, sysctl files, the hardware clock.
+# Part of section boot: fstab, mounts and disks, the next kernel and its modules, sysctl files, the hardware clock.
 
 # Print fstab as rows. The values of options, and a server's login, may be secret.
 # guard:            awk "$KR_BOOT_FSTAB" FILE
@@ -54,6 +54,39 @@ kr_boot_source() {
   printf 'val\tsource\t%s\t%s\t%s\t%s\n' "$1" "$KR_IS" "$kr_type" "$kr_source"
 }
 
+# Print the complaints of findmnt --verify as rows: a parse error has its line, another one its mount point. Left out
+# are the sources, which may have a password, and what systemd puts right: a missing mount point, and the order.
+# shellcheck disable=SC2016 # fields of awk
+KR_BOOT_VERIFIED='
+  match($0, /parse error at line [0-9]+/) { printf "/etc/fstab\t%d\t-\n", substr($0, RSTART + 20, RLENGTH - 20) }
+  /^[^ ]/ { point = $1 }
+  match($0, /unsupported source tag|unreachable source|target specified more than once|[^ ]* seems unsupported/) {
+    printf "/etc/fstab\t0\t%s %s\n", point, substr($0, RSTART, RLENGTH)
+  }'
+
+# kr_boot_verify: let findmnt judge an fstab that no boot has read.
+kr_boot_verify() {
+  [ "$(stat -L -c %Z /etc/fstab)" -ge "${KR_BOOTED:-0}" ] || return 0
+  kr_said=$(kr_limit 10 env LC_ALL=C findmnt --verify --tab-file /etc/fstab 2>&1 </dev/null)
+  [ $? -le 1 ] || kr_val findmnt_failed yes
+  kr_text rows.findmnt "$(printf '%s\n' "$kr_said" | awk "$KR_BOOT_VERIFIED")"
+}
+
+# kr_boot_disks: report what the block devices are made of, and when the files that set them up, those of the boot
+# loader, and the database of packages last changed.
+kr_boot_disks() {
+  kr_limit 5 lsblk -nrpo NAME,KNAME,PKNAME,TYPE,TRAN,SUBSYSTEMS </dev/null | sed "s/^/val${TAB}device$TAB/"
+  [ ! -f /etc/crypttab ] || awk '$1 ~ /^[^#]/ && $4 !~ /noauto/ { print "val\tcrypttab\t" $1 }' /etc/crypttab
+  kr_boot_files /etc/crypttab /etc/mdadm.conf /etc/mdadm/mdadm.conf /etc/lvm/lvm.conf /etc/lvm/lvmlocal.conf \
+    /etc/multipath.conf /etc/default/grub /etc/default/grub.d/*.cfg /etc/grub.d/* /etc/kernel/cmdline \
+    /boot/grub*/grub.cfg /boot/efi/EFI/*/grub.cfg /boot/loader/loader.conf /boot/loader/entries/*.conf \
+    /boot/firmware/cmdline.txt /boot/extlinux/extlinux.conf
+  [ -n "$KR_FILES" ] || return 0
+  kr_boot_on "$KR_FILES" stat -L -c "val${TAB}early_file$TAB%Z %Y %n"
+  kr_boot_files /var/lib/dpkg/status /var/lib/rpm/Packages* /var/lib/rpm/rpmdb.sqlite
+  [ -z "$KR_FILES" ] || kr_boot_on "$KR_FILES" stat -L -c "val${TAB}packages_changed$TAB%Y"
+}
+
 kr_boot_mounts() {
   kr_out mounts awk "$KR_BOOT_MOUNTS" /proc/self/mountinfo
   kr_out root_flags grep -oE '(^| )r[ow]( |$)' /proc/cmdline
@@ -62,6 +95,8 @@ kr_boot_mounts() {
   kr_rows=$(awk "$KR_BOOT_FSTAB" /etc/fstab)
   kr_text rows.fstab "$kr_rows"
   kr_boot_each "$(printf '%s\n' "$kr_rows" | awk '!seen[$3]++ { print $3 }')" kr_boot_source
+  kr_boot_each "$(printf '%s\n' "$kr_rows" | awk '$4 ~ /^\/./ { print $4 }')" kr_boot_path
+  kr_boot_verify
 }
 
 # Print the sysctl files as rows, each with the value that the kernel has now.
@@ -89,11 +124,19 @@ KR_BOOT_LACKS='
       }
   }'
 
-# kr_boot_kernel: report the loaded modules, and which of them the next kernel has. Boot loaders take the newest one.
+# kr_boot_next_kernel: print the version of the kernel that grubby names, or else of the newest one. The suffix of a
+# release such as .el8_10 must not count, or the release's first kernel would come after its updates.
+kr_boot_next_kernel() {
+  { ! kr_have grubby || kr_limit 10 grubby --default-kernel </dev/null; } | sed -n 's,^/.*vmlinuz-,,p' | grep . ||
+    printf '%s\n' /boot/vmlinuz-[0-9]* | sed '/rescue/d; /\*/d; s,.*/vmlinuz-,,; h; s/\.el[0-9].*//; G; s/\n/ /' |
+    sort -k 1,1V -k 2,2V | sed -n '$s/.* //p'
+}
+
+# kr_boot_kernel: report the loaded modules, and which of them the next kernel has.
 kr_boot_kernel() {
   read -r kr_now </proc/sys/kernel/osrelease
-  kr_next=$(printf '%s\n' /boot/vmlinuz-[0-9]* | grep -v rescue | sort -V | tail -n 1)
-  if [ -e "$kr_next" ]; then kr_next=${kr_next#/boot/vmlinuz-}; else kr_next=$kr_now; fi
+  kr_next=$(kr_boot_next_kernel)
+  kr_next=${kr_next:-$kr_now}
   kr_val kernel "$kr_now $kr_next"
   for kr_f in /boot/initrd.img-* /boot/initramfs-* /boot/initrd-*; do [ ! -s "$kr_f" ] || kr_val initrd "$kr_f"; done
   kr_out modules awk '{ print $1, $4 }' /proc/modules
@@ -114,6 +157,7 @@ kr_boot_clock() {
   read -r kr_w </sys/class/rtc/rtc0/since_epoch || return 0
   kr_val hardware_clock "$kr_w $(date '+%s %z')"
   ! grep -qsx LOCAL /etc/adjtime || kr_val local_clock yes
+  kr_have hwclock || kr_val lacks_hwclock yes
 }
 
 kr_boot_sysctls() {
@@ -124,7 +168,9 @@ kr_boot_sysctls() {
 }
 
 kr_boot_machine() {
+  kr_val system "$(sed -n 's/^\(VERSION_\)\{0,1\}ID=//p' /etc/os-release | tr -d '"' | sort -r | paste -s -d ' ' -)"
   kr_boot_mounts
+  kr_boot_disks
   kr_boot_sysctls
   [ ! -e /run/systemd/container ] || return 0 # its kernel and its clock are those of its host
   kr_boot_kernel

@@ -236,33 +236,89 @@ kr_boot_runtime() {
       kr_boot_need docker data "$KR_PICK" ;;
     *) return 0 ;;
   esac
+  ! kr_boot_is_binary "$kr_main" ||
+    kr_val runtime_version "$(kr_limit 5 "$kr_main" --version </dev/null | grep -oE '[0-9]+(\.[0-9]+)+' | head -n 1)"
   kr_boot_plugins "$KR_CNI_BIN"
   kr_boot_images
 }
+
+# kr_boot_tested UNIT PROGRAM OPTIONS: set KR_TESTED to the unit's program, and KR_OPTIONS to those of its arguments
+# that the pattern OPTIONS names, in their order and each with its value. Other arguments might write a file.
+kr_boot_tested() {
+  kr_command=$(kr_unit "$1")
+  KR_TESTED=${kr_command%%"$NL"*} KR_OPTIONS=''
+  [ "${KR_TESTED##*/}" = "$2" ] || { KR_TESTED=$(command -v "$2") || KR_TESTED=$2; return 0; }
+  # A variable may have several arguments.
+  KR_OPTIONS=$(printf '%s\n' "$kr_command" | sed '1d; /^[^-]/s/.*/"&"/' | xargs printf '%s\n' | awk -v own="^($3)" '
+    has_value || has_ended { print; has_value = 0; next }
+    $0 == "--" { has_ended = 1; print }
+    $0 ~ own { print; has_value = $0 ~ own "$" }')
+}
+
+KR_BOOT_LOGIN='port|listenaddress|permitrootlogin|(allow|deny)(users|groups)|[a-z]+authentication|authenticationmethods'
+KR_BOOT_LOGIN="$KR_BOOT_LOGIN|authorizedkeys(file|command)|trustedusercakeys|forcecommand|chrootdirectory"
 
 # Print the settings in the output of sshd -T that decide about a login. A command may have a password.
 # guard:            kr_boot_login_settings <FILE
 # leaves the node:  allowgroups ops
 # stays:            authorizedkeyscommand /usr/bin/keys --token hunter2
 # stays:            forcecommand login hunter2
-kr_boot_login_settings() {
-  kr_keys='port|listenaddress|permitrootlogin|(allow|deny)(users|groups)|[a-z]+authentication|authenticationmethods'
-  sed '/^authorizedkeyscommand none$/!s/^\(authorizedkeyscommand\) .*/\1 set/' |
-    grep -E "^($kr_keys|authorizedkeys(file|command)|trustedusercakeys) "
-}
+kr_boot_login_settings() { grep -E "^($KR_BOOT_LOGIN) " | sed 's/^\([a-z]*command [^ =]*\).*/\1/'; }
+
+# Print as rows the lines that sshd -ddd has applied to this login. It names their file, except in its second pass.
+# guard:            awk -v keys="$KR_BOOT_LOGIN" "$KR_BOOT_APPLIED" FILE
+# leaves the node:  debug3: /etc/ssh/sshd_config:3 setting AllowGroups ops
+# stays:            debug3: /etc/ssh/sshd_config:3 setting ForceCommand login hunter2
+# stays:            debug3: /etc/ssh/sshd_config:3 setting SetEnv TOKEN=hunter2
+# shellcheck disable=SC2016 # fields of awk
+KR_BOOT_APPLIED='
+  { sub(/\r$/, "") }
+  $2 $3 == "load_server_config:filename" && main == "" { main = $4 }
+  $2 == "reprocess" { sub(/reprocess config/, main) }
+  $1 $3 == "debug3:setting" && tolower($4) ~ "^(" keys ")$" {
+    split($2, place, ":"); text = substr($0, index($0, " setting ") + 9)
+    if (tolower($4) ~ /command$/) { sub(/=.*/, "", $5); text = $4 " " $5 }
+    printf "%s\t%d\t%s\n", place[1], place[2], text
+  }'
+
+# Print as a row the first line that sshd has complained of. Except after Match, later words may be a password.
+# guard:            echo "FILE line 1: Bad" | awk "$KR_BOOT_REJECTED"
+# leaves the node:  Match Groups sftponly
+# stays:            ForceComand login hunter2
+# stays:            SetEnvv TOKEN=hunter2
+# shellcheck disable=SC2016 # fields of awk
+KR_BOOT_REJECTED='
+  $1 ~ /^\// && $2 == "line" {
+    file = $1; sub(/:$/, "", file); number = $3 + 0
+    for (n = 0; n < number; n++) if ((getline <file) < 1) exit
+    sub(/\r$/, ""); $1 = $1
+    if (tolower($1) != "match") { has_more = NF > 2; has_more += sub(/=.*/, "", $2); $0 = $1 " " $2 }
+    printf "%s\t%d\t%s%s\n", file, number, $0, has_more ? " ..." : ""
+    exit
+  }'
 
 # kr_boot_sshd: report whether sshd accepts its configuration, and what that says about the login of this inspection.
 kr_boot_sshd() {
   kr_have sshd || return 0
-  kr_user=${SUDO_USER:-${USER:-root}}
+  kr_user=${SUDO_USER:-${USER:-root}} kr_own=sshd
   kr_val user "$kr_user"
-  kr_keys='Port|ListenAddress|PermitRootLogin|(Allow|Deny)(Users|Groups)|[A-Za-z]+Authentication|AuthenticationMethods'
-  kr_boot_rows sshd "^($kr_keys|AuthorizedKeysFile)[ =]" /etc/ssh/sshd_config.d/*.conf /etc/ssh/sshd_config
+  [ -z "$(kr_unit_files ssh)" ] || kr_own=ssh
+  kr_boot_tested "$kr_own" sshd '-[cfhop]'
   # shellcheck disable=SC2046 # two addresses, each with its port
   set -- $(kr_session)
-  set -- "$(command -v sshd)" -T -C "user=$kr_user,host=${1:-::1},addr=${1:-::1},laddr=${3:-::1},lport=${4:-22}"
-  kr_said=$(kr_limit 15 "$@" </dev/null) || { kr_boot_test sshd "$1" -t; return 0; }
+  set -- "$KR_TESTED" -T -C "user=$kr_user,host=${1:-::1},addr=${1:-::1},laddr=${3:-::1},lport=${4:-22}"
+  if ! kr_said=$(kr_boot_on "$KR_OPTIONS" kr_limit 15 "$@" -ddd 2>&1 </dev/null); then
+    kr_boot_on "$KR_OPTIONS" kr_boot_test sshd "$@"
+    kr_text rows.sshd "$(printf '%s\n' "$kr_said" | awk "$KR_BOOT_REJECTED")"
+    return 0
+  fi
   kr_text login "$(printf '%s\n' "$kr_said" | kr_boot_login_settings)"
+  kr_text rows.sshd "$(printf '%s\n' "$kr_said" | awk -v keys="$KR_BOOT_LOGIN" "$KR_BOOT_APPLIED")"
+  for kr_source in $(kr_unit_sources "$kr_own") $(printf '%s\n' "$kr_said" | tr -d '\r' |
+    sed -n 's/^debug2: load_server_config: filename //p'); do
+    kr_val files.sshd "$kr_source"
+    KR_DATED=$KR_DATED$NL$kr_source
+  done
   kr_val groups "$(id -Gn "$kr_user")"
   kr_boot_each "$(printf '%s\n' "$kr_said" | sed -n 's/^authorizedkeysfile //p')" kr_boot_keys
 }
@@ -276,14 +332,39 @@ kr_boot_keys() {
   kr_boot_need sshd keys "$kr_w"
 }
 
+# kr_boot_haproxy: let haproxy test its files, which may use the variables of its unit.
+kr_boot_haproxy() (
+  kr_boot_tested haproxy haproxy '-[CLf]'
+  IFS=$NL
+  set -f
+  for kr_w in $(kr_boot_on "$(kr_unit_files haproxy)" awk "$KR_UNIT"'
+    END { for (name in env) if (name !~ /^(PATH|IFS|NL|KR_.*)$/) print "=" name "=" env[name] }' /dev/null); do
+    case $kr_w in =*) export "${kr_w#=}" ;; esac
+  done
+  kr_boot_on "${KR_OPTIONS:--f$NL/etc/haproxy/haproxy.cfg}" kr_boot_test haproxy "$KR_TESTED" -c
+)
+
+# kr_boot_keepalived: report the complaints of keepalived, except those with which it works, and the age of its files.
+# Its status tells too little: it is 0 without a file, and 5 or 6 for a harmless remark.
+kr_boot_keepalived() {
+  kr_boot_tested keepalived keepalived '-[fi]|--use-file|--config-id'
+  kr_said=$(kr_boot_on "$KR_OPTIONS" kr_limit 15 "$KR_TESTED" --config-test 2>&1 </dev/null)
+  set -- "$?"
+  kr_said=$(printf '%s\n' "$kr_said" | grep -vE 'Truncating auth_pass|SECURITY VIOLATION|Unsafe permissions|WARNING')
+  kr_text test.keepalived "$(printf '%s\n' "$kr_said" | head -n 8 | kr_redact 400)" "$1"
+  kr_w=$(printf '%s\n' "$KR_OPTIONS" | sed -n '/^\(-f\|--use-file\)$/{n;p;}; s/^\(-f\|--use-file=\)\//\//p' | tail -n 1)
+  kr_w=${kr_w:-/etc/keepalived/keepalived.conf}
+  kr_boot_rows keepalived '^include ' "$kr_w" "${kr_w%/*}"/*.conf "${kr_w%/*}"/*.d/*
+  kr_pid=$(kr_own_process keepalived)
+  [ -z "$kr_pid" ] || { kr_newest "$kr_pid"; kr_val process "keepalived $KR_SINCE $kr_pid $KR_TESTED"; }
+}
+
 # kr_boot_balancers: report whether the running load balancers accept their configuration.
 kr_boot_balancers() {
-  kr_systemd_unit keepalived
-  case $KR_SAID in *ActiveState=active*) kr_boot_test keepalived keepalived --config-test ;; esac
-  kr_systemd_unit haproxy
-  case $KR_SAID in *ActiveState=active*) ;; *) return 0 ;; esac
-  kr_pick "$(kr_unit haproxy)" f /etc/haproxy/haproxy.cfg
-  kr_boot_test haproxy haproxy -c -f "$KR_PICK"
+  for kr_balancer in haproxy keepalived; do
+    kr_systemd_unit "$kr_balancer"
+    case $KR_SAID in *ActiveState=active*) "kr_boot_$kr_balancer" ;; esac
+  done
 }
 
 # Print the libraries that the output of ldd calls missing or damaged, each after its program.

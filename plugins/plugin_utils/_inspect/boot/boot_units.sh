@@ -8,7 +8,7 @@
 # shellcheck disable=SC2016 # fields of awk
 KR_BOOT_DOES='
   function row(text) { printf "%s\t%d\t%s\n", FILENAME, first, text }
-  function does(text, is_all,   parts, part, i, words, word, j, name, out) {
+  function does(text, is_all,   parts, part, i, words, word, j, name, out, known) {
     gsub(/--comment +("[^"]*"|\047[^\047]*\047|[^ ]+)/, "--comment marked", text)
     gsub(/[0-9]?>&[0-9]|[0-9&]?> *\/dev\/null|["\047]/, "", text); gsub(/ *< */, " ", text)
     parts = split(text, part, /[;&|]+/)
@@ -22,8 +22,9 @@ KR_BOOT_DOES='
       if (name ~ /^(test|\[|false|exit|modprobe|sysctl|swapon|swapoff|mount|route|ip6?tables(-restore)?|hostname)$/ ||
         name ~ /^(hostnamectl|systemctl|sleep|mkdir|touch)$/ ||
         name == "ip" && part[i] ~ /^[^ ]+ +(-[46] +)?(r|ro|route|a|addr|address) /) {
-        for (j = 2; j <= words; j++)
-          name = name " " (word[j] ~ (out ~ /mount$/ ? "^/[^:@,]*$" : "^[]A-Za-z0-9_./:=,!@+$-]+$") ? word[j] : "?")
+        known = name == "mount" ? "^/[^:@,]*$" : name ~ /^(test|\[)$/ ? "^(/[A-Za-z0-9_./@+:-]*|-[a-z]+|[]!])$" : \
+          name == "systemctl" ? "^[A-Za-z0-9_.@-]+$" : "^[]A-Za-z0-9_./:=,!@+$-]+$"
+        for (j = 2; j <= words; j++) name = name " " (word[j] ~ known ? word[j] : "?")
         row("does " name)
       }
       else if (name == "rm") {
@@ -76,7 +77,8 @@ KR_BOOT_UNIT='
   }
   key ~ /^(EnvironmentFile|WorkingDirectory|RootDirectory|User|Type|Where|Memory(Max|Limit)|TasksMax|LimitNOFILE)$/ ||
     FILENAME ~ /^\/etc/ && key ~ /^(Private|Protect|Restrict|SystemCallFilter|CapabilityBoundingSet|IPAddress)/ ||
-    key ~ /^(DynamicUser|MountFlags|(ReadOnly|Inaccessible)Paths)$/ || key == "What" && value !~ /[:@]/ {
+    key ~ /^(DynamicUser|MountFlags|RemainAfterExit|(ReadOnly|Inaccessible)Paths)$/ ||
+    key == "What" && value !~ /[:@]/ {
     row(key "=" value)
   }'
 
@@ -84,6 +86,7 @@ KR_BOOT_UNIT='
 # guard:            awk "$KR_BOOT_DOES$KR_BOOT_SCRIPT" FILE
 # leaves the node:  #!/bin/sh\nip route add 10.1.0.0/16 via 10.0.0.1
 # stays:            #!/bin/sh\nPASSWORD=hunter2\nhunter2\ncurl -u me:hunter2 server
+# stays:            #!/bin/sh\n[ "$WORD" = hunter2 ] && systemctl set-environment WORD=hunter2
 # stays:            #!/bin/sh\nip xfrm state add enc aes hunter2
 # shellcheck disable=SC2016 # fields of awk
 KR_BOOT_SCRIPT='

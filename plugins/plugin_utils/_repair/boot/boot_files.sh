@@ -7,7 +7,7 @@
 # mount             add a line to fstab for the device OLD, of which NEW is the rest
 # source            replace OLD, the source in that line of fstab, by the device NEW
 # write             the whole file         away      move it to the run directory
-# executable, readable   chmod             keep      replace a link by a copy of its file
+# executable        chmod                  keep      replace a link by a copy of its file
 # lf                take the carriage returns out
 # program, command  restore the program, or write the command, of the process NEW
 # enable, disable, unmask   the unit TARGET          clock     set the hardware clock
@@ -121,10 +121,9 @@ kr_boot_change() {
       kr_new=$(tr -d '\r' <"$2") || kr_fail "$2 could not be read"
       printf '%s\n' "$kr_new" | kr_boot_put "$2" || exit 4
       kr_did "corrected $2" ;;
-    executable | readable)
-      kr_mode=$(stat -L -c %a "$2") kr_right=x
-      [ "$1" = executable ] || kr_right=r
-      chmod "a+$kr_right" "$2" || kr_fail "the mode of $2 could not be changed"
+    executable)
+      kr_mode=$(stat -L -c %a "$2")
+      chmod a+x "$2" || kr_fail "the mode of $2 could not be changed"
       kr_journal "mode $2 $(stat -L -c %a "$2"), was $kr_mode"
       kr_did "made $2 $1" ;;
     keep)
@@ -159,8 +158,8 @@ kr_boot_files() {
     done
     [ "$2" = "$KR_VIEWED" ] || kr_boot_after
     case $1 in
-      comment | delete | replace | word | option | insert | mount | source | write)
-        [ -n "$KR_VIEWED" ] || kr_boot_before "$2" ;;
+      away | executable | keep | program | enable | disable | unmask | clock) ;; # these edit no text
+      *) [ -n "$KR_VIEWED" ] || kr_boot_before "$2" ;;
     esac
     kr_boot_change "$@"
   done

@@ -10,7 +10,6 @@ from ..._diagnose.boot.differences import Mend
 from ..._diagnose.boot.machine import Machine
 from ..._diagnose.edits.config_lines import Place
 from ..._diagnose.node_gates import briefly
-from ..._diagnose.pods.pod_needs import donors
 from ..._inspect.edits.history import BLANKED, ConfigFile, Form
 from ...model import Cluster, Finding, Node
 from ..edits.config_optional import may_be_optional
@@ -19,11 +18,13 @@ from ..edits.line_changes import hunks
 from ..etcd.etcd_start import unheld_of_kubelet
 from ..registry import Case, Planned, Refuse, StepKind, Undoing
 from ..runtime.runtime_cgroup_settings import containerd_texts
+from .ownership import alike, described, is_free, is_proven, sources
 from .saved_rules import openings, skipped
 
 __all__ = ["BootArgs"]
 
 _CONSENT = "boot.edit"
+_WRONG_CLOCK = 300  # seconds
 _CODES = (
     *("boot.unit_fails", "boot.setting_rejected", "boot.path_lost", "boot.mount_fails", "boot.module_missing"),
     *("boot.sysctl_harmful", "boot.address_lost", "boot.route_lost", "boot.firewall_closes"),
@@ -40,7 +41,6 @@ _WORDS = {
     "unmask": "unmask {target}",
     "away": "move {target} to the run directory",
     "executable": "make {target} executable",
-    "readable": "let all users read {target}",
     "lf": "take the carriage returns out of {target}",
     "keep": "replace the link {target} with a copy of its file",
     "program": "restore {target} from the running process",
@@ -65,17 +65,9 @@ def _mends(finding: Finding, cluster: Cluster) -> list[Mend]:
     return [mend for difference in own if difference.summary in finding.summary for mend in difference.mends]
 
 
-def _loses_nothing(mend: Mend, machine: Machine) -> bool:
-    """Tell whether the change only brings back what is lost, and overrules nobody's edit."""
-    if mend.verb in ("copy", "program"):
-        # A file of another node's /etc may have a password, or settings for that node only.
-        return not machine.boot.stamps.get(mend.target, (0, 0))[1] and not mend.target.startswith("/etc/")
-    return mend.verb in ("enable", "executable", "clock")
-
-
 def _restores(finding: Finding, node: Node, cluster: Cluster) -> bool:
     machine, mends = machine_of(cluster, node.name), _mends(finding, cluster)
-    return machine is not None and bool(mends) and all(_loses_nothing(mend, machine) for mend in mends)
+    return machine is not None and bool(mends) and all(is_free(mend, machine) for mend in mends)
 
 
 def _edits(finding: Finding, node: Node, cluster: Cluster) -> bool:
@@ -100,6 +92,12 @@ def _to_text(file: ConfigFile, text: str) -> Iterator[Mend]:
 
 def _concrete(mend: Mend, machine: Machine) -> Iterator[Mend]:
     """Yield the changes that a script can make for one that only names its aim. Raise Refuse if there are none."""
+    if is_proven(mend, machine):
+        raise Refuse(f"{mend.target} has not changed since the boot, so its line {mend.line} is left to you")
+    if mend.verb == "clock" and machine.boot.all("lacks_hwclock"):
+        raise Refuse("the node has no hwclock: install the package util-linux-extra, or util-linux on RHEL")
+    if mend.verb == "clock" and abs(machine.node.clock_skew or 0) >= _WRONG_CLOCK:
+        raise Refuse("the node's own time differs from the controller's: set that clock first")
     if mend.verb == "open":
         yield from openings(machine, mend.new)
     elif mend.verb in ("enable", "unmask") and mend.target.startswith(("kubelet.", "etcd")):
@@ -139,9 +137,21 @@ def _in_order(mends: Iterable[Mend]) -> list[Mend]:
     )
 
 
+def _commands(unit: str, machine: Machine) -> Iterator[str]:
+    """Yield what the unit runs at each boot, as far as the node has let it out: most arguments may be secret."""
+    for setting in machine.systemd.settings(unit, "Exec.*"):
+        commands = "; ".join(" ".join(words) for words in machine.systemd.does(setting.row))
+        yield f"  {setting.key}: {commands or setting.value} ({setting.row.place})"
+    for words, row, __ in (command for command in machine.systemd.commands if command.unit == unit):
+        if row.path not in machine.systemd.files(unit) and words[0] not in ("needs", "reads"):
+            yield f"  its script: {' '.join(words)} ({row.place})"
+
+
 def _shown(mend: Mend, machine: Machine) -> Iterator[str]:
     if mend.verb in _WORDS:
         yield _WORDS[mend.verb].format(target=mend.target)
+        yield from _commands(mend.target, machine) if mend.verb in ("enable", "disable") else ()
+        yield from described(machine) if mend.verb == "copy" else ()
         return
     now = next((row.text for row in machine.lines(mend.target) if row.number == mend.line), mend.old)
     yield f"{mend.target}{f', line {mend.line}' * (mend.line > 0)}:"
@@ -163,8 +173,8 @@ def _plan(node: Node, cluster: Cluster, findings: tuple[Finding, ...]) -> Planne
             own = list(_concrete(mend, machine))
             if any(BLANKED in change.new for change in own):
                 raise Refuse(f"a value in {mend.target} may be a secret, and was not read: correct it manually")
-            if mend.verb == "copy" and not donors(node, cluster.nodes):
-                raise Refuse(f"no other node can be reached to copy {mend.target} from")
+            if mend.verb == "copy" and not sources(machine):
+                raise Refuse(f"no other node of this cluster can be reached to copy {mend.target} from")
         except Refuse as refusal:
             refusals.append(refusal)
             continue
@@ -176,7 +186,7 @@ def _plan(node: Node, cluster: Cluster, findings: tuple[Finding, ...]) -> Planne
     files = list(dict.fromkeys(mend.target for mend in mends if mend.verb not in _WORDS))
     acts = [_WORDS[mend.verb].format(target=mend.target) for mend in mends if mend.verb in _WORDS]
     title = ", ".join((f"correct {briefly(files)} for the next boot", *acts) if files else acts)
-    needs_consent = not all(_loses_nothing(mend, machine) for mend in mends)
+    needs_consent = not all(is_free(mend, machine) for mend in mends)
     if needs_consent and _CONSENT not in cluster.allow:
         diff = [
             line
@@ -187,7 +197,7 @@ def _plan(node: Node, cluster: Cluster, findings: tuple[Finding, ...]) -> Planne
     args = BootArgs(
         changes=["\x1f".join(map(str, mend)).replace("\n", "\x1e") for mend in mends if mend.verb != "copy"],
         copies=[mend.target for mend in mends if mend.verb == "copy"],
-        peers=donors(node, cluster.nodes),
+        peers=alike(machine) or sources(machine),
     )
     return Planned(title, args, _CONSENT * needs_consent)
 
@@ -203,8 +213,9 @@ StepKind[BootArgs](
     doc="""Correct the files that the next boot reads, so that what works now lasts.
 
 Needs the consent C(boot.edit), which shows each change. It takes back a line that the running component has not
-started with, makes a mount optional, writes down an address, a route or a mount that is in no file, or adds rules for
-the cluster to those that a firewall has saved. Nothing is restarted or reloaded, except systemd's list of units.
+started with, enables a unit of the site or sshd, writes down a mount that is in no file, sets the hardware clock, or
+adds rules for the cluster to those that a firewall has saved. Nothing is restarted or reloaded, except systemd's list
+of units.
 
 Only C(repair-reboot.yml) plans it.
 """,
@@ -219,10 +230,10 @@ StepKind[BootArgs](
     free="only brings back what the kubelet, the runtime or the control plane has lost",
     is_partial=True,
     undo=Undoing("if_named", "the node would not come back after its next boot"),
-    doc="""Bring back what the next boot needs, where that overrules no edit.
+    doc="""Bring back what the kubelet, the runtime or the control plane needs at the next boot.
 
-Enables a unit, makes a program executable, restores a lost program from its running process, copies a lost file from
-the other nodes if theirs are equal, or sets the hardware clock. Nothing is restarted.
+Enables one of their units, makes one of their programs executable, restores a lost one from its running process, or
+copies a lost file from the nodes of this cluster that have the same distribution and versions. Nothing is restarted.
 
 Only C(repair-reboot.yml) plans it.
 """,

@@ -278,7 +278,7 @@ HARMFUL = {
         "critical host.readonly_root: .*no line",
         r"\+ /dev/vda / ext4",
     ),
-    "a server": ({"/etc/fstab": f"{ROOT}\n10.77.0.9:/a /mnt/a nfs defaults 0 0"}, "warning boot.mount_fails", "nofail"),
+    "a server": ({"/etc/fstab": f"{ROOT}\n10.77.0.9:/a /mnt/a nfs defaults 0 0"}, "warning boot.mount_fails", "^$"),
     "swap from a script": (
         {"/etc/rc.local": "#!/bin/sh\nswapon /swapfile"},
         "critical host.swap_on: /etc/rc.local:2",

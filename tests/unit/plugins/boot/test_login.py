@@ -1,17 +1,11 @@
-"""The next sshd, by what `sshd -T` of OpenSSH 9.2 prints. The scenario next-boot-files asks the real program."""
+"""The next sshd, by what `sshd -T` of OpenSSH 9.2 prints. The scenario next-boot-site asks the real program."""
 
 from __future__ import annotations
 
-import os
-import subprocess
-
 import pytest
-from builders.next_boot import answer, changes, lab, with_boot
+from builders.boot_probe import probed
+from builders.next_boot import answer, changes, with_boot
 from builders.probe_functions import tool
-from builders.sh_files import sh_text
-
-from ansible_collections.kuberevive.cluster.plugins.plugin_utils._inspect.boot import boot
-from ansible_collections.kuberevive.cluster.plugins.plugin_utils._inspect.records import Output, read_probe
 
 USUAL = {
     "listenaddress": "[::]:22\nlistenaddress 0.0.0.0:22",
@@ -25,36 +19,25 @@ USUAL = {
 }
 
 
-def with_sshd(home, text, effective=None):
-    """The lab's worker with a new file of sshd. effective: what sshd makes of it, if that is not its own lines."""
+def with_sshd(home, text, effective=None, said="", options=""):
+    """The lab's worker with a new file of sshd. effective: what sshd makes of it, if that is not its own lines.
+
+    said: the complaint with which sshd rejects the file.
+    """
     (home / "keys").mkdir()
     (home / "keys" / "root").write_text("a key\n")
-    (home / "site.conf").write_text(f"{text}\n")
-    own = (line.replace("=", " ").split(" ", 1) for line in text.splitlines())
+    (file := home / "site.conf").write_text(f"{text}\n")
+    own = [line.replace("=", " ").strip().split(" ", 1) for line in text.splitlines()]
     merged = {**USUAL, **({key.lower(): value for key, value in own} if effective is None else effective)}
-    (home / "merged").write_text("".join(f"{key} {value}\n" for key, value in merged.items()))
-    tool(home / "bin", "sshd", f"cat {home}/merged")
+    lines = [f"debug2: load_server_config: filename {file}\r"]
+    lines += [f"debug3: reprocess config:{at} setting {key} {value}\r" for at, (key, value) in enumerate(own, 1)]
+    lines += [f"{key} {value}" for key, value in merged.items()]
+    (home / "said").write_text(f"{said.format(file)}\r\n" if said else "\n".join(lines))
+    tool(home / "bin", "sshd", f'printf "%s|" "$@" >{home}/asked; cat {home}/said; exit {255 if said else 0}')
     tool(home / "bin", "getent", f"echo root:x:0:0::{home}:/bin/sh")
     tool(home / "bin", "id", "echo root")
-    script = "\n".join(map(sh_text, ("base.sh", "probe_lib.sh", "redact.sh", "mounts.sh", "boot.sh", "boot_starts.sh")))
-    script = script.replace("/etc/ssh/sshd_config.d/*.conf /etc/ssh/sshd_config", f"{home}/site.conf")
-    script += "\nkr_session() { :; }\nKR_EDGE=edge KR_FACTOR=1; kr_boot_sshd; kr_boot_times; kr_stats"
-    env = {"PATH": f"{home}/bin:{os.environ['PATH']}", "USER": "root"}
-    said = subprocess.run(["sh", "-s"], input=script, capture_output=True, text=True, check=False, env=env).stdout
-    said = said.replace(f"{home}/keys", "/root/keys")
-    section = read_probe(f"@kuberevive 2 edge\nedge section boot\n{said}\nedge done\nedge end\n").sections["boot"]
-    section.outputs["rows.units"] = Output(0, "-")
-    new = boot.parse(section)
-    stamps = {path: (int(lab().now.timestamp()), size) for path, (_, size) in new.stamps.items()}
-    return with_boot(
-        lab(),
-        stamps=stamps,
-        texts=new.texts | {"units": lab().node("w1").boot.texts["units"]},
-        login=new.login,
-        lists=new.lists,
-        paths=new.paths,
-        needs=new.needs,
-    )
+    unit = f'Environment="OPTIONS={options}"\nExecStart={home}/bin/sshd -D $OPTIONS'
+    return probed(home, "kr_session() { :; }; kr_boot_sshd", units={"sshd": unit})
 
 
 @pytest.mark.parametrize(
@@ -90,15 +73,50 @@ def test_a_setting_that_lets_this_login_in_raises_no_alarm(tmp_path, text, effec
         ("ListenAddress 0.0.0.0:2222", None),
         ("AuthorizedKeysFile /etc/ssh/gone/%u", None),
         ("PubkeyAuthentication=no", None),
+        ("permitrootlogin no", None),
+        ("ForceCommand internal-sftp", None),
     ],
 )
-def test_a_setting_that_shuts_this_login_out_is_named_and_taken_back(tmp_path, text, effective):
+def test_a_setting_that_shuts_this_login_out_is_named_and_left_to_the_operator(tmp_path, text, effective):
     cluster = with_sshd(tmp_path, text, effective)
     (said,) = answer(cluster)
-    assert said.startswith(f"critical boot.setting_rejected: sshd does not accept this login any more: {text} in")
-    assert f"- {text}" in changes(cluster)
+    start = "critical boot.setting_rejected: sshd does not accept this login any more"
+    assert (said, changes(cluster)) == (f"{start}: {text.replace('=', ' ')} in {tmp_path}/site.conf:1", "")
 
 
 def test_without_keys_a_password_may_be_left(tmp_path):
     said = answer(with_sshd(tmp_path, "PermitRootLogin yes\nPubkeyAuthentication no"))
     assert said[-1].startswith("unknown: sshd may not accept this login any more: PubkeyAuthentication no")
+
+
+@pytest.mark.parametrize("text", ["ChrootDirectory /srv/%u", "ForceCommand /usr/bin/record hunter2"])
+def test_a_login_that_may_get_no_shell_is_unknown(tmp_path, text):
+    cluster = with_sshd(tmp_path, text)
+    assert answer(cluster)[-1].startswith(f"unknown: sshd may not accept this login any more: {text[:15]}")
+    assert "hunter2" not in repr(cluster.node("w1").boot.texts) + repr(cluster.node("w1").boot.login)
+
+
+@pytest.mark.parametrize(
+    ("text", "said", "shown"),
+    [
+        ("Match Groups sftponly\n  ForceCommand internal-sftp", "{} line 1: Bad Match condition", "Groups sftponly in"),
+        ("Port 22\nMatch Adress 10.0.0.0/8\nPermitRootLogin yes", "{} line 2: Bad Match", "Adress 10.0.0.0/8 in"),
+        ("AllowGroup admins", "{}: line 1: Bad configuration option: AllowGroup", "correct AllowGroup admins in"),
+        ("ForceComand login hunter2", "{}: line 1: Bad configuration option", "correct ForceComand login ... in"),
+    ],
+)
+def test_a_line_that_sshd_rejects_is_shown_and_never_edited(tmp_path, text, said, shown):
+    cluster = with_sshd(tmp_path, text, said=said)
+    (line,) = answer(cluster)
+    assert (line.startswith("critical"), f"{shown} {tmp_path}/site.conf:" in line, changes(cluster)) == (True, True, "")
+
+
+def test_sshd_is_asked_with_the_options_of_its_unit_but_without_its_log(tmp_path):
+    cluster = with_sshd(tmp_path, "X11Forwarding no", {"listenaddress": "0.0.0.0:2222"}, options="-p 2222 -E /l -oA=b")
+    assert (tmp_path / "asked").read_text().endswith("|-ddd|-p|2222|-oA=b|")
+    assert answer(cluster)[-1].endswith("has changed, and sshd -T says listenaddress 0.0.0.0:2222")
+
+
+def test_files_with_which_the_node_has_booted_raise_no_alarm(tmp_path):
+    cluster = with_sshd(tmp_path, "ForceCommand /usr/bin/record\nAllowUsers ops")
+    assert answer(with_boot(cluster, stamps=dict.fromkeys(cluster.node("w1").boot.all("files.sshd"), (1, 1)))) == []

@@ -72,7 +72,8 @@ def test_a_healthy_lab_would_come_back():
 
 
 def test_thirteen_faults_are_named_and_repaired_without_a_restart():
-    cluster = replace(lab("thirteen"), allow=frozenset({"boot.edit"}))
+    kinds = (f"repair.apply={kind}" for kind in ("swap_off", "ip_forward", "bridge_netfilter"))
+    cluster = replace(with_boot(lab("thirteen"), paths={"/data": "missing"}), allow=frozenset({"boot.edit", *kinds}))
     judgement = judged(after_boot(cluster))
     assert {(finding.host, finding.code) for finding in judgement.findings} == {
         *(("m1", code) for code in ("runtime.config_empty", "host.service_disabled", "host.swap_on")),
@@ -90,7 +91,10 @@ def test_thirteen_faults_are_named_and_repaired_without_a_restart():
 
 def test_an_edit_needs_consent():
     judgement = judged(after_boot(lab("thirteen")))
-    assert {(refusal.kind, refusal.consent) for refusal in judgement.refusals} == {("boot_edit", "boot.edit")}
+    assert {refusal.kind: refusal.consent for refusal in judgement.refusals} == {
+        "boot_edit": "boot.edit",
+        **{kind: f"repair.apply={kind}" for kind in ("swap_off", "ip_forward", "bridge_netfilter")},
+    }
     assert "boot_edit" not in {step.kind for step in judgement.steps}
 
 
@@ -249,11 +253,6 @@ HARMFUL = {
         "^copy .*kube-proxy",
     ),
     "a lost image, and a registry": (lambda: without_image("pause"), "unknown: .*only its registry", "^copy .*pause"),
-    "a mount in no file": (
-        lambda: mounted(Mount("/var/lib/containerd", "8:1", "/", "xfs", "/dev/sda1", "rw")),
-        "critical .*is in no file",
-        r"\+ /dev/sda1 /var/lib/containerd xfs",
-    ),
     "a link into memory": (
         lambda: with_boot(lab(), needs=(NeededPath("kubelet", "--config", CONFIG, "/run/config.yaml"),)),
         "critical .*/run/config.yaml, which is in memory",
@@ -278,11 +277,6 @@ HARMFUL = {
         lambda: with_boot(lab(), kernels=("6.1", "6.2"), next_modules={}),
         "critical .*lacks the module",
         "^$",
-    ),
-    "sshd": (
-        lambda: with_boot(lab(), tests={"sshd": Output(255, "/etc/ssh/sshd_config: line 3: Bad option")}),
-        "critical .*sshd does not start",
-        "sshd_config, line 3",
     ),
 }
 

@@ -8,9 +8,11 @@ from datetime import timedelta
 
 import pytest
 from builders.captured import captured, changed
-from builders.cold import limited
+from builders.cold import daemonset, limited, with_objects
 
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._diagnose.cold.outlook import with_outlook
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._diagnose.engine import judge
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._inspect.boot.boot import BootFacts
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._report import reboot_text, report
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._report.page.page import as_html, as_markdown, page_of
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._report.report_text import as_text
@@ -57,7 +59,8 @@ def test_a_healthy_cluster_would_come_back_without_a_backup():
 
 def test_one_master_is_a_note_and_its_reboot_a_pause():
     lines, code = told(one_master())
-    assert ("   note: etcd has no quorum if it loses its only member, on m1" in lines, code) == (True, 0)
+    assert "   note: etcd has no quorum if it loses its only member, on m1" in lines
+    assert (lines[2].startswith("cluster: at risk: the inventory lacks m2, m3"), code) == (True, 2)
     lines, code = told(limited(one_master(), "m1"))
     assert (lines[-1].startswith("etcd quorum: pauses"), code) == (True, 0)
 
@@ -73,7 +76,7 @@ def test_a_failure_is_named_by_its_root_cause_once():
     assert lines[0] == "m1: would not come back: host.swap_on is found"
     assert (lines[3], code) == ("w1: would not come back: on m1, host.swap_on is found", 2)
     assert lines[4:6] == [
-        "cluster: would come back",
+        "cluster: would not come back: no worker would come back",
         "   note: etcd has no quorum if it loses any one of the members on m2, m3",
     ]
 
@@ -91,7 +94,7 @@ def test_a_failure_is_named_by_its_root_cause_once():
             HEALTHY,
             [fails(m, severity="warning") for m in ("m1", "m2")],
             "at risk: the etcd quorum depends on m1, m2",
-            0,
+            2,
         ),
         (HEALTHY, [fails("m1", "cold.node_waits"), fails("m2", "node.essential_pod_down")], "would come back", 2),
         (without("m2"), [fails("m1")], "could not tell: the etcd quorum depends on m2", 2),
@@ -156,3 +159,41 @@ def test_every_report_has_the_answers_and_keeps_text_as_text(tmp_path):
     assert "\nw1: would not come back: <b>`x`?[2J\n" in as_text(judgement, HEALTHY, show="diagnosis")
     assert "would not come back</span></td><td><div>&lt;b&gt;`x`?[2J</div>" in as_html(page)
     assert "- `m1, m2, m3`: would come back\n- `w1`: would not come back\n  - `<b>'x'?[2J`" in as_markdown(page)
+
+
+def test_a_cluster_that_comes_back_names_the_nodes_that_do_not():
+    judgement = judged(HEALTHY, fails("m2"))
+    assert "cluster: would come back, except for m2" in told(HEALTHY, fails("m2"))[0]
+    assert report.verdict(judgement, HEALTHY).count("the cluster would come back, except for m2") == 1
+
+
+def test_a_bad_answer_without_a_finding_does_not_begin_with_no_problems():
+    cluster = limited(HEALTHY, "m1", "m2")
+    assert "No problems" not in as_text(judged(cluster), cluster, show="diagnosis")
+
+
+@pytest.mark.parametrize("code", ["host.filesystem_corrupted", "host.disk_failing", "boot.firewall_closes"])
+def test_a_risk_that_no_boot_has_survived_is_not_proven(tmp_path, code):
+    cluster = limited(HEALTHY, "w1")
+    report.save(tmp_path, judged(cluster, fails("w1", code, "warning")), cluster, would=0, done=(), run_id="r")
+    data = json.loads((tmp_path / "report.json").read_text())
+    assert (data["state"], data["reboot"]["state"], bool(data["ending"])) == ("not_proven", "at_risk", True)
+
+
+@pytest.mark.parametrize(
+    ("about", "code"),
+    [
+        ({"creationTimestamp": "2020-01-01T00:00:00Z"}, 0),
+        ({"creationTimestamp": "2022-01-01T00:00:00Z"}, 2),
+        ({"creationTimestamp": "2020-01-01T00:00:00Z", "generation": 2}, 2),
+        ({"creationTimestamp": "2020-01-01T00:00:00Z", "managedFields": [{"time": "2022-01-01T00:00:00Z"}]}, 2),
+        ({}, 2),
+    ],
+)
+def test_a_pull_at_every_start_is_only_survived_if_it_is_older_than_the_boot(about, code):
+    proxy = daemonset("kube-system/kube-proxy", pull="Always")
+    proxy["metadata"] |= about
+    booted = tuple(replace(node, boot=BootFacts(booted=1609459200)) for node in HEALTHY.nodes)  # in 2021
+    cluster = with_objects(replace(HEALTHY, nodes=booted), proxy)
+    lines, actual = told(cluster, *(f for f in judge(cluster, ("controllers",))[0] if f.code.startswith("cold.")))
+    assert (lines[3].startswith("w1: at risk"), lines[3].endswith("last boot)"), actual) == (True, not code, code)
