@@ -19,9 +19,8 @@ refuses:
   host.disk_full: /var/log/payments/transactions.log.2026-11-10.gz
 leaves:
   host.disk_full: [w1]
-ends: refused
 undo: false # one disk is still low
-shows: ['done:\s+free\s[^(]+\(/var/log/vmware-5.log,\s+/var/log/vmware-1.log,\s+/var/log/vmware-6.log,\s+/var/log/vmware-3.log[);]']
+shows: ['w2:\s+free\s[^(]+\(/var/log/vmware-5.log,\s+/var/log/vmware-1.log,\s+/var/log/vmware-6.log,\s+/var/log/vmware-3.log[);]']
 prove:
   - {at: w1, sh: "[ $(ls /var/log/payments | wc -l) = 12 ]"}
   - {at: w2, sh: "[ $(ls /var/log/payments | wc -l) = 3 ]"}

@@ -15,6 +15,7 @@ from ansible.errors import AnsibleConnectionFailure, AnsibleError
 
 from ..plugin_utils._actions.offline import facts_to_save
 from ..plugin_utils._actions.step_base import StepBase
+from ..plugin_utils._report.private_file import private_file
 from ..plugin_utils._report.terminal import plain
 from ..plugin_utils._run.options import check_options
 
@@ -36,8 +37,11 @@ class ActionModule(StepBase):
         try:
             if not self._task.args.get("pack"):
                 return self._collected(folder)
-            self._add_facts(folder)
-            return _packed(folder)
+            try:
+                self._add_facts(folder)
+                return _packed(folder)
+            finally:  # also on a full disk, where the report needs the room
+                shutil.rmtree(folder, ignore_errors=True)
         except OSError as error:  # no reason not to repair the cluster
             return {"changed": False, "path": "", "msg": f"the evidence could not be written: {error}"}
 
@@ -53,8 +57,7 @@ class ActionModule(StepBase):
         finally:
             self.leave()
         for name, text in files.items():
-            (folder / name).parent.mkdir(mode=0o700, parents=True, exist_ok=True)
-            (folder / name).write_text(text, encoding="utf-8")
+            _put(folder, name, text.encode())
 
     def _collected(self, folder: Path) -> dict[str, Any]:
         """Write this node's logs below `folder`, and return the task's result."""
@@ -72,28 +75,28 @@ class ActionModule(StepBase):
             return {"changed": False, "msg": f"no evidence from this node: {error}"}
         if not answer.values:
             return {"changed": False, "msg": f"no evidence from this node: {answer.why}"}
-        place = folder / self.host
-        place.mkdir(mode=0o700, parents=True, exist_ok=True)
         for name, text in answer.values.items():
-            (place / f"{plain(name).replace('/', '-')}.log").write_bytes(gzip.decompress(base64.b64decode(text)))
+            _put(folder, f"{self.host}/{plain(name).replace('/', '-')}.log", gzip.decompress(base64.b64decode(text)))
         return {"changed": False, "msg": f"collected {len(answer.values)} logs"}
 
 
+def _put(folder: Path, name: str, content: bytes) -> None:
+    folder.mkdir(mode=0o700, parents=True, exist_ok=True)
+    with private_file(folder / name) as file:
+        file.write(content)
+
+
 def _packed(folder: Path) -> dict[str, Any]:
-    """Replace `folder` with a tar archive of its files, and return the task's result."""
+    """Write a tar archive of the files in `folder` beside it, and return the task's result."""
     if not folder.exists():
         return {"changed": False, "path": "", "msg": "no evidence was collected, because no node responds"}
     files = sorted(path for path in folder.rglob("*") if path.is_file())
     rows = [f"{path.stat().st_size:>10}  {path.relative_to(folder)}" for path in files]
-    (folder / "INDEX").write_text("\n".join(["     bytes  file", *rows]) + "\n", encoding="utf-8")
+    _put(folder, "INDEX", "\n".join(["     bytes  file", *rows, ""]).encode())
     archive = folder.with_suffix(".tar.gz")
-    unfinished = folder / ".tar.gz"  # in a directory that only its owner can open
     files = sorted(path for path in folder.iterdir())
-    with tarfile.open(unfinished, "x:gz") as packed:
+    with private_file(archive) as file, tarfile.open(archive, "w:gz", file) as packed:
         for path in files:
             packed.add(path, arcname=f"{folder.name}/{path.name}")
-    unfinished.chmod(0o600)
-    unfinished.rename(archive)
-    shutil.rmtree(folder)
     size = archive.stat().st_size / 1024 / 1024
     return {"changed": True, "path": str(archive), "msg": f"wrote {archive} with {len(files)} files ({size:.1f} MiB)"}
