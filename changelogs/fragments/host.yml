@@ -2,7 +2,10 @@
 breaking_changes:
   - host - unless a disk is full (under 2 % or 100 MB free), only logs of the kubelet, the runtime and the control plane are freed without
     consent. To keep freeing rotated logs, syslog, the journal, logs of pods and package caches on such a disk, allow ``host.delete_files``.
+  - report - all reports, also certificates.json, certificates.csv and backup.json, have mode 600, because they quote nodes. If another user or a
+    web server reads them, copy them with ``install -m 644`` after the run. The metrics of scheduled jobs stay readable.
 bugfixes:
+  - report - no temporary file stays in a report directory that is full.
   - host - ``disk_space`` frees the files that its plan lists, and no others. On a full disk, rotated logs of applications go last, the oldest
     first, and only until the finding ends.
   - host - the machine on which the command runs no longer confirms its own clock, and signs nothing while most nodes contradict that clock. Against a

@@ -3,7 +3,6 @@
 from __future__ import annotations
 
 import json
-import os
 from collections.abc import Collection, Iterable
 from pathlib import Path
 from typing import Any
@@ -24,6 +23,7 @@ from ..model import Cluster, Judgement, Node, Outcome, Refusal, Step
 from . import reboot_text
 from .consequences import with_consequences
 from .page.connections import plain_paths
+from .private_file import private_file
 from .terminal import Tone, plain
 from .what_changed import what_changed
 
@@ -203,14 +203,10 @@ def nodes(looked_at: Collection[Node]) -> list[dict[str, Any]]:
 
 
 def put(directory: Path, name: str, text: str) -> str:
-    """Write a file of that name into the directory (atomically) and return its path."""
-    directory.mkdir(parents=True, exist_ok=True)
-    path = directory / name
-    temporary = path.with_name(f".{name}.{os.getpid()}")
-    with temporary.open("w", encoding="utf-8", newline="") as file:
-        file.write(text)
-    temporary.replace(path)
-    return str(path)
+    """Write a private file of that name into the directory, and return its path."""
+    with private_file(directory / name) as file:
+        file.write(text.encode())
+    return str(directory / name)
 
 
 # What to do if a tool is missing: the package that most distributions have it in.
