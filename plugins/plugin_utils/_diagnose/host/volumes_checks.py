@@ -1,0 +1,50 @@
+"""Checks that the data of a node's pods is on its disk."""
+
+from __future__ import annotations
+
+from collections.abc import Sequence
+
+from ...model import Cluster, Node
+from ..engine import CouldNotTell, Found, Ok, Verdict, check
+from .volumes import Misplaced, misplaced, must_be_held, unlocated
+
+__all__: list[str] = []
+
+
+def _found(wrong: Sequence[Misplaced], consequence: str) -> Found:
+    """Return the finding for these volumes. Its summary names three of them, and its evidence the others."""
+    sentences = [volume.sentence for volume in wrong]
+    more = [f"{len(sentences) - 3} more volumes"] if sentences[3:] else []
+    return Found("critical", f"{'; '.join((*sentences[:3], *more))}: {consequence}", tuple(sentences[3:]))
+
+
+@check("host.volume_unmounted", needs=("host",))
+def _unmounted(node: Node, cluster: Cluster) -> Verdict:
+    """The mount of a pod's local volume or writable hostPath is missing, so the pod would start without its data.
+
+    Repair: reported only; [no step lets the pod start](safety.md#volumes-of-pods) without consent.
+    """
+    if wrong := [volume for volume in misplaced(cluster, node.name) if volume.state == "unmounted"]:
+        return _found(wrong, "a pod that starts now does not get its data")
+    unknown = unlocated(cluster, node.name)
+    return CouldNotTell(f"{unknown[0].sentence}: no record has the path of that volume") if unknown else Ok()
+
+
+@check("host.volume_on_wrong_disk", needs=("host",))
+def _on_wrong_disk(node: Node, cluster: Cluster) -> Verdict:
+    """A pod runs on another directory than its volume's mount has: the mount is missing, or came after the pod.
+
+    Repair: reported only; neither copy of the data is changed.
+    """
+    wrong = [volume for volume in misplaced(cluster, node.name) if volume.state != "unmounted"]
+    return _found(wrong, "there may be two copies of the data, and neither is changed") if wrong else Ok()
+
+
+@check("kubelet.start_unsafe", layer="host", needs=("host",), explained_by=("host.volume_unmounted",))
+def _start_unsafe(node: Node, cluster: Cluster) -> Verdict:
+    """A worker runs no pod yet, and its kubelet would start one whose volume is not mounted.
+
+    Repair: `kubelet_hold`.
+    """
+    names = ", ".join(wrong.volume.name for wrong in must_be_held(node, cluster)[:3])
+    return Found("critical", f"the kubelet would start the pods of {names} as soon as it can") if names else Ok()
