@@ -26,7 +26,8 @@ KR_SERVING='?includeObject=Object&fieldSelector=spec.signerName%3Dkubernetes.io%
 #   proxy       nothing: kube-proxy's ConfigMap may hold a credential
 # The probe passes NAME:KIND to frame the lines as its output NAME. Then stderr gets what the probe needs to continue:
 # the status lines, "@down" with up to 20 nodes that are not Ready, "@up" with the addresses of up to 50 Ready nodes
-# (evenly sampled), "@own" with the status of KR_OWN_NODE, and "@server" with kube-proxy's API server.
+# (evenly sampled), "@own" with the status of KR_OWN_NODE, "@server" with kube-proxy's API server, and "@cordoned"
+# if a node is.
 kr_rows() { awk -v kinds="$*" -v edge="${KR_EDGE:-}" -v own="${KR_OWN_NODE:-}" "$KR_ROWS"; }
 
 # shellcheck disable=SC2016 # fields of awk
@@ -59,6 +60,7 @@ KR_ROWS='
     for (place = 6; place <= 7; place++) if (cell[place] ~ /^[0-9a-fA-F.:]+$/) text = text " " cell[place]
     print text (cell[5] == "" ? "" : " " cell[5])
     if (cell[1] == own) status = cell[2]
+    if (cell[2] ~ /SchedulingDisabled/) cordoned = cell[1]
     if (cell[2] !~ /^Ready(,|$)/) { if (cell[1] ~ /^[a-z0-9.-]+$/ && ++downs <= 20) down = down " " cell[1] }
     else if (cell[6] ~ /^[0-9a-fA-F.:]+$/) up[++ups] = cell[6]
   }
@@ -182,4 +184,5 @@ KR_ROWS='
     if (!marked) exit
     for (i = 1; i <= ups; i += (ups > 50 ? ups / 50 : 1)) some = some " " up[int(i)]
     printf "@down%s\n@up%s\n@own %s\n@server %s\n", down, some, status, server >"/dev/stderr"
+    if (cordoned != "") print "@cordoned " cordoned >"/dev/stderr"
   }'

@@ -20,6 +20,7 @@ from .programs import programs
 from .removals import removals
 from .runtime import runtime
 from .services import services
+from .volumes import volumes
 
 __all__ = ["UNREAD", "after_boot", "differences_of", "machine_of"]
 
@@ -73,6 +74,7 @@ def _differences(cluster: Cluster, host: str) -> tuple[Difference, ...]:
         "kubelet's settings": partial(kubelet_settings, settings=settings),
         "container runtime": partial(runtime, kubelet=settings),
         "mounts": mounts,
+        "volumes of pods": volumes,
         "kernel": partial(kernel, kubelet=settings),
         "names": names,
         "network": network,

@@ -73,7 +73,7 @@ class Misplaced:
 
     volume: Volume
     # The mount point; several if the volume's path is unknown.
-    mount: str
+    mounts: tuple[str, ...]
     # unmounted: no pod runs on it yet. below: a pod runs on the directory below the missing mount. covered: the same,
     # and the mount has come since. detached: a pod still has the file system, which is no longer mounted on the node.
     state: Literal["unmounted", "below", "covered", "detached"]
@@ -81,7 +81,7 @@ class Misplaced:
     @property
     def sentence(self) -> str:
         """Say what is wrong."""
-        title, mount = self.volume.title, self.mount
+        title, mount = self.volume.title, " or ".join(self.mounts)
         return {
             "unmounted": f"{title} {'is' if self.volume.path else 'may be'} on {mount}, which is not mounted",
             "below": f"{title} is in use on the wrong disk, because {mount} is not mounted",
@@ -162,7 +162,7 @@ def unlocated(cluster: Cluster, host: str) -> list[Misplaced]:
     facts = cluster.node(host).host
     points = [point for point in _missing(facts) if not is_within(point, *_PLUMBING)] if facts else []
     volumes = (volume for volume in volumes_of(cluster, host) if not volume.path and not volume.is_running)
-    return [Misplaced(volume, " or ".join(points), "unmounted") for volume in volumes if points]
+    return [Misplaced(volume, tuple(points), "unmounted") for volume in volumes if points]
 
 
 def must_be_held(node: Node, cluster: Cluster) -> list[Misplaced]:
@@ -256,12 +256,12 @@ def _misplaced(host: HostFacts, volume: Volume) -> Iterator[Misplaced]:
     points = [point for point in (*_missing(host), *idle) if any(is_within(other, point) for other in paths)]
     points += [point for point in _missing(host) if is_within(point, path) and not is_within(point, *_PLUMBING)]
     if points and not volume.is_running:
-        yield Misplaced(volume, points[0], "unmounted")
+        yield Misplaced(volume, (points[0],), "unmounted")
     elif points:
         is_elsewhere = shown and volume.directories and all(d.device != shown.device for d in volume.directories)
-        yield Misplaced(volume, points[0], "detached" if is_elsewhere else "below")
+        yield Misplaced(volume, (points[0],), "detached" if is_elsewhere else "below")
     elif any(_is_covered(facts, directory, path) for directory in volume.directories):
-        yield Misplaced(volume, mounts[-1].point, "covered")
+        yield Misplaced(volume, (mounts[-1].point,), "covered")
 
 
 def _is_covered(facts: VolumeFacts, directory: Directory, path: str) -> bool:
@@ -276,7 +276,7 @@ def _missing(host: HostFacts) -> list[str]:
     facts = host.volumes
     optional = (*facts.noauto, *(place.point for place in facts.places if place.fstype == "autofs"))
     points = [unescaped(mount.mount) for mount in host.absent_mounts if mount.fstype not in _IN_MEMORY]
-    points += [point for point in host.inactive_mounts if point not in optional]
+    points += [point for point in facts.inactive if point not in optional]
     mounted = {place.point for place in facts.places}
     return [point for point in dict.fromkeys(_real(facts, point) for point in points) if point not in mounted]
 

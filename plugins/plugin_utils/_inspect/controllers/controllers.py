@@ -14,6 +14,7 @@ from ..lists import Listed, read_lists, why_unread
 from ..network.connections import KUBELET_PORT, Unreached, unreached
 from ..records import FileFact, Output, Section
 from ..text.logs import Line, is_relayed, last_log_lines, lines, moment
+from .node_volumes import NodeVolume, read_node_volumes
 
 __all__ = ["Controller", "ControllersFacts", "Lease", "NodeObject", "Workload", "after_renewal", "parse", "rewritten"]
 
@@ -168,6 +169,8 @@ class ControllersFacts:
     leases_ago: int = 0
     # missing tools that kept the node from asking the API server
     lacks: tuple[str, ...] = ()
+    # only read if a node is not Ready, or is cordoned
+    volumes: tuple[NodeVolume, ...] = ()
 
     def controller(self, name: str) -> Controller | None:
         """Return the facts of kube-controller-manager or kube-scheduler, or None."""
@@ -205,6 +208,7 @@ def parse(section: Section) -> ControllersFacts:
         kubelets_unreached=tuple(to for to in failed if to.port == KUBELET_PORT),
         unread=_unread(section, lists) if answers or _is_server_failure(section, answers) else {},
         leases_ago=section.number("leases_ago"),
+        volumes=read_node_volumes(section.text("node_volumes")),
     )
 
 

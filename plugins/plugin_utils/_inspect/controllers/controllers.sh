@@ -98,7 +98,7 @@ kr_told() {
   case $KR_SAID in *"$NL@$1 "*) KR_TOLD=${KR_SAID##*"$NL@$1 "} KR_TOLD=${KR_TOLD%%"$NL"*} ;; esac
 }
 
-# kr_details: report details of Nodes that are not Ready, and CSRs from the beta API if v1 is missing.
+# kr_details: report details of Nodes that are not Ready or cordoned, and CSRs from the beta API if v1 is missing.
 kr_details() {
   kr_told down
   if [ -n "$KR_TOLD" ]; then
@@ -107,7 +107,18 @@ kr_details() {
     # shellcheck disable=SC2086 # a list
     kr_out hanging kr_hanging "$kr_c" $KR_TOLD
   fi
+  case $KR_TOLD:$KR_SAID in [!:]* | *"$NL@cordoned "*) kr_out node_volumes kr_node_volumes "$kr_c" ;; esac
   case $KR_SAID in *"@code=404$NL@down"*) kr_out requests kr_beta_requests "$kr_c" ;; esac
+}
+
+# kr_node_volumes KUBECONFIG: print the PersistentVolumes that are directories of nodes. A node that is Ready and not
+# cordoned has mounted those that it needs, and reports them itself.
+kr_node_volumes() {
+  kr_lists_within 10 kr_list "$1" 9 '/api/v1/persistentvolumes?includeObject=Object' |
+    grep -E '^[^{]|"(local|hostPath)": *[{]' |
+    kr_fields volume 'name=metadata.name path=spec.local.path path=spec.hostPath.path phase=status.phase
+      space=spec.claimRef.namespace claim=spec.claimRef.name
+      node=spec.nodeAffinity.required.nodeSelectorTerms.*.matchExpressions.*.values'
 }
 
 # kr_beta_requests KUBECONFIG: print the serving CSRs from v1beta1, the only version before 1.19.

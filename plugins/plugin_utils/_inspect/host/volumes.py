@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import re
+from collections.abc import Iterable
 from dataclasses import dataclass, field
 from typing import NamedTuple
 
@@ -72,10 +73,12 @@ class VolumeFacts:
     # The mount points with noauto in fstab, and those of them that are empty and not mounted.
     noauto: tuple[str, ...] = ()
     idle: tuple[str, ...] = ()
+    # The mount points of the mount units and ZFS datasets that are not mounted.
+    inactive: tuple[str, ...] = ()
 
 
-def parse(section: Section) -> VolumeFacts:
-    """Parse the volumes from the records of section host."""
+def parse(section: Section, inactive: Iterable[str]) -> VolumeFacts:
+    """Parse the volumes from the records of section host. See VolumeFacts for `inactive`."""
     rows = [line.split("\t") for line in section.text("volumes").split("\n")]
 
     def of(kind: str, count: int) -> list[list[str]]:
@@ -107,6 +110,7 @@ def parse(section: Section) -> VolumeFacts:
         enabled=section.all("enabled_mount"),
         noauto=tuple(unescaped(point) for (point,) in of("noauto", 1)),
         idle=tuple(map(unescaped, section.all("idle_mount"))),
+        inactive=tuple(inactive),
     )
 
 
