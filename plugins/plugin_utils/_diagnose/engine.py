@@ -123,7 +123,7 @@ class Check:
 
 # The files <subject>/<name>_checks.py. Within a layer, findings are reported in this order.
 _ORDER = """
-    addons.faults
+    addons.faults host.volumes
     addons.addons network.addresses apiserver.apiserver functions.functions runtime.cgroup_driver network.connections
     controllers.controllers controllers.controllers_restarting encryption.encryption network.endpoint etcd.etcd
     etcd.etcd_cluster apiserver.health_probes host.host kubelet.kubelet kubelet.kubelet_credential

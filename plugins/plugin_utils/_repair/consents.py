@@ -271,6 +271,10 @@ CONSENTS: dict[str, str] = {
         "recreate the objects that kubeadm created for joining nodes, although they let anonymous requests read "
         "`cluster-info`, or approve the certificates of new nodes automatically"
     ),
+    "volume.wrong_disk=HOST:VOLUME": (
+        "let the pods of that volume start although its disk is not mounted there. A database then makes a new, empty "
+        "one on the wrong disk, and serves it: mount the disk instead if it still exists"
+    ),
 }
 
 # Each of these is one decision, which several kinds of repair carry out, or all nodes follow. Its name and its value
@@ -281,7 +285,7 @@ _OF_THE_CLUSTER = frozenset(
         *("etcd.data_corrupt", "etcd.data_inconsistent", "etcd.objects_unprotected", "etcd.quorum_restore"),
         *("etcd.quota_raise", "etcd.snapshot_damaged", "etcd.snapshot_foreign", "etcd.snapshot_restore"),
         *("etcd.start_empty", "host.address_move", "host.addresses_move", "host.gone", "node.gone", "node.rebuild"),
-        *("pki.ca_renew_same_key", "pki.keys_from", "pki.new_keys", "pki.old_keys"),
+        *("pki.ca_renew_same_key", "pki.keys_from", "pki.new_keys", "pki.old_keys", "volume.wrong_disk"),
     )
 )
 # A host has only one thing that each of these is about, and the wording of the question changes as the repair goes on.

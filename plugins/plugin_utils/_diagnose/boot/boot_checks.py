@@ -68,6 +68,15 @@ def _mounts(node: Node, cluster: Cluster) -> Iterator[Verdict]:
     return _verdicts("boot.mount_fails", node, cluster)
 
 
+@check("boot.volume_lost", layer="host", on="rebooting", needs=())
+def _volumes(node: Node, cluster: Cluster) -> Iterator[Verdict]:
+    """The boot would not mount the disk of a pod's local volume or writable hostPath.
+
+    Repair: `boot_edit`, with consent, for a local disk that is mounted now.
+    """
+    return _verdicts("boot.volume_lost", node, cluster)
+
+
 @check("boot.module_missing", layer="host", on="rebooting", needs=())
 def _modules(node: Node, cluster: Cluster) -> Iterator[Verdict]:
     """modprobe.d forbids a module that the node uses, or the next kernel lacks it or its initramfs.
