@@ -6,11 +6,12 @@ import re
 from dataclasses import dataclass, field, replace
 
 from ..records import Output, Section, to_int
-from . import kernel
+from . import kernel, volumes
 from .kernel import KernelFacts, SilentMount
 from .reclaimable import Candidate, candidates
 from .run_lock import Holder, holder_of
 from .units import Unit, properties, read_units
+from .volumes import VolumeFacts
 
 __all__ = [
     "TEMPORARY",
@@ -198,6 +199,7 @@ class HostFacts:
     unfiltered_bridge: str = ""
     # The system UUID from the firmware; empty if the machine has none.
     hardware: str = ""
+    volumes: VolumeFacts = field(default_factory=VolumeFacts)
     # hwclock is installed.
     has_hwclock: bool = True
 
@@ -236,6 +238,7 @@ def parse(section: Section) -> HostFacts:
         images=section.value("images"),
         crowded_directories=tuple(CrowdedDirectory(name, count) for count, name in _counted(section.all("crowd"))),
         absent_mounts=_absent_mounts(section),
+        volumes=volumes.parse(section, (mount.mount for mount in _expected(section) if mount.source != "/etc/fstab")),
         mount_hints=tuple(MissingMount(*_pair(line), "", "its name") for line in section.all("mount_hint")),
         fstab_read_only=section.all("fstab_ro"),
         units_known=bool(units),
@@ -318,9 +321,7 @@ def _swap_units(section: Section) -> tuple[str, ...]:
         for unit in properties(section.outputs.get("swap_starts"))
         if set(f"{unit.get('WantedBy', '')} {unit.get('RequiredBy', '')}".split()) <= set(section.all("swap_mask"))
     }
-    output = section.outputs.get("swap_units")
-    # UNIT LOAD ACTIVE SUB DESCRIPTION
-    rows = [line.split() for line in (output.text.splitlines() if output and output.rc == 0 else ())]
+    rows = _unit_rows(section)
     loaded = (row[0] for row in rows if len(row) >= 4 and row[0].endswith(".swap") and row[1] == "loaded")
     return tuple(name for name in loaded if name not in idle)
 
@@ -352,21 +353,30 @@ _MARK = re.compile(r"[\w/-]+/([\w-]+)/unfinished-([a-z0-9.-]+)")
 TEMPORARY = frozenset(("/tmp", "/var/tmp"))  # nothing is written there
 
 
-def _absent_mounts(section: Section) -> tuple[MissingMount, ...]:
-    """Return the missing mounts that fstab, a dataset, a superblock or a mount unit expects; each path once."""
+def _unit_rows(section: Section) -> list[list[str]]:
+    """Return UNIT LOAD ACTIVE SUB DESCRIPTION of the swap units, and of the mount units that are not active."""
+    output = section.outputs.get("swap_units")
+    return [line.split() for line in (output.text.splitlines() if output and output.rc == 0 else ())]
+
+
+def _expected(section: Section) -> list[MissingMount]:
+    """Return the missing mounts that fstab, a dataset, a superblock or a mount unit expects."""
     absent = [_missing(line) for line in section.all("fstab_missing")]
     absent += [MissingMount(*_pair(line), "zfs", "its dataset") for line in section.all("dataset_missing")]
     absent += [MissingMount(*_pair(line), "", "its own superblock") for line in section.all("last_mounted")]
-    output = section.outputs.get("swap_units")
-    rows = [line.split() for line in (output.text.splitlines() if output and output.rc == 0 else ())]
-    masked = {_unescaped(row[0]) for row in rows if row[1:2] == ["masked"]}
-    for row in rows:
+    for row in _unit_rows(section):
         # Loaded, and neither masked nor only named by another unit: somebody wants it mounted.
         if len(row) >= 4 and row[0].endswith(".mount") and row[1] == "loaded" and row[2] in ("failed", "inactive"):
             absent.append(MissingMount(_unescaped(row[0]), row[0], "", f"unit {row[0]} ({row[2]})"))
+    return absent
+
+
+def _absent_mounts(section: Section) -> tuple[MissingMount, ...]:
+    """Return the missing mounts of fstab, and the others that have data of Kubernetes; each path once."""
+    masked = {_unescaped(row[0]) for row in _unit_rows(section) if row[1:2] == ["masked"]}
     data = {*_DATA, *section.value("disk_paths").split()} - TEMPORARY
     known: dict[str, MissingMount] = {}
-    for each in absent:
+    for each in _expected(section):
         is_wanted = each.source == "/etc/fstab" and each.mount not in masked
         if is_wanted or any(f"{path}/".startswith(f"{each.mount}/") for path in data):
             known.setdefault(each.mount, each)

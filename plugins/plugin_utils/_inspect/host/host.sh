@@ -5,7 +5,10 @@
 kr_host_paths() {
   kr_lookup "$(kr_yaml /etc/docker/daemon.json)" data-root graph
   kr_docker_root=$KR_PICK
-  kr_lookup "$(kr_toml /etc/containerd/config.toml)" root
+  kr_settings=$(kr_toml /etc/containerd/config.toml)
+  kr_lookup "$kr_settings" state
+  KR_CONTAINERD_STATE=$KR_PICK
+  kr_lookup "$kr_settings" root
   kr_containerd_root=$KR_PICK
   case $KR_RUNTIME_UNIT in
     docker) KR_IMAGES=${kr_docker_root:-/var/lib/docker} ;;
@@ -114,6 +117,7 @@ kr_host_units() {
   kr_text units "$KR_SYSTEMD" "$KR_SYSTEMD_RC"
   kr_listed=$(kr_host_list 2>&1 </dev/null)
   kr_text swap_units "$kr_listed" "$?"
+  KR_UNITS_OFF=$kr_listed
   kr_host_swap_starts "$kr_listed"
 }
 
@@ -270,11 +274,13 @@ kr_section_host() {
   kr_switched failSwapOn fail-swap-on
   kr_val fail_swap_on "$KR_PICK"
   kr_host_mounts
-  kr_host_datasets
+  KR_DATASETS=$(kr_host_datasets) KR_UNITS_OFF=''
+  [ -z "$KR_DATASETS" ] || printf '%s\n' "$KR_DATASETS"
   kr_host_lost_disks
   kr_host_disks
   kr_host_errors
   kr_host_units
+  kr_volumes "$KR_UNITS_OFF"
   kr_kernel
   kr_host_low "$KR_DF" | while read -r kr_m; do kr_host_full "$kr_m"; done
   kr_host_low "$KR_DF_INODES" | while read -r kr_m; do
