@@ -6,6 +6,7 @@ from collections.abc import Iterator
 
 from ..host.volumes import Volume, carriers, misplaced, volumes_of
 from .differences import Difference
+from .fstab_edits import FSTAB
 from .machine import Machine
 from .mounts import lost_mount
 
@@ -21,16 +22,17 @@ def volumes(machine: Machine) -> Iterator[Difference]:
 
 def lost_volumes(machine: Machine) -> Iterator[tuple[Volume, Difference]]:
     """Yield each such volume with its difference."""
-    cluster, host = machine.cluster, machine.node.name
+    cluster, host, facts = machine.cluster, machine.node.name, machine.host.volumes
+    # fstab may name a mount point by a link to it.
+    points = {mount.point for mount in machine.boot.mounts} - {facts.links.get(point) for point in facts.listed}
     for volume in (volume for volume in volumes_of(cluster, host) if volume.path):
-        for place in carriers(machine.host.volumes, volume.path):
-            if lost := lost_mount(machine, place.point, ["kubelet"]):
+        for place in carriers(facts, volume.path):
+            point = place.point.replace(" ", r"\040")
+            if point in points and (lost := lost_mount(machine, point, ["kubelet"])):
                 why, mends = lost
                 summary = f"{volume.title} is on {place.point}, which the boot does not mount: {why}"
                 yield volume, Difference(LOST, summary, mends=mends)
     # If fstab has changed, the facts after the boot have none of its mounts as missing. Otherwise they are as today.
-    for wrong in misplaced(cluster, host) if machine.boot.is_newer("/etc/fstab") else ():
-        if wrong.state == "below":
+    for wrong in misplaced(cluster, host) if machine.boot.is_newer(FSTAB) else ():
+        if wrong.state != "covered":
             yield wrong.volume, Difference(LOST, wrong.sentence)
-        elif any(lost_mount(machine, point, []) for point in wrong.mounts) and wrong.state != "covered":
-            yield wrong.volume, Difference(LOST, f"{wrong.sentence}, and the boot does not mount it")

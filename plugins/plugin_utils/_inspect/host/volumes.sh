@@ -180,12 +180,12 @@ kr_volumes() {
   ! kr_volumes_doubt "$1" || kr_read=doubt
   [ "$kr_read" = running ] || KR_USES=$({ kr_volumes_running; kr_volumes_stored; } | awk "$KR_VOLUMES")
   kr_text volumes "$KR_USES"
-  printf '%s\n%s\n' "$KR_USES" "$KR_MOUNTED$NL$KR_DATASETS" | while IFS=$TAB read -r kr_k kr_a kr_b _ _ kr_w; do
-    case $kr_k:$kr_a:$kr_w in
+  printf '%s\n' "$KR_USES" | while IFS=$TAB read -r kr_k kr_a _ _ _ kr_w; do
+    case $kr_k:$kr_w in
       use:*/pods/*) ;;
       use:*) kr_volumes_real "$kr_w" ;;
       noauto:*) ! kr_volumes_idle "$kr_a" || kr_val idle_mount "$kr_a" ;;
-      val:*_missing:) kr_volumes_real "${kr_b%% *}" ;;
+      listed:*) case $KR_USES in *"$TAB$kr_a$TAB"*) ;; *) kr_volumes_real "$kr_a" ;; esac ;;
     esac
   done
   for kr_f in /etc/systemd/system/*.wants/*.mount /etc/systemd/system/*.requires/*.mount; do
