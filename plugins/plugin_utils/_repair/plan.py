@@ -16,6 +16,7 @@ from .consents import names_in, to_apply
 from .phases import PHASE, PHASES
 from .prerequisites import skip_futile_steps
 from .registry import Refuse
+from .volume_gate import check_volumes
 
 __all__ = ["if_allowed", "plan", "rounds", "rounds_after_failure"]
 
@@ -183,6 +184,7 @@ def _decide(kind: registry.StepKind, node: Node, cluster: Cluster, findings: tup
     except Exception as error:  # a bug in one repair must not hide the others
         raise Refuse(f"{kind.kind} could not be planned: {type(error).__name__}: {error}") from error
     used = _given_consent(kind, planned, cluster, findings)
+    used = " ".join(filter(None, (used, check_volumes(kind, node, cluster, findings, planned.args))))
     seen = node.seen_at.isoformat() if node.seen_at else ""
     phase = planned.phase or kind.phase
     args = {**planned.args, "keeps_kubelet": True} if cluster.asks_next_boot else planned.args

@@ -50,7 +50,7 @@ def disabled(cluster):
 
 def expired():
     """Return a cluster whose API servers are down, while the kubelets run."""
-    return captured("current", "certs-expired")
+    return captured("current", "power-loss")
 
 
 def test_a_stopped_kubelet_is_neither_started_nor_enabled(lost):
