@@ -23,10 +23,11 @@ from .._diagnose.host.volumes import (
     mounted_by_hand,
     must_be_held,
 )
+from .._diagnose.node_gates import expected_down
 from ..model import Cluster, Finding, Node, once
 from .registry import Refuse, StepKind
 
-__all__ = ["check_restart", "check_volumes"]
+__all__ = ["check_restart", "check_volumes", "unseen_workers"]
 
 _HOLD = "kubelet_hold"
 _OF_OBJECTS = ("rbac", "controllers")  # the phases whose steps act through the API, on any node
@@ -78,6 +79,17 @@ def check_volumes(
 def check_restart(node: Node, cluster: Cluster) -> None:
     """Raise Refuse if a start of the node's kubelet, which no plan has, may let a pod start without its data."""
     _ask(cluster, (_Danger(node, wrong.volume, wrong.sentence) for wrong in misplaced(cluster, node.name)))
+
+
+def unseen_workers(kind: StepKind, node: Node, cluster: Cluster) -> list[str]:
+    """Return the workers that were not inspected, and on which a step of this kind may let waiting pods start."""
+    if cluster.asks_next_boot or kind.holds or not (node in cluster.control_plane or kind.phase in _OF_OBJECTS):
+        return []
+    beats, down = heartbeats(cluster), expected_down(cluster.settings)
+    workers = [worker for worker in cluster.unseen if not worker.is_etcd_only and worker.name not in down]
+    if beats is None or kind.edits or kind.visits.everyone or not _controllers_work(cluster):
+        return [worker.name for worker in workers]
+    return [worker.name for worker in workers if not beats.is_healthy(worker.name)]
 
 
 def _ask(cluster: Cluster, dangers: Iterable[_Danger]) -> str:
