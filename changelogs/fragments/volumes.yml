@@ -1,3 +1,4 @@
+---
 bugfixes:
   - >-
     host - no repair lets a pod start while the mount of its local volume or writable hostPath is missing, unless the consent
