@@ -57,7 +57,7 @@ class Volume:
     # Whether any of its containers runs, and whether any does not.
     is_running: bool = False
     is_waiting: bool = True
-    # What the running containers have mounted.
+    # What its running containers have mounted, or else the kubelet for the next one.
     directories: tuple[Directory, ...] = ()
 
     @property
@@ -85,7 +85,7 @@ class Misplaced:
         return {
             "unmounted": f"{title} {'is' if self.volume.path else 'may be'} on {mount}, which is not mounted",
             "below": f"{title} is in use on the wrong disk, because {mount} is not mounted",
-            "covered": f"{title} is in use on the wrong disk: {mount} was mounted over it after the pod had started",
+            "covered": f"{title} is in use on the wrong disk: {mount} was mounted over it afterwards",
             "detached": f"{title} is in use, but {mount} is no longer mounted, so its next start is on the wrong disk",
         }[self.state]
 
@@ -240,7 +240,7 @@ def _volume(facts: VolumeFacts, name: str, path: str, uses: list[Use]) -> Volume
         tuple(sorted(facts.pods.get(uid, uid) for uid in pods)),
         is_running=bool(running),
         is_waiting=bool(pods - {use.pod for use in running}),
-        directories=tuple(dict.fromkeys(use.directory for use in running if use.directory)),
+        directories=tuple(dict.fromkeys(use.directory for use in running or uses if use.directory)),
     )
 
 

@@ -25,7 +25,7 @@ KR_VOLUMES=$KR_FSTAB'
     if (match(source, /\/pods\/[0-9a-f-]+\//)) {
       if (source !~ /\/volumes\/kubernetes.io~local-volume\/|\/volume-subpaths\//) return
       split(substr(source, RSTART), part, "/"); uid = part[3]
-      if (at == "") at = bound[source]
+      if (at == "") at = runs == "yes" ? first[source] : last[source]
     } else if (source !~ /^\// || source ~ /^(\/var)?\/run(\/|$)|^\/(dev|proc|sys)(\/|$)/) return
     else if (source ~ /\/(sandboxes|containers|volumes)\/[0-9a-f]+\//) return # made by the runtime
     once("use\t" uid "\t" container "\t" runs "\t" (at == "" ? "-" : at) "\t" source)
@@ -57,7 +57,12 @@ KR_VOLUMES=$KR_FSTAB'
   }
   BEGIN {
     while ((getline <"/proc/self/mountinfo") > 0) {
-      if ($5 ~ /\/pods\/[0-9a-f-]+\//) { if (!(point($0) in bound)) bound[point($0)] = directory($0); continue }
+      # A later mount on the path of a volume may propagate here. A container that runs has the first one.
+      if ($5 ~ /\/pods\/[0-9a-f-]+\//) {
+        if (!(point($0) in last)) first[point($0)] = directory($0)
+        last[point($0)] = directory($0)
+        continue
+      }
       if ($5 ~ /\/(overlay2?|containers|plugins)\/|^\/(run|proc|dev|sys)(\/|$)/) continue
       for (n = 7; n < NF && $n != "-"; n++) continue
       print "place\t" $1 "\t" $2 "\t" $3 "\t" $4 "\t" $5 "\t" $(n + 1)
@@ -67,7 +72,7 @@ KR_VOLUMES=$KR_FSTAB'
       gsub(/\/+/, "/", $2); sub(/\/?\r?$/, "", $2)
       print (option("noauto", "auto") && $4 !~ /systemd.automount/ ? "noauto\t" : "listed\t") $2
     }
-    for (source in bound) if (source ~ /local-volume/) use(source, "-", "no", bound[source])
+    for (source in last) if (source ~ /local-volume/) use(source, "-", "no", "")
   }
   in_database { if (index($0, "\"destination\":")) container($0, ""); next }
   $0 == "database" { in_database = 1; next }
