@@ -46,11 +46,12 @@ DISCOVERY = 15
 
 # The extra sh files of sections that span several files.
 _MORE = {
-    "host": ("kernel",),
+    "host": ("kernel", "volumes"),
     "clients": ("changes", "balancers"),
     "pki": ("identity",),
     "kubelet": ("churn",),
     "etcd": ("etcd_files", "etcd_content", "etcd_unseen"),
+    "controllers": ("fields",),
     "boot": ("packets", "boot_units", "boot_machine", "boot_interfaces", "boot_network", "boot_starts"),
 }
 
