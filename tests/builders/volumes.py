@@ -139,6 +139,8 @@ class Site:
         scripts = [read_script(script_path(f"{part}.sh")) for part in ("base", "probe_lib", "configs", "mounts", "host")]
         scripts += [_PLACES.sub(rf"{self.home}\g<0>", text) for text in (read_script(script_path("volumes.sh")), calls)]
         text = "\n".join(scripts).replace('FILENAME == "/proc/mounts"', f'FILENAME == "{self.home}/proc/mounts"')
+        # What is empty on the machine of the test says nothing.
+        text = text.replace("kr_volumes_bare() {", f"kr_volumes_bare() {{ case $kr_real in {self.home}/*) ;; *) return ;; esac")
         self.said = subprocess.run([*self.shell, "-s"], input=text, capture_output=True, text=True, check=False).stdout
         answer = f"@kuberevive 2 edge\nedge section host\n{self.said}\nedge done\nedge end\n"
         read = host.parse(read_probe(answer).sections["host"])

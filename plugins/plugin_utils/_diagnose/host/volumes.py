@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from collections.abc import Iterable, Iterator
 from dataclasses import dataclass
-from posixpath import normpath, relpath
+from posixpath import dirname, normpath, relpath
 from typing import Literal
 
 from ..._inspect.controllers.node_volumes import NodeVolume
@@ -76,7 +76,13 @@ class Misplaced:
     mounts: tuple[str, ...]
     # unmounted: no pod runs on it yet. below: a pod runs on the directory below the missing mount. covered: the same,
     # and the mount has come since. detached: a pod still has the file system, which is no longer mounted on the node.
-    state: Literal["unmounted", "below", "covered", "detached"]
+    # bare: as unmounted, but only an empty directory suggests that mount.
+    state: Literal["unmounted", "bare", "below", "covered", "detached"]
+
+    @property
+    def is_unused(self) -> bool:
+        """Tell whether no pod has started on the wrong directory yet."""
+        return self.state in ("unmounted", "bare")
 
     @property
     def sentence(self) -> str:
@@ -84,6 +90,7 @@ class Misplaced:
         title, mount = self.volume.title, " or ".join(self.mounts)
         return {
             "unmounted": f"{title} {'is' if self.volume.path else 'may be'} on {mount}, which is not mounted",
+            "bare": f"{title} may be on a disk that is not mounted: the pod has run, but {mount} is empty",
             "below": f"{title} is in use on the wrong disk, because {mount} is not mounted",
             "covered": f"{title} is in use on the wrong disk: {mount} was mounted over it afterwards",
             "detached": f"{title} is in use, but {mount} is no longer mounted, so its next start is on the wrong disk",
@@ -153,6 +160,9 @@ def misplaced(cluster: Cluster, host: str) -> tuple[Misplaced, ...]:
         return ()
     found = [wrong for volume in volumes_of(cluster, host) if volume.path for wrong in _misplaced(node.host, volume)]
     if not is_reporting(node, cluster):
+        named = {wrong.volume for wrong in found}
+        others = (volume for volume in volumes_of(cluster, host) if volume not in named)
+        found += [wrong for volume in others for wrong in _bare(node.host.volumes, volume)]
         found += unlocated(cluster, host)
     return tuple(found)
 
@@ -174,7 +184,7 @@ def must_be_held(node: Node, cluster: Cluster) -> list[Misplaced]:
         return []
     if node.host.volumes.has_running_pods or node.is_master or cluster.is_etcd_host(node) or cluster.asks_next_boot:
         return []
-    waiting = (wrong for wrong in misplaced(cluster, node.name) if wrong.state == "unmounted")
+    waiting = (wrong for wrong in misplaced(cluster, node.name) if wrong.is_unused)
     return [wrong for wrong in waiting if consent_for(node.name, wrong.volume) not in cluster.allow]
 
 
@@ -262,6 +272,19 @@ def _misplaced(host: HostFacts, volume: Volume) -> Iterator[Misplaced]:
         yield Misplaced(volume, (points[0],), "detached" if is_elsewhere else "below")
     elif any(_is_covered(facts, directory, path) for directory in volume.directories):
         yield Misplaced(volume, (mounts[-1].point,), "covered")
+
+
+def _bare(facts: VolumeFacts, volume: Volume) -> Iterator[Misplaced]:
+    """Yield the volume if its directory looks like the mount point of a disk that is in no file.
+
+    Many a hostPath is always empty, and so is a directory that a provisioner has made for a claim.
+    """
+    path, mounts = volume.path, _mounts_to(facts, volume.path)
+    if volume.is_running or not path or (mounts and mounts[-1].fstype in _IN_MEMORY):
+        return
+    is_disk = "/pvc-" not in path and (dirname(path) in ("/mnt", "/media") or volume.name in facts.logged)
+    for point in [point for point in facts.bare if is_within(path, point) and (is_disk or point != path)][:1]:
+        yield Misplaced(volume, (point,), "bare")
 
 
 def _is_covered(facts: VolumeFacts, directory: Directory, path: str) -> bool:

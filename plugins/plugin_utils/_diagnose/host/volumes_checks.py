@@ -24,7 +24,7 @@ def _unmounted(node: Node, cluster: Cluster) -> Verdict:
 
     Repair: reported only; [no step lets the pod start](safety.md#volumes-of-pods) without consent.
     """
-    if wrong := [volume for volume in misplaced(cluster, node.name) if volume.state == "unmounted"]:
+    if wrong := [volume for volume in misplaced(cluster, node.name) if volume.is_unused]:
         return _found(wrong, "a pod that starts now does not get its data")
     unknown = unlocated(cluster, node.name)
     return CouldNotTell(f"{unknown[0].sentence}: no record has the path of that volume") if unknown else Ok()
@@ -36,7 +36,7 @@ def _on_wrong_disk(node: Node, cluster: Cluster) -> Verdict:
 
     Repair: reported only; neither copy of the data is changed.
     """
-    wrong = [volume for volume in misplaced(cluster, node.name) if volume.state != "unmounted"]
+    wrong = [volume for volume in misplaced(cluster, node.name) if not volume.is_unused]
     return _found(wrong, "there may be two copies of the data, and neither is changed") if wrong else Ok()
 
 

@@ -73,6 +73,8 @@ class VolumeFacts:
     # The mount points with noauto in fstab, and those of them that are empty and not mounted.
     noauto: tuple[str, ...] = ()
     idle: tuple[str, ...] = ()
+    # The empty directories that are a volume of a pod that does not run, or are all that is left of its path.
+    bare: tuple[str, ...] = ()
     # The mount points of the mount units and ZFS datasets that are not mounted.
     inactive: tuple[str, ...] = ()
 
@@ -86,7 +88,6 @@ def parse(section: Section, inactive: Iterable[str]) -> VolumeFacts:
 
     names = {uid: f"{space}/{name}" for space, name, uid in _split(section.all("pod_name"), "_", 3)}
     pods = {uid: names.get(uid, uid) for uid in section.all("pod")}
-    seen = of("seen", 2)
     # The runtime's database keeps deleted records. A pod that has never started has only the kubelet's directories.
     uses = [use for row in of("use", 5) if (use := _use(*row)).pod in pods or use.directory]
     directories = [_use("", "-", "no", "-", path) for path in section.all("volume_directory")]
@@ -94,7 +95,7 @@ def parse(section: Section, inactive: Iterable[str]) -> VolumeFacts:
     own = {(use.pod, use.name) for use in (*uses, *directories) if not use.is_subpath}
     own |= {(use.pod, use.name) for use in directories}
     uses = [use for use in uses if not use.is_subpath or use.directory or (use.pod, use.name) in own]
-    unrecorded = pods.keys() - {uid for uid, __ in seen} if section.value("volumes_read") == "doubt" else set()
+    unrecorded = pods.keys() - {uid for (uid,) in of("seen", 1)} if section.value("volumes_read") == "doubt" else set()
     return VolumeFacts(
         uses=(*uses, *directories),
         places=tuple(
@@ -103,13 +104,14 @@ def parse(section: Section, inactive: Iterable[str]) -> VolumeFacts:
         ),
         pods=pods,
         unrecorded=tuple(sorted(uid for uid in unrecorded if not _is_static(uid))),
-        has_running_pods=any(runs == "yes" and not _is_static(uid) for uid, runs in seen),
+        has_running_pods=["pods_run"] in rows,
         logged=dict((name, path) for name, path in _split(section.all("volume_path"), " ", 2)),
         links=dict((path, real or "/") for path, real in _split(section.all("leads"), "\t", 2)),
         listed=tuple(unescaped(point) for (point,) in of("listed", 1)),
         enabled=section.all("enabled_mount"),
         noauto=tuple(unescaped(point) for (point,) in of("noauto", 1)),
         idle=tuple(map(unescaped, section.all("idle_mount"))),
+        bare=section.all("bare"),
         inactive=tuple(inactive),
     )
 

@@ -5,7 +5,7 @@
 
 # Read the lines "running PIDFILE" and "stored FILE", and after the line "database" containerd's records. Print
 #   use UID CONTAINER RUNS DIRECTORY SOURCE   for each volume; DIRECTORY is MAJOR:MINOR:ROOT, if the volume is mounted
-#   seen UID RUNS                             for each pod
+#   seen UID                                  for each pod; and pods_run, if any but a static one runs
 #   place ID PARENT MAJOR:MINOR ROOT POINT TYPE   for each mount of the machine
 #   listed POINT, noauto POINT                for the lines of fstab
 # The records have the pods' variables, so only paths leave the node.
@@ -39,7 +39,8 @@ KR_VOLUMES=$KR_FSTAB'
       while ((getline line <("/proc/" pid "/mountinfo")) > 0) { inside[point(line)] = directory(line); runs = "yes" }
       close("/proc/" pid "/mountinfo")
     }
-    once("seen\t" uid "\t" runs)
+    once("seen\t" uid)
+    if (runs == "yes" && uid ~ /-/) once("pods_run") # the UID of a static pod is a hash
     is_docker = index(record, "\"MountPoints\":")
     count = split(record, part, is_docker ? "\"Source\":" : "\"destination\":")
     for (n = 2; n <= count; n++) {
@@ -116,11 +117,19 @@ kr_volumes_real() {
   [ "$kr_n" = 0 ] || printf 'val\tleads\t%s\t%s\n' "$1" "$kr_real${kr_rest:+/${kr_rest%/}}"
 }
 
-# kr_volumes_idle POINT: succeed if the mount point of a line with noauto is empty and not mounted.
+# kr_volumes_bare: after kr_volumes_real, report the nearest existing directory of its path if that is empty.
+kr_volumes_bare() {
+  [ -z "$kr_rest" ] && ! kr_mounts_hide "$kr_real" || return 0
+  case $KR_USES$NL in *"$TAB$kr_real${TAB}autofs$NL"*) return 0 ;; esac
+  while [ -n "$kr_real" ] && [ ! -e "$kr_real" ]; do kr_real=${kr_real%/*}; done
+  [ ! -d "$kr_real" ] || ! kr_volumes_idle "$kr_real" || kr_val bare "$kr_real"
+}
+
+# kr_volumes_idle POINT: succeed if the directory is empty, and nothing is mounted there.
 kr_volumes_idle() {
   case $KR_USES in *"$TAB$1$TAB"*) return 1 ;; esac
   case $1 in *\\*) set -- "$(kr_unescaped "$1")" ;; esac
-  for kr_f in "$1"/* "$1"/.[!.]*; do [ ! -e "$kr_f" ] || return 1; done
+  for kr_f in "$1"/* "$1"/.[!.]*; do [ ! -e "$kr_f" ] && [ ! -L "$kr_f" ] || return 1; done
 }
 
 # kr_volumes_doubt UNITS: succeed if a mount may be missing. UNITS lists the mount units that are not active.
@@ -153,8 +162,7 @@ kr_volumes_logged() {
     }'
 }
 
-# kr_volumes_waiting: report the volumes that the kubelet has directories for, with their paths if its log has them,
-# and the links at the top of the node's file systems, for the paths that only the API has.
+# kr_volumes_waiting: report the volumes that the kubelet has directories for, with their paths if its log has them.
 kr_volumes_waiting() {
   kr_names=
   for kr_d in "$KUBELET_ROOT"/pods/*/volumes/kubernetes.io~local-volume/*; do
@@ -170,25 +178,30 @@ kr_volumes_waiting() {
   [ -z "$kr_names" ] || kr_log_of 3 kubelet -r -o cat | kr_volumes_logged "$kr_names" | while read -r kr_w kr_d; do
     kr_val volume_path "$kr_w $kr_d"
     kr_volumes_real "$kr_d"
+    kr_volumes_bare
   done
+}
+
+# kr_volumes_links: report the links near the top of the root file system, for the paths that only the API has.
+kr_volumes_links() {
   kr_mounts_find 2 / \( -path /usr -o -path /etc -o -path /boot -o -path '/*/*/*/*' \) -prune -o -type l -print |
     head -n 50 | while IFS= read -r kr_d; do kr_volumes_real "$kr_d"; done
 }
 
 # kr_volumes UNITS: report the volumes. Those of pods that do not run are only read if a mount may be missing, if the
-# kubelet does not run, or for the next boot. UNITS lists the mount units that are not active.
+# kubelet does not run or has started only static pods, or for the next boot. UNITS is that of kr_volumes_doubt.
 kr_volumes() {
   ! kr_mounts_hide "$KUBELET_ROOT" && [ -d "$KUBELET_ROOT/pods" ] || return 0
   KR_USES=$(kr_volumes_running | awk "$KR_VOLUMES") kr_read=running
   case " $KR_SECTIONS" in *" boot:"*) kr_read=all ;; esac
-  kr_find_own kubelet || kr_read=all
+  case $NL$KR_USES$NL in *"${NL}pods_run$NL"*) kr_find_own kubelet || kr_read=all ;; *) kr_read=all ;; esac
   ! kr_volumes_doubt "$1" || kr_read=doubt
   [ "$kr_read" = running ] || KR_USES=$({ kr_volumes_running; kr_volumes_stored; } | awk "$KR_VOLUMES")
   kr_text volumes "$KR_USES"
-  printf '%s\n' "$KR_USES" | while IFS=$TAB read -r kr_k kr_a _ _ _ kr_w; do
+  printf '%s\n' "$KR_USES" | while IFS=$TAB read -r kr_k kr_a _ kr_b _ kr_w; do
     case $kr_k:$kr_w in
       use:*/pods/*) ;;
-      use:*) kr_volumes_real "$kr_w" ;;
+      use:*) kr_volumes_real "$kr_w"; [ "$kr_b" = yes ] || kr_volumes_bare ;;
       noauto:*) ! kr_volumes_idle "$kr_a" || kr_val idle_mount "$kr_a" ;;
       listed:*) case $KR_USES in *"$TAB$kr_a$TAB"*) ;; *) kr_volumes_real "$kr_a" ;; esac ;;
     esac
@@ -201,5 +214,6 @@ kr_volumes() {
     [ ! -d "$kr_d" ] || { kr_d=${kr_d%/*}; kr_val pod "${kr_d##*/}"; }
   done
   kr_val volumes_read "$kr_read"
-  [ "$kr_read" != doubt ] || kr_volumes_waiting
+  [ "$kr_read" = running ] || kr_volumes_waiting
+  [ "$kr_read" != doubt ] || kr_volumes_links
 }

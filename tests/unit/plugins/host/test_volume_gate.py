@@ -1,5 +1,6 @@
 """No step lets a pod start whose volume is not on its mount, unless a consent names the volume."""
 
+from collections import defaultdict
 from dataclasses import replace
 
 import pytest
@@ -36,7 +37,7 @@ def asks(cluster, kind, host, severity="critical"):
     registry.load()
     kind = registry.KINDS[kind] if isinstance(kind, str) else kind
     try:
-        check_volumes(kind, cluster.node(host), cluster, (Finding("x.y", host, severity, ""),), {"restart": "yes"})
+        check_volumes(kind, cluster.node(host), cluster, (Finding("x.y", host, severity, ""),), defaultdict(str))
     except registry.Refuse as no:
         return no.consent or "later"
     return ""
@@ -49,8 +50,9 @@ def disabled(cluster):
 
 
 def expired():
-    """Return a cluster whose API servers are down, while the kubelets run."""
-    return captured("current", "power-loss")
+    """Return the power-loss incident, in which the API servers are down, with a worker whose kubelet runs."""
+    cluster, worker = captured("current", "power-loss"), captured("current", "healthy").node("w1")
+    return replace(cluster, nodes=(*cluster.masters, replace(worker, clock_skew=0)))
 
 
 def test_a_stopped_kubelet_is_neither_started_nor_enabled(lost):
@@ -83,7 +85,7 @@ def test_while_the_kubelet_is_off_other_steps_start_nothing(lost, kind, host):
 def test_a_worker_is_held_before_the_api_server_comes_back(lost):
     cluster = lost.on(expired())
     steps, refused = planned(cluster)
-    assert steps == {"kubelet_hold@w1"}
+    assert steps == {"kubelet_hold@w1", "etcd_hold@m2"}
     assert refused["certs_renew@m1"].later
     forecast = before_run(judged(cluster), cluster)
     assert {step.id for step in forecast.steps} == {"kubelet_hold@w1", *planned(expired())[0]}
@@ -128,8 +130,7 @@ def test_a_mount_without_data_of_a_pod_stops_no_recovery(tmp_path):
 )
 def test_on_a_ready_node_the_pod_waits_for_something_else(lost, kind, host, severity, consent):
     cluster = lost.pod("kube-system/proxy", path="/run/x", runs=(ROOT, "/run/x")).on(today())
-    step_kind = replace(registry.KINDS[kind], restarts=None) if kind == "controller_restart" else kind
-    assert asks(cluster, step_kind, host, severity) == consent
+    assert asks(cluster, kind, host, severity) == consent
 
 
 @pytest.mark.parametrize(
@@ -137,7 +138,7 @@ def test_on_a_ready_node_the_pod_waits_for_something_else(lost, kind, host, seve
 )
 def test_a_pod_on_the_wrong_disk_is_not_restarted(tmp_path, kind, host, consent):
     site = Site(tmp_path).pod(path="/mnt/pgdata", runs=(ROOT, "/mnt/pgdata")).mount("/mnt/pgdata")
-    assert asks(site.on(today()), replace(registry.KINDS[kind], restarts=None) if kind == "runtime_start" else kind, host) == consent
+    assert asks(site.on(today()), kind, host) == consent
 
 
 @pytest.fixture

@@ -186,3 +186,23 @@ def test_only_bound_directories_of_nodes_leave_the_master(shell):
     said = probe_section(shell, f"kr_list() {{ echo '{listing}'; }}; kr_out v kr_node_volumes conf").text("v")
     assert read_node_volumes(said) == (PGDATA,)
     assert "far" not in said
+
+
+@pytest.mark.parametrize(
+    ("pod", "has_data", "is_found"),
+    [
+        ({"local": "pgdata"}, False, True),
+        ({"local": "pgdata"}, True, False),
+        ({"path": "/base/db"}, False, True),
+        ({"path": "/base/db"}, True, False),  # somebody has cleaned up
+        ({"path": ""}, False, False),
+    ],
+)
+def test_a_disk_that_is_in_no_file_leaves_an_empty_directory(site, tmp_path, pod, has_data, is_found):
+    disk = tmp_path / "disk"
+    disk.mkdir()
+    if has_data:
+        (disk / ".orders").touch()
+    site.logged("pgdata", str(disk)).pod(**{key: f"{disk}{it}" if key == "path" else it for key, it in pod.items()})
+    assert (f"the pod has run, but {disk} is empty" in found(site.on(kubelet_off(today()))).get(UNMOUNTED, "")) is is_found
+    assert found(site.on(today())) == {}
