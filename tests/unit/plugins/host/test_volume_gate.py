@@ -85,7 +85,7 @@ def test_while_the_kubelet_is_off_other_steps_start_nothing(lost, kind, host):
 def test_a_worker_is_held_before_the_api_server_comes_back(lost):
     cluster = lost.on(expired())
     steps, refused = planned(cluster)
-    assert steps == {"kubelet_hold@w1", "etcd_hold@m2"}
+    assert steps == {"kubelet_hold@w1"}
     assert refused["certs_renew@m1"].later
     forecast = before_run(judged(cluster), cluster)
     assert {step.id for step in forecast.steps} == {"kubelet_hold@w1", *planned(expired())[0]}

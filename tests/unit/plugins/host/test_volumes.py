@@ -122,7 +122,7 @@ def test_links_that_lead_into_a_missing_mount(site, tmp_path):
     (tmp_path / "srv/loop").symlink_to("loop")
     site.fstab = LOST_DISK
     cluster = site.pod(path=f"{tmp_path}/srv/one/db").pod("a/b", path=f"{tmp_path}/srv/loop").on(kubelet_off(today()))
-    summary = found(with_api(cluster, PGDATA._replace(path=f"{tmp_path}/srv/two/other")))[UNMOUNTED]
+    summary = found(with_api(cluster, PGDATA._replace(path="/srv/two/other")))[UNMOUNTED]
     assert "(/mnt/pgdata/base/db) of store/db-0 is on /mnt/pgdata" in summary
     assert "pgdata (/mnt/pgdata/base/other)" in summary
 
@@ -204,5 +204,6 @@ def test_a_disk_that_is_in_no_file_leaves_an_empty_directory(site, tmp_path, pod
     if has_data:
         (disk / ".orders").touch()
     site.logged("pgdata", str(disk)).pod(**{key: f"{disk}{it}" if key == "path" else it for key, it in pod.items()})
-    assert (f"the pod has run, but {disk} is empty" in found(site.on(kubelet_off(today()))).get(UNMOUNTED, "")) is is_found
+    summary = found(site.on(kubelet_off(today()))).get(UNMOUNTED, "")
+    assert ("the pod has run, but /disk is empty" in summary) is is_found
     assert found(site.on(today())) == {}
