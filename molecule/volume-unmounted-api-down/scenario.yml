@@ -8,6 +8,7 @@ breaks:
 finds:
   host.volume_unmounted: [w1]
   host.mount_missing: [w1]
+  kubelet.start_unsafe: [w1]
   pki.cert_expired: [m1]
 follows: ["kubelet.*", "pki.*", "etcd.*", "apiserver.*", "controllers.*", "node.*", "addon.*"]
 steps:

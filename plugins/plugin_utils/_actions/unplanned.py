@@ -11,6 +11,7 @@ from ansible.errors import AnsibleError
 from .._diagnose.node_gates import expected_down
 from .._inspect.boot.boot import BOOT
 from .._repair.registry import KINDS, StepKind
+from .._repair.volume_gate import unseen_workers
 from .._run.groups import control_plane, groups_of, hosts_of
 from .._run.judgement import settings_of
 from .._run.preflight import problems
@@ -58,7 +59,10 @@ def repair(work: StepBase, task_vars: dict[str, Any]) -> dict[str, Any]:
 
 
 def _evaluated(work: StepBase, kind: StepKind, scope: Scope, task_vars: dict[str, Any]) -> tuple[Judgement, Cluster]:
-    """Inspect and judge as a recovery of the play's hosts does: each once, and then the host and the control plane."""
+    """Inspect and judge as a recovery of the play's hosts does: each once, and then the host and the control plane.
+
+    Other workers are inspected if the step may let their pods start.
+    """
     scope = replace(scope, check_mode=bool(work._task.check_mode), phases=(kind.phase,))
     is_of_boot = kind.kind.startswith("boot_")  # these repair what only the next boot would show
     sections = (*LAYERS, BOOT) if is_of_boot else LAYERS
@@ -67,13 +71,23 @@ def _evaluated(work: StepBase, kind: StepKind, scope: Scope, task_vars: dict[str
     work.begin(scope.host, task_vars)
     try:
         look(work, hosts, task_vars, sections, _AGE)
-        with work.store.locked("play-inspected"):
-            new = [name for name in hosts_of(scope.groups) if name in in_play and work.store.node(name) is None]
-            for first in range(0, len(new), _AT_ONCE):
-                look(work, new[first : first + _AT_ONCE], task_vars, sections, _AGE)
-        return evaluate(work, scope, {"asks_next_boot": True} if is_of_boot else {})
+        _look_once(work, [name for name in hosts_of(scope.groups) if name in in_play], task_vars, sections)
+        judgement, cluster = evaluate(work, scope, {"asks_next_boot": True} if is_of_boot else {})
+        is_due = any((step.host, step.kind) == (scope.host, kind.kind) for step in judgement.steps)
+        if is_due and (workers := unseen_workers(kind, cluster.node(scope.host), cluster)):
+            _look_once(work, workers, task_vars, sections)
+            return evaluate(work, scope)
+        return judgement, cluster
     finally:
         work.leave()
+
+
+def _look_once(work: StepBase, hosts: list[str], task_vars: dict[str, Any], sections: tuple[str, ...]) -> None:
+    """Inspect those of the hosts that this run has not inspected yet."""
+    with work.store.locked("play-inspected"):
+        new = [name for name in hosts if work.store.node(name) is None]
+        for first in range(0, len(new), _AT_ONCE):
+            look(work, new[first : first + _AT_ONCE], task_vars, sections, _AGE)
 
 
 def settings_of_task(work: StepBase, task_vars: dict[str, Any]) -> dict[str, Any]:

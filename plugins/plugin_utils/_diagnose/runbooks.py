@@ -7,7 +7,9 @@ __all__ = ["RUNBOOKS", "refs_of", "section_of"]
 # A page of docs/runbooks -> the codes that it is about.
 RUNBOOKS = {
     "a-control-plane-node-is-gone": "node.gone etcd.member_stale_entry apiserver.etcd_server_gone",
-    "a-file-system-is-not-mounted": "host.mount_missing",
+    "a-file-system-is-not-mounted": (
+        "host.mount_missing host.volume_unmounted host.volume_on_wrong_disk kubelet.start_unsafe boot.volume_lost"
+    ),
     "after-a-power-loss": "kubelet.down apiserver.down etcd.member_unreachable host.unit_damaged",
     "an-empty-cluster-answers": "etcd.data_dir_empty etcd.data_not_kept etcd.start_unsafe",
     "cannot-assign-requested-address": "host.address_changed kubelet.address_outdated etcd.address_outdated",

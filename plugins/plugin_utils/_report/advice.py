@@ -58,6 +58,8 @@ _ADVICE = {
     "host.readonly_root": Advice("check the disk, and reboot with fsck", _KERNEL),
     "host.filesystem_corrupted": Advice("run fsck from a rescue system", _KERNEL),
     "host.mount_missing": Advice("attach and mount the file system that is named above", "findmnt --verify"),
+    "host.volume_unmounted": Advice("attach and mount the disk that is named above", "lsblk -f", True),
+    "host.volume_on_wrong_disk": Advice("stop that workload, and compare the two copies of its data", "findmnt", True),
     "host.disk_full": Advice("free space, or enlarge the disk", "du -xh -d 3 /var | sort -h | tail -n 20"),
     "host.inodes_exhausted": Advice("delete small files", "du -x --inodes -d 3 /var | sort -n | tail -n 20"),
     "host.swap_on": Advice("free enough memory for what is swapped out, and turn swap off", "swapoff -a"),

@@ -40,7 +40,7 @@ def _on_wrong_disk(node: Node, cluster: Cluster) -> Verdict:
     return _found(wrong, "there may be two copies of the data, and neither is changed") if wrong else Ok()
 
 
-@check("kubelet.start_unsafe", layer="host", needs=("host",), explained_by=("host.volume_unmounted",))
+@check("kubelet.start_unsafe", layer="host", needs=("host",))
 def _start_unsafe(node: Node, cluster: Cluster) -> Verdict:
     """A worker runs no pod yet, and its kubelet would start one whose volume is not mounted.
 

@@ -19,6 +19,7 @@ from ..pki.trust.etcd_restart_apply import keeps_quorum
 from ..pki.trust.keys_reload_plan import Quorum, quorum_args
 from ..rbac.rbac_plan import admin_args
 from ..step_report import Part
+from ..volume_gate import check_restart
 from ..work import StepRefused, Work
 from . import etcd_undo
 from .object_undo import object_changes
@@ -160,6 +161,11 @@ def apply(work: Work, step: Step[UndoArgs], cluster: Cluster) -> Iterator[Part]:
     """
     run = step.args["run"]
     undo = read(work, run, step.args["named"], cluster)
+    if undo.kubelet or undo.etcd:
+        try:
+            check_restart(_node(work), cluster)
+        except registry.Refuse as no:
+            raise StepRefused("volume", no.reason, no.consent) from None
     if undo.certificates:
         yield from _certificates(work, step, cluster)
     yield from carry_out(work, step.title, run, undo, cluster)
