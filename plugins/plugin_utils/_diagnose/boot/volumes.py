@@ -6,9 +6,8 @@ from collections.abc import Iterator
 
 from ..host.volumes import Volume, carriers, misplaced, volumes_of
 from .differences import Difference
-from .fstab_edits import FSTAB
 from .machine import Machine
-from .mounts import lost_mount
+from .systemd import unit_of_path
 
 __all__ = ["LOST", "lost_volumes", "volumes"]
 
@@ -28,11 +27,18 @@ def lost_volumes(machine: Machine) -> Iterator[tuple[Volume, Difference]]:
     for volume in (volume for volume in volumes_of(cluster, host) if volume.path):
         for place in carriers(facts, volume.path):
             point = place.point.replace(" ", r"\040")
-            if point in points and (lost := lost_mount(machine, point, ["kubelet"])):
-                why, mends = lost
+            if point in points and place.fstype != "zfs" and (why := _why_lost(machine, point)):
                 summary = f"{volume.title} is on {place.point}, which the boot does not mount: {why}"
-                yield volume, Difference(LOST, summary, mends=mends)
+                yield volume, Difference(LOST, summary)
     # If fstab has changed, the facts after the boot have none of its mounts as missing. Otherwise they are as today.
-    for wrong in misplaced(cluster, host) if machine.boot.is_newer(FSTAB) else ():
+    for wrong in misplaced(cluster, host) if machine.boot.is_newer("/etc/fstab") else ():
         if wrong.state != "covered":
             yield wrong.volume, Difference(LOST, wrong.sentence)
+
+
+def _why_lost(machine: Machine, point: str) -> str:
+    for line in (line for line in machine.fstab if line.point == point):
+        source = machine.boot.sources.get(line.source)
+        return f"{line.source} does not exist" if source and source.state == "missing" else ""
+    is_by_script = any(command.words[-1] == point for command in machine.systemd.run_at_boot("mount"))
+    return "" if is_by_script or machine.systemd.is_started(unit_of_path(point)) else "it is in no file"
