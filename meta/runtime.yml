@@ -62,6 +62,7 @@ plugin_routing:
     kubelet_credential: {redirect: kuberevive.cluster.step}
     kubelet_flags: {redirect: kuberevive.cluster.step}
     kubelet_flags_file: {redirect: kuberevive.cluster.step}
+    kubelet_hold: {redirect: kuberevive.cluster.step}
     kubelet_kubeconfig: {redirect: kuberevive.cluster.step}
     kubelet_relist: {redirect: kuberevive.cluster.step}
     kubelet_reload: {redirect: kuberevive.cluster.step}

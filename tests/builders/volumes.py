@@ -136,13 +136,19 @@ class Site:
             boot=" boot:90" if cluster.asks_next_boot else "",
             units=self.units,
         )
-        scripts = [read_script(script_path(f"{part}.sh")) for part in ("base", "probe_lib", "configs", "mounts", "host")]
+        scripts = [
+            read_script(script_path(f"{part}.sh")) for part in ("base", "probe_lib", "configs", "mounts", "host")
+        ]
         scripts += [_PLACES.sub(rf"{self.home}\g<0>", text) for text in (read_script(script_path("volumes.sh")), calls)]
         text = "\n".join(scripts).replace('FILENAME == "/proc/mounts"', f'FILENAME == "{self.home}/proc/mounts"')
         # What is empty on the machine of the test says nothing.
-        text = text.replace("kr_volumes_bare() {", f"kr_volumes_bare() {{ case $kr_real in {self.home}/*) ;; *) return ;; esac")
+        text = text.replace(
+            "kr_volumes_bare() {", f"kr_volumes_bare() {{ case $kr_real in {self.home}/*) ;; *) return ;; esac"
+        )
         self.said = subprocess.run([*self.shell, "-s"], input=text, capture_output=True, text=True, check=False).stdout
-        answer = f"@kuberevive 2 edge\nedge section host\n{self.said.replace(str(self.home), '')}\nedge done\nedge end\n"
+        answer = (
+            f"@kuberevive 2 edge\nedge section host\n{self.said.replace(str(self.home), '')}\nedge done\nedge end\n"
+        )
         read = host.parse(read_probe(answer).sections["host"])
         node = replace(node, host=replace(node.host, volumes=read.volumes, absent_mounts=read.absent_mounts))
         return replace(cluster, nodes=tuple(node if other.name == name else other for other in cluster.nodes))

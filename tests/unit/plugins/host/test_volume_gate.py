@@ -87,8 +87,9 @@ def test_a_worker_is_held_before_the_api_server_comes_back(lost):
     steps, refused = planned(cluster)
     assert steps == {"kubelet_hold@w1"}
     assert refused["certs_renew@m1"].later
+    usual = {step.id for step in before_run(judged(expired()), expired()).steps}
     forecast = before_run(judged(cluster), cluster)
-    assert {step.id for step in forecast.steps} == {"kubelet_hold@w1", *planned(expired())[0]}
+    assert {step.id for step in forecast.steps} == {"kubelet_hold@w1", *usual}
     assert not any(no.consent for no in forecast.refusals)
     assert planned(with_consents(cluster, [CONSENT]))[0] == planned(expired())[0]
 

@@ -33,7 +33,9 @@ def with_api(cluster, *volumes):
 
 @pytest.mark.parametrize("runtime", ["containerd", "docker", "crio"])
 def test_after_a_boot_the_records_of_the_runtime_have_a_host_path(tmp_path, shell, runtime):
-    site = Site(tmp_path, shell, runtime).pod(path="/mnt/pgdata/base").pod("store/reader", path="/mnt/pgdata", read_only=1)
+    site = (
+        Site(tmp_path, shell, runtime).pod(path="/mnt/pgdata/base").pod("store/reader", path="/mnt/pgdata", read_only=1)
+    )
     site.fstab = LOST_DISK
     summary = found(site.on(kubelet_off(today())))[UNMOUNTED]
     assert summary.startswith("the volume /mnt/pgdata/base of store/db-0 is on /mnt/pgdata, which is not mounted:")
