@@ -6,8 +6,9 @@ from collections.abc import Iterator
 
 from ..host.volumes import Volume, carriers, misplaced, volumes_of
 from .differences import Difference
+from .fstab_edits import FSTAB
 from .machine import Machine
-from .systemd import unit_of_path
+from .mounts import lost_mount
 
 __all__ = ["LOST", "lost_volumes", "volumes"]
 
@@ -27,18 +28,11 @@ def lost_volumes(machine: Machine) -> Iterator[tuple[Volume, Difference]]:
     for volume in (volume for volume in volumes_of(cluster, host) if volume.path):
         for place in carriers(facts, volume.path):
             point = place.point.replace(" ", r"\040")
-            if point in points and place.fstype != "zfs" and (why := _why_lost(machine, point)):
+            if point in points and (lost := lost_mount(machine, point, ["kubelet"])):
+                why, mends = lost
                 summary = f"{volume.title} is on {place.point}, which the boot does not mount: {why}"
-                yield volume, Difference(LOST, summary)
+                yield volume, Difference(LOST, summary, mends=mends)
     # If fstab has changed, the facts after the boot have none of its mounts as missing. Otherwise they are as today.
-    for wrong in misplaced(cluster, host) if machine.boot.is_newer("/etc/fstab") else ():
+    for wrong in misplaced(cluster, host) if machine.boot.is_newer(FSTAB) else ():
         if wrong.state != "covered":
             yield wrong.volume, Difference(LOST, wrong.sentence)
-
-
-def _why_lost(machine: Machine, point: str) -> str:
-    for line in (line for line in machine.fstab if line.point == point):
-        source = machine.boot.sources.get(line.source)
-        return f"{line.source} does not exist" if source and source.state == "missing" else ""
-    is_by_script = any(command.words[-1] == point for command in machine.systemd.run_at_boot("mount"))
-    return "" if is_by_script or machine.systemd.is_started(unit_of_path(point)) else "it is in no file"

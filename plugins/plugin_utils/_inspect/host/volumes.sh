@@ -10,6 +10,7 @@
 #   listed POINT, noauto POINT                for the lines of fstab
 # The records have the pods' variables, so only paths leave the node.
 # guard:            { echo database; cat FILE; } | awk "$KR_VOLUMES"
+# leaves the node:  [{"source":"/k/pods/1/containers/db/2"},{"destination":"/data","source":"/mnt/pgdata"}]
 # stays:            {"env":["A=hunter2"],"mounts":[{"destination":"/t","source":"/k/pods/1/containers/db/2"}]}
 # shellcheck disable=SC2016 # fields of awk
 KR_VOLUMES=$KR_FSTAB'
@@ -149,6 +150,7 @@ kr_volumes_doubt() {
 
 # kr_volumes_logged NAMES <LOG: print "NAME PATH" for each of these local volumes that the kubelet has mounted.
 # guard:            kr_volumes_logged ' a' <FILE
+# leaves the node:  MountDevice succeeded (UniqueName: "kubernetes.io/local-volume/a") device mount path "/mnt/pgdata"
 # stays:            MountDevice succeeded for volume "b" (UniqueName: "kubernetes.io/csi/b") device mount path "hunter2"
 kr_volumes_logged() {
   awk -v names="$1" '

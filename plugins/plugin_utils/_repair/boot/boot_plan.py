@@ -27,7 +27,7 @@ _CONSENT = "boot.edit"
 _WRONG_CLOCK = 300  # seconds
 _CODES = (
     *("boot.unit_fails", "boot.setting_rejected", "boot.path_lost", "boot.mount_fails", "boot.module_missing"),
-    *("boot.sysctl_harmful", "boot.address_lost", "boot.route_lost", "boot.firewall_closes"),
+    *("boot.sysctl_harmful", "boot.address_lost", "boot.route_lost", "boot.firewall_closes", "boot.volume_lost"),
     *("host.swap_on", "host.ip_forward_off", "host.ipv6_forward_off", "host.clock_wrong"),
     *("host.bridge_unfiltered", "host.readonly_root", "runtime.config_empty", "runtime.cgroup_driver"),
     *("runtime.image_missing", "kubelet.config_missing", "kubelet.restart_unsafe", "kubelet.resolver_missing"),

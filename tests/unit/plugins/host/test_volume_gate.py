@@ -8,6 +8,7 @@ from builders.captured import captured, changed
 from builders.next_boot import answer, changes, lab, with_boot, with_files
 from builders.volumes import DISK, LOST_DISK, ROOT, Site, kubelet_off, today
 
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._diagnose.boot.derivation import after_boot
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._inspect.boot.boot import Mount
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._repair import registry
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._repair.volume_gate import check_volumes
@@ -170,3 +171,12 @@ def test_a_line_in_fstab_counts_if_it_mounts(by_hand, tmp_path, source, comes_ba
     by_hand.fstab = f"{'none' if comes_back else source} /mnt/pgdata {'zfs' if comes_back else 'ext4'} nofail 0 2"
     cluster = by_hand.on(with_disk(with_files(tmp_path / "boot", {"/etc/fstab": by_hand.fstab})))
     assert any("boot.volume_lost" in line for line in answer(cluster)) is not comes_back
+
+
+def test_the_line_for_the_disk_needs_no_consent_for_its_volume(by_hand):
+    cluster = with_boot(
+        by_hand.on(with_disk(lab())), lists={"device": ("/dev/sdb /dev/sdb  disk sata block:scsi:pci",)}
+    )
+    (refusal,) = (no for no in judged(after_boot(cluster)).refusals if no.host == "w1")
+    assert refusal.consent == "boot.edit"
+    assert {"+ /dev/sdb /mnt/pgdata ext4 noatime,nofail 0 0", "+ RequiresMountsFor=/mnt/pgdata"} <= set(refusal.diff)
