@@ -7,7 +7,7 @@
     survey_leaves_calendar: true # for the metrics of kuberevive-run
 
 # With a valid certificate, an empty member could start, or be filled by a surviving one.
-- name: "Keep etcd members without data from starting"
+- name: "Keep etcd members and pods without their data from starting"
   hosts: "{{ groups['kr_etcd_hold'] | default([]) if 'kr_pki' in groups else [] }}"
   gather_facts: false
   tags: [etcd]

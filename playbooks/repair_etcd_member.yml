@@ -5,7 +5,7 @@
   ansible.builtin.import_playbook: kuberevive.cluster.plan
 
 # Before anything is started, because a surviving member that starts again could fill an empty one and form a quorum with it.
-- name: "Keep etcd members without data from starting"
+- name: "Keep etcd members and pods without their data from starting"
   hosts: "{{ groups['kr_etcd_hold'] | default([]) }}"
   gather_facts: false
   tags: [etcd]

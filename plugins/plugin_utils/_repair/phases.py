@@ -64,7 +64,7 @@ _TABLE = (
     Phase("rebuild", "Rebuild nodes that were reset or installed again", "host", "rebuild", tag="rebuild"),
     Phase(
         "etcd_hold",
-        "Keep etcd members without data from starting",
+        "Keep etcd members and pods without their data from starting",
         "etcd",
         "hold",
         codes=("etcd.",),

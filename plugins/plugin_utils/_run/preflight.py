@@ -29,7 +29,12 @@ __all__ = ["OF_THE_RUN", "OLDEST_CORE", "outside", "problems", "strategy_problem
 OLDEST_CORE = (2, 16)
 _OLDEST_CRYPTOGRAPHY = (42,)  # ansible-core accepts any version
 # The pattern for each form of a consent's value; group 1 is the host.
-_VALUES = {"HOST": r"(.+)", "HOST:PATH": r"(.+?):/.*", "HOST:ADDRESS": r"(.+):(?:\d{1,3}\.){3}\d{1,3}"}
+_VALUES = {
+    "HOST": r"(.+)",
+    "HOST:PATH": r"(.+?):/.*",
+    "HOST:ADDRESS": r"(.+):(?:\d{1,3}\.){3}\d{1,3}",
+    "HOST:VOLUME": r"(.+?):(?:/.+|[a-z0-9.-]+)",
+}
 # Run-wide variables: one host's value must not decide for the others.
 OF_THE_RUN = (
     "kuberevive_allow",
@@ -156,7 +161,7 @@ def _consents(allow: Collection[str], groups: Mapping[str, Collection[str]]) -> 
         named = re.fullmatch(_VALUES[forms[word].partition("=")[2]], value) if word in forms else None
         among: tuple[str, ...] = (
             ("masters", "workers")
-            if word in ("host.gone", "host.address_move", "node.gone", "node.rebuild")
+            if word in ("host.gone", "host.address_move", "node.gone", "node.rebuild", "volume.wrong_disk")
             else ("masters",)
         )
         among += ("etcd",) if groups.get("etcd") and word.startswith(("etcd.", "host.", "node.rebuild")) else ()

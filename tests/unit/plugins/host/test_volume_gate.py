@@ -14,6 +14,7 @@ from ansible_collections.kuberevive.cluster.plugins.plugin_utils._repair import 
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._repair.volume_gate import check_volumes
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._run.forecast import before_run
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._run.judgement import judged, with_consents
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._run.preflight import problems
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils.model import Finding
 
 CONSENT = "volume.wrong_disk=w1:/mnt/pgdata"
@@ -180,3 +181,11 @@ def test_the_line_for_the_disk_needs_no_consent_for_its_volume(by_hand):
     (refusal,) = (no for no in judged(after_boot(cluster)).refusals if no.host == "w1")
     assert refusal.consent == "boot.edit"
     assert {"+ /dev/sdb /mnt/pgdata ext4 noatime,nofail 0 0", "+ RequiresMountsFor=/mnt/pgdata"} <= set(refusal.diff)
+
+
+@pytest.mark.parametrize(
+    ("value", "is_valid"), [("w1:pgdata", True), ("m1:/mnt/a:b", True), ("w2:pgdata", False), ("pgdata", False)]
+)
+def test_the_consent_names_a_host_and_a_volume(value, is_valid):
+    errors = problems({"masters": ["m1"], "workers": ["w1"]}, [f"volume.wrong_disk={value}"], "2.18.0")
+    assert any("write volume.wrong_disk=HOST:VOLUME" in error for error in errors) is not is_valid
