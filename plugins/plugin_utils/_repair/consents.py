@@ -150,8 +150,8 @@ CONSENTS: dict[str, str] = {
         "set the clock of the node, and its hardware clock, to the controller's time. Its programs see the time jump"
     ),
     "host.delete_files": (
-        "empty or delete the listed files to free a disk: logs of applications, security logs, crash dumps, or the "
-        "oldest part of the journal. Only the end of an emptied log is saved"
+        "empty or delete the listed files to free a disk: logs, also of applications and security logs, package "
+        "caches, crash dumps, or the oldest part of the journal. Only the end of an emptied log is saved"
     ),
     "host.kernel_setting": (
         "give the kernel the shown values, also after a reboot and against the site's own files. A raised limit lets "

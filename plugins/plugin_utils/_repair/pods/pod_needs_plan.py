@@ -76,7 +76,8 @@ def _plan_images(node: Node, cluster: Cluster, findings: tuple[Finding, ...]) ->
         "kubelet_root": kubelet.root,
         "unheld": unheld(node, cluster),
     }
-    return Planned(f"copy {names} from another node", args)
+    removal = f"; first remove {briefly(damaged)} here, with the exited containers" if damaged else ""
+    return Planned(f"copy {names} from another node{removal}", args)
 
 
 def _is_wanted(finding: Finding, node: Node, cluster: Cluster) -> bool:
