@@ -46,6 +46,7 @@ YES_OR_NO = {
     "Candidate.union": _FILE,
     "EtcdFacts.db_damaged": "noted by the run that found it",
     "RuntimeFacts.imports_network": "words in a file that can be read",
+    "HostFacts.has_hwclock": "a program in PATH, which the shell itself looks for",
     "RuntimeFacts.lost_images": "an answer of containerd; otherwise the kubelet names the images that it cannot get",
     "Token.stored": "the kind of its volume",
     "EtcdFacts.data_unmounted": _FILE,
