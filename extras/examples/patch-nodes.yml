@@ -1,6 +1,6 @@
 ---
-# Patches and reboots one node at a time. Stops before a reboot after which the node would not come back, or during which etcd would lose
-# its quorum. Needs the command kuberevive, and an inventory with all that a login needs. Add your own drain and uncordon.
+# Patches and reboots one node at a time. Stops before a reboot unless the node is proven to come back, and etcd to keep its quorum.
+# Needs the command kuberevive, and an inventory with all that a login needs. Add your own drain and uncordon.
 - name: Patch the nodes
   hosts: "{{ query('kuberevive.cluster.hosts') }}"
   serial: 1

@@ -7,6 +7,7 @@ breaks:
   - {fault: apiserver.webhook_admits_itself}
 next_boot:
   - finds: [cold.cluster_waits, cold.node_waits]
+    rc: 2 # the webhook is newer than the boot
     says:
       - '^m1: would come back$'
       - '^w1: at risk: the admission webhook pods.engine.example.org must admit its own pod'

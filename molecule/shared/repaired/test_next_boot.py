@@ -23,6 +23,8 @@ def test_check_reboot_answers_and_changes_nothing(story: Story) -> None:
         if "cut" in case:
             lab("cut", "--name", story.lab, *case["cut"])
             lab("start", "--name", story.lab, "--wait", *case["cut"])
+            run = play(story, "recover-power-loss", f"next-boot-{number}-settled")  # it waits for the pods
+            assert (run.rc, run.changed) == (0, 0), run.text
         if "before" in case:
             ask(story, "m1", case["before"])
         before, limit = digest(story), ("--limit", case["limit"]) if "limit" in case else ()

@@ -43,9 +43,10 @@ def _units(node: Node, cluster: Cluster) -> Iterator[Verdict]:
 
 @check("boot.setting_rejected", layer="host", on="rebooting", needs=())
 def _settings(node: Node, cluster: Cluster) -> Iterator[Verdict]:
-    """The kubelet, the runtime, sshd or a load balancer would not start with a newer setting.
+    """The kubelet, the runtime, sshd or a load balancer would not start with a newer setting. "Could not tell" for a
+    changed file of the boot loader, crypttab, RAID or LVM.
 
-    Repair: `boot_edit`, with consent.
+    Repair: `boot_edit`, with consent, for the kubelet and the runtime; otherwise reported with its line.
     """
     return _verdicts("boot.setting_rejected", node, cluster)
 
@@ -63,7 +64,7 @@ def _paths(node: Node, cluster: Cluster) -> Iterator[Verdict]:
 def _mounts(node: Node, cluster: Cluster) -> Iterator[Verdict]:
     """A mount without `nofail` would fail, so that the boot stops in emergency mode.
 
-    Repair: `boot_edit`, with consent.
+    Repair: `boot_edit`, with consent, unless the mount may carry data or needs more than a line of fstab.
     """
     return _verdicts("boot.mount_fails", node, cluster)
 
