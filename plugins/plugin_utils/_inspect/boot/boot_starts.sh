@@ -282,12 +282,12 @@ KR_BOOT_APPLIED='
   }'
 
 # Print as a row the first line that sshd has complained of. Except after Match, later words may be a password.
-# guard:            echo "FILE line 1: Bad" | awk "$KR_BOOT_REJECTED"
+# guard:            echo "FILE line 1: Bad" | awk "$KR_BOOT_SSHD_LINE"
 # leaves the node:  Match Groups sftponly
 # stays:            ForceComand login hunter2
 # stays:            SetEnvv TOKEN=hunter2
 # shellcheck disable=SC2016 # fields of awk
-KR_BOOT_REJECTED='
+KR_BOOT_SSHD_LINE='
   $1 ~ /^\// && $2 == "line" {
     file = $1; sub(/:$/, "", file); number = $3 + 0
     for (n = 0; n < number; n++) if ((getline <file) < 1) exit
@@ -309,7 +309,7 @@ kr_boot_sshd() {
   set -- "$KR_TESTED" -T -C "user=$kr_user,host=${1:-::1},addr=${1:-::1},laddr=${3:-::1},lport=${4:-22}"
   if ! kr_said=$(kr_boot_on "$KR_OPTIONS" kr_limit 15 "$@" -ddd 2>&1 </dev/null); then
     kr_boot_on "$KR_OPTIONS" kr_boot_test sshd "$@"
-    kr_text rows.sshd "$(printf '%s\n' "$kr_said" | awk "$KR_BOOT_REJECTED")"
+    kr_text rows.sshd "$(printf '%s\n' "$kr_said" | awk "$KR_BOOT_SSHD_LINE")"
     return 0
   fi
   kr_text login "$(printf '%s\n' "$kr_said" | kr_boot_login_settings)"
