@@ -46,7 +46,7 @@ DISCOVERY = 15
 
 # The extra sh files of sections that span several files.
 _MORE = {
-    "host": ("kernel", "volumes"),
+    "host": ("kernel", "volumes", "etcd_unseen"),
     "clients": ("changes", "balancers"),
     "pki": ("identity",),
     "kubelet": ("churn",),
@@ -86,4 +86,6 @@ def assemble(
         names.append(name)
         limits[name] = seconds
     head.append("KR_SECTIONS=" + shlex.quote(" ".join(f"{name}:{limits[name] * factor}" for name in names)))
-    return "\n".join([*head, *(read_script(script_path(f"{name}.sh")) for name in (*_FIRST, *layers, "main"))])
+    return "\n".join(
+        [*head, *(read_script(script_path(f"{name}.sh")) for name in dict.fromkeys((*_FIRST, *layers, "main")))]
+    )

@@ -147,31 +147,7 @@ kr_host_lost_disks() {
   kr_pick "$ETCD_TEXT" wal-dir "$kr_dir/member/wal"
   # A failed start of etcd may have created files, but without a WAL they hold no data.
   case $(kr_limit 2 ls "$KR_PICK" 2>/dev/null)$NL in *".wal$NL"*) return 0 ;; esac
-  kr_n=0
-  for kr_b in /sys/class/block/*; do
-    kr_name=${kr_b##*/}
-    case $kr_name in loop* | ram* | zram* | sr* | fd*) continue ;; esac
-    [ -b "/dev/$kr_name" ] || continue
-    read -r kr_number <"$kr_b/dev" || continue
-    set -- "$kr_b"/holders/*
-    if [ -e "$1" ] || grep -q " $kr_number " /proc/self/mountinfo || grep -q "^/dev/$kr_name " /proc/mounts; then
-      continue
-    fi
-    kr_n=$((kr_n + 1))
-    if [ "$kr_n" -gt 16 ]; then kr_val mount_hint "$kr_dir one of the many disks that nothing has mounted"; break; fi
-    # ext4 notes its last mount point in its superblock; for other file systems, only a name can tell.
-    kr_last=$(kr_limit 2 dd if="/dev/$kr_name" bs=8 skip=145 count=8 2>/dev/null | tr -d '\000')
-    case $kr_last in
-      "$kr_dir") kr_val last_mounted "$kr_dir /dev/$kr_name" ;;
-      *)
-        for kr_l in /dev/disk/by-label/* /dev/disk/by-partlabel/* /dev/mapper/*; do
-          case $kr_l in
-            *[Ee][Tt][Cc][Dd]*)
-              [ "$(readlink -f "$kr_l")" != "/dev/$kr_name" ] || kr_val mount_hint "$kr_dir $kr_l" ;;
-          esac
-        done ;;
-    esac
-  done
+  kr_idle_disks "$kr_dir"
 }
 
 kr_host_datasets() {
