@@ -10,7 +10,7 @@ from datetime import datetime
 
 from ..._inspect.addons.addon_facts import AddonFacts, ApiObject, dig
 from ..._inspect.text.logs import Line
-from ..edits.failure_rules import cleaned, first_named, match, search
+from ..edits.failure_rules import cleaned, first_of, match, search
 from ..object_edits import Field
 from . import corefile
 from .corefile_errors import corrected
@@ -19,7 +19,6 @@ from .workloads import Addon, Cause, Mounted, applied, changed_at
 
 __all__ = ["Crash", "complaint_of", "crash_of", "in_arguments", "in_files"]
 
-_OF_A_SERVER = ("server_unreachable", "server_untrusted", "server_hangs_up", "waited_in_vain", "client_rejected")
 # A quoted word, an address, or a file that could not be opened.
 _VALUES = re.compile(r"""(?<!\w)["']([^"'\s]{2,})["']|(\d+\.\d+\.\d+\.\d+(?:/\d+)?)|\b(?:open|l?stat) (/\S+): """)
 _POD_NETWORK = re.compile(r'("Network": *"|clusterCIDR: *"?)([^"]+)')
@@ -43,14 +42,13 @@ class Crash:
     @property
     def is_own(self) -> bool:
         """Tell whether the error is about the add-on or its host, and not about a server that it needs."""
-        return not search(self.said, *_OF_A_SERVER)
+        return not first_of(self.said, "server")
 
     @property
     def advice(self) -> str:
         """Return what the table of failures advises, or ""."""
-        found = match(self.said)
-        rule = first_named(self.said, "addon_") or (found.rule if found else None)
-        return rule.advice if rule else ""
+        found = first_of(self.said, "addon", "addon_host") or match(self.said)
+        return found.rule.advice if found else ""
 
     @property
     def subjects(self) -> list[str]:
@@ -68,7 +66,7 @@ def crash_of(down: Down, facts: AddonFacts) -> Crash | None:
         words = down.node.addons.words if down.node.addons else ()
         ends = [_fatal(each.lines) for each in words if (each.pod, each.container) == (down.pod.name, status["name"])]
         if ends and ends[0].text and len({re.sub(r"\d+", "", each.text) for each in ends}) == 1:
-            is_first = "back-off 10s" in (dig(status, "state", "waiting", "message") or "")
+            is_first = search(dig(status, "state", "waiting", "message") or "", "first_back_off")
             return Crash(down, status["name"], ends[0].text, ends[0].at, len(ends) > 1 or not is_first)
     return None
 
@@ -140,14 +138,15 @@ def _line(file: Mounted, crash: Crash) -> int | None:
     named = [[at for at, line in enumerate(lines) if _has(line, word)] for word in crash.subjects]
     number = re.search(rf"{re.escape(file.key)}:(\d+)", crash.said)
     if not number and file.text.startswith("apiVersion:") and "kind: Config\n" not in file.text:
-        number = re.search(r"yaml: line (\d+)", crash.said)
+        number = search(crash.said, "yaml_line_named")
     if number and 0 < int(number[1]) <= len(lines):
         # A pod can still have an earlier version of the file, with other lines.
         is_same = not named or any(int(number[1]) - 1 in each for each in named) or search(crash.said, "addon_syntax")
         return int(number[1]) - 1 if is_same else None
-    if rule := first_named(crash.said, "addon_"):
+    found = first_of(crash.said, "addon", "addon_host")
+    if rule := found.rule if found else None:
         about = [at for at, line in enumerate(lines) if rule.about and re.search(rule.about, line)]
-        named = [about] if rule.about or rule.name.startswith("addon_host_") else named
+        named = [about] if rule.about or rule.kind == "addon_host" else named
     if (key := search(crash.said, "setting_of_addon")) and not (rule and rule.about):
         named.append([at for at, line in enumerate(lines) if _key(line).lower() == key["subject"].lower()])
     return next((each[0] for each in named if len(each) == 1), None)

@@ -9,7 +9,7 @@ from dataclasses import dataclass
 
 from ..._inspect.addons.addon_facts import dig
 from ...model import Cluster, Finding, Node, once
-from ..edits.failure_rules import first_named, search
+from ..edits.failure_rules import first_of, search
 from ..object_edits import Field, ObjectEdit
 from ..pods.network_files import FileFault, file_fault, removed_plugin
 from ..pods.pods import pods_of
@@ -172,7 +172,7 @@ def _causes(addon: Addon, crash: Crash | None, cluster: Cluster) -> Iterator[Cau
     if is_read and crash and crash.is_own:
         line = in_files(addon, crash, domain_of(addon.facts))
         yield None if line and has_proven_map(addon, line.edit.path, cluster) else line
-        is_of_host = first_named(crash.said, "addon_host_") or search(crash.said, "addon_loop", "disk_unusable")
+        is_of_host = first_of(crash.said, "addon_host") or search(crash.said, "addon_loop", "disk_unusable")
         if may_be_template and not is_of_host:
             step = "memory" if search(crash.said, "out_of_memory") else "container"
             yield reverted(addon, step, crash.said, cluster.now)

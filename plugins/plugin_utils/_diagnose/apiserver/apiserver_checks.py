@@ -2,21 +2,17 @@
 
 from __future__ import annotations
 
-import re
-
 from ..._inspect.apiserver.apiserver import ApiserverFacts
 from ...model import Cluster, Node, facts_of
 from ..backoff import backing_off
 from ..causes import CERT_UNUSABLE, CONTAINER_UNUSABLE, MEMBER_LOST, NO_STATIC_PODS, SHARED_KEYS_UNUSABLE
 from ..edits.failure import failure_of
+from ..edits.failure_rules import search
 from ..edits.failures import with_reason
 from ..engine import CouldNotTell, Found, NotApplicable, Ok, Verdict, check
 from ..nodes.gone_hosts import gone_servers
 from ..pods.pod_needs import kubelet_says
 from .health_probes import misdirected
-
-# TLS errors with which every client rejects the certificate, whichever CA it trusts.
-_OUTSIDE_VALIDITY = re.compile(r"expired|not yet valid|expiration")
 
 
 @check("apiserver.manifest_broken", on="masters", needs=("apiserver",), explained_by=("kubelet.node_reset",))
@@ -57,7 +53,7 @@ def flag_rejected(node: Node, cluster: Cluster) -> Verdict:
     if failure is None or failure.rule is None or failure.rule.check != "flag":
         return Ok()
     # The port was opened for the probes; repairing them closes it again.
-    is_for_probes = "port value" in failure.line
+    is_for_probes = search(failure.line, "port_invalid")
     cause = f"apiserver.probe_misdirected@{node.name}" if is_for_probes and misdirected(facts) else ""
     return Found("critical", failure.headline, (*failure.evidence, f"restarts: {facts.restarts}"), cause=cause)
 
@@ -161,7 +157,7 @@ def not_ready(node: Node, cluster: Cluster) -> Verdict:
     where = f"https://{facts.endpoint}/readyz"
     if facts.at and facts.at != facts.address:
         where += f" (queried at {facts.at})"
-    if facts.tls_error and not _OUTSIDE_VALIDITY.search(facts.tls_error):
+    if facts.tls_error and not search(facts.tls_error, "outside_validity"):
         return CouldNotTell(
             f"{where}: {facts.tls_error}; its certificate could not be verified against --client-ca-file, "
             "the chain in its "

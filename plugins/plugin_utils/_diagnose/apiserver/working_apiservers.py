@@ -2,16 +2,13 @@
 
 from __future__ import annotations
 
-import re
-
 from ..._inspect.etcd.etcd import EtcdFacts
 from ...model import Cluster, Node, once
+from ..edits.failure_rules import search
 from ..etcd.etcd_servers import asks_others_too
 
 __all__ = ["has_new_certificate", "is_serving", "serving", "waits_for_etcd"]
 
-# Any error of curl but "refused" and "timed out" may be a fault of the certificate that we ask with.
-_NO_PROOF = re.compile(r"curl: \((?!7\)|28\))")
 _STARTING = 60  # seconds; without etcd, kube-apiserver exits after about 20
 
 
@@ -68,4 +65,6 @@ def _has_failed(member: EtcdFacts | None) -> bool:
     if member.status is not None or member.closed:
         return member.linearizable is False
     # A member that has started without a quorum listens, and leaves each question unanswered.
-    return bool(member.asked_with) and not member.linearizable and not _NO_PROOF.search(member.ask_error)
+    return (
+        bool(member.asked_with) and not member.linearizable and not search(member.ask_error, "may_be_our_certificate")
+    )

@@ -16,12 +16,10 @@ from .components import COMPONENTS, RUNTIME, FailedComponent, broken, failed_com
 from .config_lines import Place, places_in, syntax_error
 from .failure_conditions import EXAMINATIONS, Case, Result
 from .failure_places import named_places
-from .failure_rules import Match, Rule, cleaned, match, search, table
+from .failure_rules import Match, Rule, cleaned, match, search, shape, table
 from .last_words import LastWords, last_words
 
 __all__ = ["COMPONENTS", "RUNTIME", "Failure", "Place", "Rule", "broken", "failure_of"]
-
-_VARYING = re.compile(r"\w*\d\w*")
 
 
 @dataclass(frozen=True)
@@ -140,7 +138,7 @@ def _explained(
     """Return the failure, completed with the matching rule, the lines at fault and the cause."""
     found = _matched(seen, said)
     failure = replace(failure, recurs=_recurs(node, seen, said, failure.message))
-    if said.is_of_kubelet and "PodSandboxError" in said.line and not search(failure.message, "sandbox_setting"):
+    if said.is_of_kubelet and search(said.line, "sandbox_fails") and not search(failure.message, "sandbox_setting"):
         return replace(failure, cause=failure.message, lacks_sandbox=True)
     if found and said.is_of_kubelet and found.rule.check == "server":  # a registry or a network plugin
         found = None
@@ -180,8 +178,8 @@ def _recurs(node: Node, seen: FailedComponent, said: LastWords, message: str) ->
         attempts = [(line,) for line in (node.kubelet.needs.errors if node.kubelet else ()) if pod in line]
     else:
         attempts = [run.words for run in seen.ending.runs if run.ended][:2] if said.run is not None else []
-    wanted = _VARYING.sub("", message)
-    return sum(any(_VARYING.sub("", cleaned(line)) == wanted for line in words) for words in attempts) > 1
+    wanted = shape(message)
+    return sum(any(shape(cleaned(line)) == wanted for line in words) for words in attempts) > 1
 
 
 def _if_abnormal(said: LastWords) -> str:

@@ -1,4 +1,4 @@
-"""The table of log patterns (failure_rules.yml), and which of its rows a log line matches. Pure."""
+"""Read the table of errors (failure_rules.yml), and tell which of its rows a line matches. Pure."""
 
 from __future__ import annotations
 
@@ -17,13 +17,15 @@ __all__ = [
     "Match",
     "Rule",
     "cleaned",
-    "first_named",
+    "first_of",
     "match",
     "match_last_line",
     "matching",
     "rules",
     "search",
+    "shape",
     "table",
+    "unescaped",
 ]
 
 # What a program puts around its message, and what grpc and Go put into it.
@@ -36,6 +38,7 @@ _NOISE = re.compile(
     r'|, please check config file| in scheme "[^"]*"| \(UniqueName: .*\(UID: ?(?:"\w+")?\) '
     r"|failed to load kubelet config file, path: \S+ error: "
 )
+_VARYING = re.compile(r"\w*\d\w*")
 _HEADLINE = 400  # characters
 
 
@@ -46,6 +49,7 @@ class Rule:
     name: str
     pattern: str = ""
     sample: str = ""
+    kind: str = ""
     check: str = ""
     cause: str = ""
     advice: str = ""
@@ -58,6 +62,8 @@ class Match:
 
     rule: Rule
     groups: Mapping[str, str]
+    # The part of the line that the pattern has matched.
+    text: str = ""
 
 
 @cache
@@ -80,9 +86,17 @@ def search(line: str, *names: str) -> re.Match[str] | None:
     return next(filter(None, (re.search(table()[name].pattern, line) for name in names)), None)
 
 
-def first_named(line: str, prefix: str) -> Rule | None:
-    """Return the first row whose name has this prefix and whose pattern is in the line, or None."""
-    return next((rule for name, rule in table().items() if name.startswith(prefix) and search(line, name)), None)
+def first_of(line: str, *kinds: str) -> Match | None:
+    """Return the first row of these kinds whose pattern is in the line, with its groups, or None."""
+    for row in _of_kinds(kinds):
+        if found := search(line, row.name):
+            return Match(row, found.groupdict(""), found[0])
+    return None
+
+
+@cache
+def _of_kinds(kinds: tuple[str, ...]) -> tuple[Rule, ...]:
+    return tuple(row for row in table().values() if row.kind in kinds)
 
 
 def matching(lines: Iterable[str], *names: str) -> list[str]:
@@ -93,7 +107,7 @@ def matching(lines: Iterable[str], *names: str) -> list[str]:
 @lru_cache(maxsize=1024)
 def match(line: str) -> Match | None:
     """Return the first rule that matches a raw log line, with its groups, or None."""
-    text = _unescaped(line)
+    text = unescaped(line)
     for rule in rules():
         if (found := search(text, rule.name)) and not (rule.check == "server" and is_relayed(text)):
             return Match(rule, {name: value for name, value in found.groupdict().items() if value is not None})
@@ -113,10 +127,15 @@ def cleaned(line: str) -> str:
         error = wrapped["error"] or wrapped["lines"] or ""
         is_plain = wrapped["what"] in ("command failed", "Error syncing pod, skipping")
         text = error if is_plain else f"{wrapped['what']}: {error}"
-    text = _unescaped(_ZAP_ERROR.sub(r"\1", text))
+    text = unescaped(_ZAP_ERROR.sub(r"\1", text))
     return excerpt(innermost(" ".join(_NOISE.sub("", text).split())), _HEADLINE)
 
 
-def _unescaped(text: str) -> str:
+def shape(text: str) -> str:
+    """Return the text without its numbers and IDs, so that its repetitions are equal."""
+    return _VARYING.sub("", text)
+
+
+def unescaped(text: str) -> str:
     """Unescape quotes: a nested error has its quotes escaped once for each level."""
     return re.sub(r'\\+"', '"', text)

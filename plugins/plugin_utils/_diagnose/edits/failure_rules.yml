@@ -1,10 +1,19 @@
 ---
-# What the logs of components mean. A row with a cause is a rule: the first rule whose pattern is in a component's last
-# message says why the component fails, so the specific ones come first. Code asks for the other rows by name.
+# What the errors of other programs mean. A row with a cause is a rule: the first rule whose pattern is in a component's
+# last message says why the component fails, so the specific ones come first. Among the rows with a kind, too, the first
+# counts. A new rule, or a new row of a kind, needs no code. Code asks for the other rows by name.
 #
 # pattern  a regular expression, or a list of alternatives.
 #          Its group "subject" is the flag, setting or value to look for in the configuration.
 #          A rule without a pattern only applies to the way that a run ended: see last_words.py.
+# kind     what follows from the error:
+#            harmless, undecryptable, forbidden, dates, names, authority, credential, unreachable, unknown
+#                        a running program repeats it, and complaints/following.py has the causes of each kind
+#            node        a pod does not start, and its node is at fault
+#            addon       an add-on ends because of its configuration
+#            addon_host  an add-on ends because of its node
+#            server      a program ends because of a server that it needs
+# advice   what the operator can do.
 # check    what is examined on the node before the rule is believed: see failure_conditions.py.
 # about    a regular expression for KEY=VALUE: only such lines of the configuration can be meant.
 # cause    the headline. {place} is the key with its line, {message} the cleaned message; other names are groups.
@@ -396,6 +405,7 @@
   advice: correct the address, or give it back to the node
   sample: '"Failed to listen and serve" err="listen tcp 10.77.1.99:10250: bind: cannot assign requested address"'
 - name: server_untrusted
+  kind: server
   pattern: '(?:Addr: "|[{]|https://)(?P<subject>[\w.\[\]:-]+:\d+).*?(?P<why>x509: [^"]*)'
   check: server
   about: '(?i)etcd-cafile=|etcd-servers=|\.server=|^--master='
@@ -406,6 +416,7 @@
     error: desc = "transport: authentication handshake failed: tls: failed to verify certificate: x509: certificate signed by unknown
     authority"
 - name: server_hangs_up
+  kind: server
   pattern: '(?:Addr: "|[{]|https?://)(?P<subject>[\w.\[\]:-]+:\d+).*?(?P<why>broken pipe|reset by peer|server preface: EOF|tls: [^"]*)'
   check: server
   about: '(?i)etcd-(?:cert|key)file=|etcd-servers=http:|\.server=|^--master='
@@ -415,6 +426,7 @@
     grpc: addrConn.createTransport failed to connect to {Addr: "127.0.0.1:2379", ServerName: "127.0.0.1:2379", }. Err: write tcp
     127.0.0.1:43242->127.0.0.1:2379: write: broken pipe
 - name: server_unreachable
+  kind: server
   pattern: >-
     (?:Addr: "|[{]|https?://|dial tcp )(?P<subject>[\w.\[\]:-]+:\d+).*?(?P<why>connection refused|no route to host|i/o timeout|no such
     host|network is unreachable|server misbehaving)
@@ -427,6 +439,7 @@
     "https://127.0.0.1:6444/apis/coordination.k8s.io/v1/namespaces/kube-system/leases/kube-controller-manager?timeout=5s": dial tcp
     127.0.0.1:6444: connect: connection refused
 - name: waited_in_vain
+  kind: server
   pattern: '(?i)context deadline exceeded|timed out waiting|leaderelection lost'
   check: nothing
   cause: "{message}"
@@ -703,73 +716,89 @@
   pattern: "didn't match (Pod's )?node|Insufficient "
   sample: "0/2 nodes are available: 2 node(s) didn't match Pod's node affinity/selector."
 
-# With an error of a row pod_node_*, the node is at fault even if only one pod has it. The first row counts.
+# With an error of the kind node, the node is at fault even if only one pod has it.
 - name: pod_node_bridge
+  kind: node
   pattern: '"cni0" already has'
   advice: "delete the bridge, which has the addresses of an earlier network: ip link delete cni0"
   sample: 'failed to set bridge addr: "cni0" already has an IP address different from 10.244.1.1/24'
 - name: pod_node_flannel
+  kind: node
   pattern: 'flannel/subnet\.env'
   advice: check the Flannel pod of this node, which has not written its configuration
   sample: "open /run/flannel/subnet.env: no such file or directory"
 - name: pod_node_calico_cut_off
+  kind: node
   pattern: 'getting ClusterInformation.*(dial tcp|deadline exceeded)'
   advice: check kube-proxy on this node, because the network plugin cannot reach the API server
   sample: "error getting ClusterInformation: dial tcp 10.96.0.1:443: i/o timeout"
 - name: pod_node_calico
+  kind: node
   pattern: 'getting ClusterInformation'
   advice: "delete the calico-node pod of this node: the network plugin has an old token"
   sample: "error getting ClusterInformation: connection is unauthorized: Unauthorized"
 - name: pod_node_plugin
+  kind: node
   pattern: 'failed to find plugin(?: "[^"]*" in path \[(?P<places>[^]]*))?'
   advice: "delete the pod of the network plugin on this node: it installs its programs again"
   sample: 'failed to find plugin "calico" in path [/opt/cni/bin]'
 - name: pod_node_cilium
+  kind: node
   pattern: 'connect to Cilium'
   advice: check the Cilium pod of this node, which does not answer
   sample: unable to connect to Cilium daemon
 - name: pod_node_no_network
+  kind: node
   pattern: 'cni plugin not initialized'
   advice: check the pod of the network plugin on this node, which has not written its configuration
   sample: "Network plugin returns error: cni plugin not initialized"
 - name: pod_node_plugin_broken
+  kind: node
   pattern: 'netplugin failed|fork/exec \S*/cni/'
   advice: install the program of the network plugin again, or copy it from another node
   sample: netplugin failed with no error message
 - name: pod_node_files
+  kind: node
   pattern: 'too many open files'
   advice: raise fs.inotify.max_user_instances
   sample: "failed to create fsnotify watcher: too many open files"
 - name: pod_node_space
+  kind: node
   pattern: 'no space left on device'
   advice: "check the free space and inodes of this node: df -h; df -i"
   sample: "mkdir /var/log/pods/a: no space left on device"
 - name: pod_node_disk
+  kind: node
   pattern: 'read-only file system|input/output error'
   advice: "check the disks of this node: dmesg"
   sample: "mkdir /var/log/pods/a: read-only file system"
 - name: pod_node_sandbox_name
+  kind: node
   pattern: 'reserve sandbox name'
   advice: restart containerd, which has reserved the name of a sandbox that it no longer has
   sample: failed to reserve sandbox name
 - name: pod_node_container_name
+  kind: node
   pattern: 'already in use by container'
   advice: remove the exited containers whose names are in the log of the kubelet with docker rm
   sample: 'The container name "/k8s_POD_a" is already in use by container'
 - name: pod_node_program
+  kind: node
   pattern: 'executable file not found|binary not installed|fork/exec '
   advice: install that program on this node, or correct its name
   sample: 'exec: "runc": executable file not found in $PATH'
 - name: pod_node_mount_helper
+  kind: node
   pattern: 'need a /sbin/mount'
   advice: install the mount helper of that file system on this node, such as nfs-common or nfs-utils
   sample: you might need a /sbin/mount.<type> helper program
 - name: pod_node_layers
+  kind: node
   pattern: 'failed to stat parent|layer does not exist|blob not found'
   advice: the container runtime has lost layers of its images
   sample: "failed to stat parent: stat /6/fs"
 
-# The last words of add-ons. The rows addon_* come before the rules; `about` selects a line of a mounted ConfigMap.
+# The last words of add-ons. Their kinds come before the rules; `about` selects a line of a mounted ConfigMap.
 - name: routine_of_addon
   pattern: '\[(INFO|WARNING)\]|\[ERROR\] plugin/errors: |^W\d{4} |^maxprocs: |^CoreDNS-|^linux/|^\S*\.:\d+|^\s|^bird6?: (?!.*(?:rror|Cannot))'
   sample: "[INFO] SIGTERM: Shutting down servers then terminating"
@@ -780,35 +809,187 @@
   pattern: '(?:Configuration(?:\.\w+)*\.|plugin/)(?P<subject>\w+)(?::| of type)'
   sample: "KubeProxyConfiguration.ConfigSyncPeriod: Invalid value: -1s: must be greater than 0"
 - name: client_rejected
+  kind: server
   pattern: 'Unauthorized|provide credentials|x509: |dial tcp|is forbidden: User'
   sample: "error retrieving pod spec: the server has asked for the client to provide credentials"
 - name: addon_loop
+  kind: addon
   pattern: 'plugin/loop: Loop '
   about: '^\s*forward .* (127\.|::1|\d+\.\d+\.0\.10\b)'
   advice: give CoreDNS other name servers than itself, in its forward line or in the resolvConf of the kubelet
   sample: '[FATAL] plugin/loop: Loop (127.0.0.1:55953 -> :53) detected for zone "."'
 - name: addon_syntax
+  kind: addon
   pattern: "Unexpected (token|EOF|'}')|Unknown directive '[{}]'"
   advice: check the braces of the Corefile
   sample: "/etc/coredns/Corefile:20 - Error during parsing: Unexpected '}' because no matching opening brace"
 - name: addon_proxy_mode
+  kind: addon
   pattern: "can't use the IPVS proxier|could not find nftables binary"
   about: '^mode:'
   advice: load the kernel modules of that mode on each node, or choose another mode
   sample: "can't use the IPVS proxier: Ipvs not supported"
 - name: addon_host_module
+  kind: addon_host
   pattern: 'br_netfilter|do you need to insmod|Module \w+ not found'
   advice: load the kernel module that the error names on this node, and add it to /etc/modules-load.d
   sample: "Failed to check br_netfilter: stat /proc/sys/net/bridge/bridge-nf-call-iptables: no such file or directory"
 - name: addon_host_limit
+  kind: addon_host
   pattern: 'too many open files'
   advice: raise fs.inotify.max_user_instances on this node
   sample: "failed complete: too many open files"
 - name: addon_host_route
+  kind: addon_host
   pattern: '(?i)unable to find default route'
   advice: give this node its default route back, or name the interface in the arguments of the plugin
   sample: "failed to get default interface: Unable to find default route"
 - name: addon_host_range
+  kind: addon_host
   pattern: 'pod cidr not assigned'
   advice: give kube-controller-manager the flags --allocate-node-cidrs=true and --cluster-cidr
   sample: 'failed to acquire lease: node "w1" pod cidr not assigned'
+
+# What running programs log again and again, in the words of Go and client-go. With the kubelet's kubeconfig, a node also
+# uses curl.
+- name: question_not_forwarded # by CoreDNS
+  kind: harmless
+  pattern: '\[ERROR\] plugin/errors: '
+  sample: "[ERROR] plugin/errors: 2 example.org. A: dial tcp 10.0.0.53:53: i/o timeout"
+- name: request_goes_on
+  kind: harmless
+  pattern: 'Failed calling webhook, failing open|the object has been modified'
+  sample: "Failed calling webhook, failing open pods.example.org: failed calling webhook"
+- name: proxy_grumbles # it tries to remove the rules of the modes that it does not use, and objects to kubeadm's defaults
+  kind: harmless
+  pattern: 'Error cleaning up nftables rules|Kube-proxy configuration may be incomplete'
+  sample: '"Error cleaning up nftables rules" err="could not run nftables"'
+- name: error_of_a_client # in the log of its server
+  kind: harmless
+  pattern: 'Unable to authenticate the request|TLS handshake error from'
+  sample: '"Unable to authenticate the request" err="x509: certificate has expired"'
+- name: record_undecryptable
+  kind: undecryptable
+  pattern:
+    - 'unable to transform key|failed to decrypt|no matching (?:prefix|key) (?:was )?found|invalid padding on input'
+    - 'identity transformer tried to read encrypted data|kms-provider\S* (?:check )?failed|failed to \w+ .*\bKMS'
+  sample: 'unable to transform key "/registry/secrets/a/b": invalid padding on input'
+- name: request_forbidden # each row of this kind needs these groups
+  kind: forbidden
+  pattern: >-
+    (?:"(?P<name>[^"\s]+)" )?is forbidden: User "(?P<user>[^"]+)" cannot (?P<verb>[a-z]+) resource
+    "(?P<resource>[a-z0-9./-]+)" in API group "(?P<group>[a-z0-9.-]*)" (?:at the cluster scope|in the namespace
+    "(?P<namespace>[a-z0-9-]+)")
+  sample: 'nodes is forbidden: User "u" cannot list resource "nodes" in API group "" at the cluster scope'
+- name: certificate_dates
+  kind: dates
+  pattern: '(?:x509|SSL certificate problem): certificate (?:has expired|is not yet valid)'
+  sample: "x509: certificate has expired or is not yet valid: current time"
+- name: certificate_names
+  kind: names
+  pattern: 'x509: (?:certificate is valid for .*?, not |cannot validate certificate for |.* wanted to match )(?P<name>[\w.:-]*\w)'
+  sample: "x509: certificate is valid for 10.0.0.1, ::1, not 10.96.0.1"
+- name: certificate_names_of_curl
+  kind: names
+  pattern: "no alternative certificate subject name matches target [\\w ]+ '(?P<name>[\\w.:-]*\\w)"
+  sample: "no alternative certificate subject name matches target ipv4 address '10.0.0.9'"
+- name: certificate_authority
+  kind: authority
+  pattern: 'x509: |SSL certificate problem: '
+  sample: "x509: certificate signed by unknown authority"
+- name: credential_refused
+  kind: credential
+  pattern: '\bUnauthorized\b|asked for the client to provide credentials|remote error: tls: '
+  sample: "failed to list *v1.Service: Unauthorized"
+- name: connection_fails # only counts if the line names a server: see server_in_url
+  kind: unreachable
+  pattern: >-
+    (?:proxyconnect|dial tcp|TLS handshake timeout|context deadline|Client\.Timeout|no endpoints available|http2: client
+    connection lost|connection reset by peer|HTTP response to HTTPS|(?<=": )EOF)[^"\\]*
+  sample: 'Get "https://10.96.0.1:443/api/v1/services": dial tcp 10.96.0.1:443: i/o timeout'
+- name: webhook_fails
+  kind: unknown
+  pattern: 'failed calling webhook \\*"(?P<webhook>[\w.-]+)'
+  sample: 'failed calling webhook "pods.example.org": failed to call webhook'
+- name: level_is_error # in the formats of klog, logrus, zap, CoreDNS and Calico
+  kind: unknown
+  pattern: '^[EF]\d{4} |\blevel=(?:error|fatal)\b|"level":"(?:error|fatal)"|\[(?:ERROR|FATAL)\]'
+  sample: "[ERROR] plugin/own: no pool"
+
+# Details of an error.
+- name: server_in_url
+  pattern: 'https://\[?(?P<host>(?<=\[)[0-9a-fA-F:.]+|[\w.-]+)\]?(?::(?P<port>\d+))?(?P<path>/[\w./-]*)?'
+  sample: 'Get "https://[fd00::1]:6443/api": EOF'
+- name: server_by_address
+  pattern: '(?:Addr: ?"|connect to [{]|dial tcp )\[?(?P<host>(?<=\[)[0-9a-fA-F:.]+|[\w.-]+)\]?:(?P<port>\d+)'
+  sample: 'failed to connect to {Addr: "10.0.0.2:2379", }'
+- name: address_dialled
+  pattern: '^dial tcp \[?(?P<address>[0-9a-f:.]+?)\]?:\d+: '
+  sample: "dial tcp 10.96.0.1:443: i/o timeout"
+- name: dial_fails
+  pattern: 'dial tcp'
+  sample: "error getting ClusterInformation: dial tcp 10.96.0.1:443: i/o timeout"
+- name: proxy_fails
+  pattern: 'proxyconnect'
+  sample: "proxyconnect tcp: dial tcp 10.0.0.8:3128: connect: connection refused"
+- name: record_named
+  pattern: 'transform key "(?P<record>/[^"]+)"'
+  sample: 'unable to transform key "/registry/secrets/a/b": invalid padding on input'
+- name: kms_plugin_named
+  pattern: '(?i:\bkms)|\bDEK\b'
+  sample: "failed to decrypt DEK"
+- name: list_for_watch
+  pattern: 'reflector\.go'
+  sample: "reflector.go:561] failed to list *v1.Node"
+- name: container_named
+  pattern: 'StartContainer\\*" for \\*"(?P<container>[\w-]+)'
+  sample: 'failed to "StartContainer" for "etcd" with ErrImagePull'
+- name: port_invalid
+  pattern: 'port value'
+  sample: "invalid port value 8080: only zero is allowed"
+- name: yaml_line_named
+  pattern: 'yaml: line (\d+)'
+  sample: "yaml: line 4: did not find expected key"
+
+# What the kubelet and the API say about pods, nodes and namespaces.
+- name: backs_off
+  pattern: 'CrashLoopBackOff'
+  sample: 'failed to "StartContainer" for "etcd" with CrashLoopBackOff'
+- name: first_back_off
+  pattern: 'back-off 10s'
+  sample: back-off 10s restarting failed container=coredns
+- name: sandbox_fails
+  pattern: 'PodSandboxError'
+  sample: 'failed to "CreatePodSandbox" for "etcd-m1" with CreatePodSandboxError'
+- name: network_not_ready
+  pattern: 'NetworkPluginNotReady'
+  sample: "container runtime network not ready: NetworkReady=false reason:NetworkPluginNotReady"
+- name: logs_not_authorized # the kubelet has each request for logs authorized by the API server
+  pattern: 'Authorization error'
+  sample: "Authorization error (user=kube-apiserver-kubelet-client, verb=get, resource=nodes, subresource=proxy)"
+- name: no_room
+  pattern: 'Insufficient (cpu|memory|ephemeral-storage)|Too many pods'
+  sample: "0/2 nodes are available: 2 Insufficient cpu."
+- name: content_remains
+  pattern: 'items still remain'
+  sample: "unexpected items still remain in namespace: shop for gvr: /v1, Resource=pods"
+
+# The answers to the probe's own requests.
+- name: outside_validity # every client rejects such a certificate, whichever CA it trusts
+  pattern: 'expired|not yet valid|expiration'
+  sample: "curl: (60) SSL certificate problem: certificate has expired"
+- name: issuer_unknown
+  pattern: 'unable to get issuer certificate'
+  sample: "curl: (60) SSL certificate problem: unable to get issuer certificate"
+- name: nobody_answers # no such name, no route, refused, or timed out
+  pattern: 'curl: \((?:6|7|28)\)'
+  sample: "curl: (7) Failed to connect to 10.0.0.2 port 2380"
+- name: somebody_answers # also if TLS fails
+  pattern: 'curl: \((?:35|51|52|56|60)\)'
+  sample: "curl: (52) Empty reply from server"
+- name: may_be_our_certificate # any error of curl but "refused" and "timed out"
+  pattern: 'curl: \((?!7\)|28\))'
+  sample: "curl: (56) OpenSSL SSL_read: tlsv1 alert unknown ca"
+- name: timed_out
+  pattern: 'timed out'
+  sample: "curl: (28) Operation timed out after 5001 milliseconds"

@@ -62,7 +62,7 @@ def _refusal_of_kubelet(node: Node, component: str, seen: FailedComponent, run: 
     if not seen.is_pod or seen.has_process:
         return ""
     # After a reboot, the runtime dates the end of the earlier container to its own start.
-    lacks_sandbox = any("PodSandboxError" in line for line in _pod_errors(node, component)[-1:])
+    lacks_sandbox = any(search(line, "sandbox_fails") for line in _pod_errors(node, component)[-1:])
     has_had_container = run is not None and bool(run.words or run.ended) and not lacks_sandbox
     return "" if has_had_container else _kubelet_error(node, component)
 
@@ -146,7 +146,7 @@ def _pod_errors(node: Node, component: str) -> list[str]:
     errors = node.kubelet.needs.errors if node.kubelet is not None else ()
     about = re.compile(rf'\b{component}-[^/"]+"|/{component}\.\w+"')
     own = (line for line in errors if about.search(line))
-    return [line for line in own if search(line, "kubelet_gives_up") or "CrashLoopBackOff" in line]
+    return [line for line in own if search(line, "kubelet_gives_up", "backs_off")]
 
 
 def _is_outdated(run: Run, seen: FailedComponent, files: Sequence[ConfigFile]) -> bool:

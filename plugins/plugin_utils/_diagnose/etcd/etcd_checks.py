@@ -294,7 +294,7 @@ def member_unreachable(node: Node, cluster: Cluster) -> Verdict:
         return Ok()
     if facts.closed and facts.linearizable is None:
         return CouldNotTell(f"{facts.endpoint} answers, but {facts.closed}")
-    if facts.status is None and "unable to get issuer certificate" in facts.ask_error:
+    if facts.status is None and search(facts.ask_error, "issuer_unknown"):
         return CouldNotTell(
             f"{facts.endpoint}: its CA is an intermediate CA, "
             "which curl on this node does not trust without the root CA"

@@ -14,6 +14,7 @@ from ..._inspect.etcd.etcd_content import LATELY, NO_HASH, SMALL
 from ..._inspect.etcd.etcd_earlier import comparable
 from ..._inspect.etcd.etcd_gateway import Member, Status
 from ...model import Cluster, Node, once
+from ..edits.failure_rules import search
 
 __all__ = [
     "DIFFERS",
@@ -164,7 +165,7 @@ def why_not_compared(cluster: Cluster) -> str:
         )
     named = ", ".join(f"{name} ({errors[name]})" if name in errors else name for name in left)
     advice = "compare the members with: etcdctl endpoint hashkv --cluster --rev REVISION"
-    if any("timed out" in error for error in errors.values()):
+    if any(search(error, "timed_out") for error in errors.values()):
         advice = f"allow more time with -e kuberevive_time_factor=3, or {advice}"
     return f"the leader reported no comparable hash for {named}; {advice}"
 

@@ -6,6 +6,7 @@ from collections.abc import Collection, Sequence
 from dataclasses import dataclass
 
 from ..._inspect.etcd.etcd_gateway import Member, Reply
+from ..edits.failure_rules import search
 
 __all__ = ["Change", "foreign", "gate", "heard", "initial_cluster", "next_change", "silent"]
 
@@ -71,11 +72,11 @@ def initial_cluster(members: Sequence[Member], name: str, peer_urls: Collection[
 
 def silent(answer: Reply) -> bool:
     """Return whether no process answers: no route or name, connection refused, or timeout."""
-    return answer.http == 0 and any(f"curl: ({code})" in answer.error for code in (6, 7, 28))
+    return answer.http == 0 and bool(search(answer.error, "nobody_answers"))
 
 
 def heard(answer: Reply) -> bool:
     """Return whether a process answers, also if TLS fails. A missing file or program on the node that asks is no
     answer.
     """
-    return answer.http > 0 or any(f"curl: ({code})" in answer.error for code in (35, 51, 52, 56, 60))
+    return answer.http > 0 or bool(search(answer.error, "somebody_answers"))

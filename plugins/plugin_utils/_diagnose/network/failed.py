@@ -19,6 +19,7 @@ from ..apiserver.working_apiservers import is_serving, serving
 from ..complaints.complaints import API, Complaint, logged
 from ..complaints.errors import Unreachable, read_error
 from ..controllers.leases import heartbeats
+from ..edits.failure_rules import search
 from ..functions.answers import failed_questions
 from ..functions.large_packets import LARGE, losses
 from ..functions.node_ports import NODE_PORT, closed_ports
@@ -186,7 +187,7 @@ def _of_kubelet(cluster: Cluster, node: Node) -> Iterator[Connection]:
     """
     kubelet, beats = node.kubelet, heartbeats(cluster)
     log = cluster.asked[node.name].log if node.name in cluster.asked else ""
-    log_error = "it could not have a request for logs authorized" if "Authorization error" in log else ""
+    log_error = "it could not have a request for logs authorized" if search(log, "logs_not_authorized") else ""
     if kubelet is None or not kubelet.running or not serving(cluster) or (_reports(cluster, node) and not log_error):
         return
     said = kubelet.needs.api_error or (node.controllers.kubelet_error if node.controllers is not None else "")

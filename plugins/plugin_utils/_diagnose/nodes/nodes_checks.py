@@ -13,6 +13,7 @@ from ..causes import NODE_NOT_READY
 from ..controllers.controllers_checks import _age
 from ..controllers.leases import STALE, Heartbeats, Pulse, heartbeats, lease_reporter, names_of, unread
 from ..coverage import coverage
+from ..edits.failure_rules import search
 from ..engine import CouldNotTell, Found, NotApplicable, Ok, Verdict, check
 from ..lists import why_unlisted
 from ..node_gates import briefly, expected_down, is_gone
@@ -88,7 +89,7 @@ def node_not_ready(node: Node, cluster: Cluster) -> Verdict:
     if claimed is None or claimed.ready == "True":
         return Ok()
     gets_network = cluster.would("network_config", node.name) or cluster.would("network_pod", node.name)
-    return Ok() if gets_network and "NetworkPluginNotReady" in claimed.message else _not_ready(claimed, pulse)
+    return Ok() if gets_network and search(claimed.message, "network_not_ready") else _not_ready(claimed, pulse)
 
 
 def _would_register(node: Node, cluster: Cluster) -> bool:

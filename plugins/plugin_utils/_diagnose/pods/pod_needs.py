@@ -13,7 +13,7 @@ from ..._inspect.runtime.runtimes import abilities
 from ...model import Cluster, Node, facts_of, once
 from ..addons.addons import system_workloads
 from ..addons.roles import role_of, workload_of
-from ..edits.failure_rules import cleaned, search
+from ..edits.failure_rules import cleaned, search, table
 from ..edits.named import values_of
 from ..file_problems import FILE_PROBLEMS
 from .pods import essential_errors, pods_of
@@ -46,7 +46,6 @@ REFERENCE_PLUGINS = frozenset(
         *("macvlan", "portmap", "ptp", "sbr", "static", "tap", "tuning", "vlan", "vrf"),
     )
 )
-_CONTAINER = re.compile(r'StartContainer\\*" for \\*"([\w-]+)')
 _WRITTEN_BY_PODS = re.compile("calico|canal|cilium|flannel|antrea|kuberouter|kindnet")  # by the name of the file
 
 
@@ -94,7 +93,7 @@ def missing_images(node: Node, cluster: Cluster, *, only_vital: bool = False) ->
     named = [pod.image.rpartition("/")[2] for pod in kubelet.pods]
 
     def is_obsolete(line: str) -> bool:
-        failed = _CONTAINER.findall(line)
+        failed = re.findall(table()["container_named"].pattern, line)
         versions = [each.rpartition(":")[2] for each in named if failed == [re.split("[:@]", each)[0]] and ":" in each]
         return bool(versions) and not any(re.search(rf":{re.escape(each)}(?![\w.-])", line) for each in versions)
 

@@ -9,6 +9,7 @@ from ..._inspect.pods.pod_needs import NamedFile
 from ...model import Cluster, Node, Severity, facts_of, once
 from ..addons.faults import cause_of, faults
 from ..controllers.leases import STALE, heartbeats
+from ..edits.failure_rules import search
 from ..engine import Found, NotApplicable, Ok, Verdict, check
 from ..file_problems import FILE_PROBLEMS
 from ..node_gates import briefly
@@ -134,7 +135,7 @@ def _network_config(node: Node, cluster: Cluster) -> Verdict:
     others = _with_network(cluster)
     had_time = (kubelet.active_for or 0) > STALE and not 0 <= needs.network_lost_for <= STALE
     is_current = there is not None and there.ready == "True" and kubelet.healthy and had_time
-    if there is not None and "NetworkPluginNotReady" in there.message:
+    if there is not None and search(there.message, "network_not_ready"):
         evidence = there.message
     elif others is not None and needs.network_state in ("missing", "empty", "nul") and not is_current:
         evidence = f"{others.name} has {facts_of(others, KubeletFacts).needs.network_config}"

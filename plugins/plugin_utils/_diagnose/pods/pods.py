@@ -10,7 +10,7 @@ from ..._inspect.pods.pods import Pods, StartError, WaitingPod
 from ...model import Cluster, Node, facts_of
 from ..addons.addons import STARTING, unserved
 from ..addons.roles import DNS, NETWORK, PROXY, role_of, workload_of
-from ..edits.failure_rules import first_named, search
+from ..edits.failure_rules import first_of, search
 from ..log_lines import innermost
 from ..runtime.runtime_programs import broken_program
 
@@ -65,7 +65,7 @@ def obstacles(node: Node, cluster: Cluster) -> list[Obstacle]:
     pods = pods_of(node)
     alike: dict[tuple[str, str], list[StartError]] = {}
     for error in (each for each in pods.failing if not search(each.said, "storage_driver_missing")):
-        if not pods.is_listed and "dial tcp" in error.said:
+        if not pods.is_listed and search(error.said, "dial_fails"):
             continue  # the network plugin cannot reach the API server either, which has a finding of its own
         alike.setdefault((error.step, _general(error)), []).append(error)
     found = filter(None, (_obstacle(tuple(errors), pods) for errors in alike.values()))
@@ -75,7 +75,7 @@ def obstacles(node: Node, cluster: Cluster) -> list[Obstacle]:
 def _obstacle(errors: tuple[StartError, ...], pods: Pods) -> Obstacle | None:
     """Return the fault of the node behind these similar errors, or None if the pods may be to blame."""
     step, said = errors[0].step, errors[0].said
-    advice = rule.advice if (rule := first_named(said, "pod_node_")) else ""
+    advice = known.rule.advice if (known := first_of(said, "node")) else ""
     advice = program.advice if (program := broken_program(said)) else advice
     waiting = [pod for pod in pods.waiting if any(pod.name == each.pod for each in errors)]
     is_shared = step != "image" and len({_workload(pod) for pod in waiting}) > 1

@@ -97,7 +97,7 @@ def damaged_images(node: Node) -> dict[str, str]:
     found = {PAUSE: said[0]} if said else {}
     logs = {each.name: each.log_tail for each in (node.controllers.controllers if node.controllers else ())}
     logs |= {name: facts.log_tail for name, facts in (("etcd", node.etcd), ("kube-apiserver", node.apiserver)) if facts}
-    reasons = replace(needs, errors=tuple(line for line in needs.errors if "CrashLoopBackOff" not in line))
+    reasons = replace(needs, errors=tuple(line for line in needs.errors if not search(line, "backs_off")))
     started = running(node)
     for name, pod in own_manifests(node).items():
         if name in started:

@@ -12,6 +12,7 @@ from ..._inspect.text.logs import moment
 from ...model import Cluster, Node, facts_of
 from ..addons.addons import STARTING, unserved
 from ..controllers.leases import STALE, heartbeats, lease_reporter
+from ..edits.failure_rules import search
 from ..engine import CouldNotTell, Found, NotApplicable, Ok, Verdict, check
 from ..lists import why_unlisted
 from ..log_lines import innermost, tidy
@@ -25,7 +26,6 @@ from .pressure import only_lingers
 __all__: list[str] = []
 
 _NO_API = NotApplicable("no API server can be asked")
-_NO_ROOM = re.compile(r"Insufficient (cpu|memory|ephemeral-storage)|Too many pods")
 # Conditions of a namespace that are not about an application's own finalizers, nor about an aggregated API.
 _CANNOT_DELETE = ("", "NamespaceDeletionContentFailure", "NamespaceDeletionGroupVersionParsingFailure")
 
@@ -132,7 +132,7 @@ def _pending(node: Node, cluster: Cluster) -> Verdict:
             return Found("critical", summary, _pending_lines(cluster), settling=True)
         if _are_unrelated(pods) and pods[0].reason == "SchedulerError":
             return Found("critical", f"kube-scheduler fails: {innermost(reason)}", _pending_lines(cluster))
-        if _are_unrelated(pods) and _NO_ROOM.search(reason):
+        if _are_unrelated(pods) and search(reason, "no_room"):
             return Found("warning", f"several applications find no room: {reason}", _pending_lines(cluster))
     return Ok()
 
@@ -221,7 +221,7 @@ def _cleanup(node: Node, cluster: Cluster) -> Verdict:
     if why := facts.unread.get("doomed"):
         return CouldNotTell(f"the namespaces that are being deleted could not be read: {why}")
     old = (each for each in facts.doomed if _is_older(each.deleted, STARTING, node, cluster))
-    stuck = [each for each in old if each.kind in _CANNOT_DELETE and "items still remain" not in each.message]
+    stuck = [each for each in old if each.kind in _CANNOT_DELETE and not search(each.message, "content_remains")]
     if not stuck or not _has_led(cluster, "kube-controller-manager", STARTING):
         return Ok()
     return Found(

@@ -8,7 +8,7 @@ from ..._diagnose.addons.addons import lacks_proxy
 from ..._diagnose.apiserver.webhooks import unanswered, why_unknown
 from ..._diagnose.apiserver.working_apiservers import serving
 from ..._diagnose.controllers.leases import heartbeats, unelected
-from ..._diagnose.edits.failure_rules import first_named
+from ..._diagnose.edits.failure_rules import first_of
 from ..._diagnose.pods.pod_needs import REFERENCE_PLUGINS, has_network_pods
 from ..._inspect.kubelet.kubelet import KubeletFacts
 from ...model import Cluster, Finding, Node, facts_of
@@ -45,8 +45,8 @@ def _needs_pod(finding: Finding, node: Node, cluster: Cluster) -> bool:
         return False
     if finding.code == "kubelet.pods_stuck":
         has_other_cause = finding.cause not in ("", f"node.essential_pod_down@{node.name}")
-        rules = filter(None, (first_named(each, "pod_node_") for each in needs.stuck))
-        return not has_other_cause and any(rule.name in _OF_ITS_POD for rule in rules)
+        known = filter(None, (first_of(error, "node") for error in needs.stuck))
+        return not has_other_cause and any(found.rule.name in _OF_ITS_POD for found in known)
     if finding.code == "kubelet.network_differs":  # a foreign file that comes first would still be used
         theirs = (n.kubelet.needs.network_config for n in cluster.nodes if n.kubelet and n.kubelet.needs.network)
         return has_network_pods(cluster) and min(theirs) < needs.network_config

@@ -7,10 +7,12 @@ from dataclasses import replace
 import pytest
 from builders.captured import captured, changed
 
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._diagnose.complaints.errors import read_error
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._diagnose.edits.failure import failure_of
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._diagnose.edits.failure_conditions import EXAMINATIONS
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._diagnose.edits.failure_rules import (
     Rule,
+    first_of,
     match,
     rules,
     search,
@@ -35,6 +37,14 @@ def test_a_sample_is_matched_by_its_own_rule(rule: Rule) -> None:
 def test_each_row_finds_its_sample_and_not_every_line(name: str) -> None:
     assert search(table()[name].sample.replace("\\", ""), name)
     assert not search("Started kubelet", name)
+
+
+@pytest.mark.parametrize("row", [row for row in table().values() if row.kind], ids=lambda row: row.name)
+def test_a_row_with_a_kind_takes_effect(row: Rule) -> None:
+    assert first_of(row.sample, row.kind).rule is row
+    if row.kind not in ("node", "addon", "addon_host", "server"):
+        error = read_error(row.sample)
+        assert (getattr(error, "why", type(error).__name__.lower()) if error else "harmless") == row.kind
 
 
 @pytest.mark.parametrize(
