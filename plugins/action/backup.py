@@ -12,23 +12,22 @@ from typing import Any
 from ansible.errors import AnsibleError
 from ansible.utils.display import Display
 
-from ..plugin_utils._actions.backup_make import Made, make, note_on_nodes, source_of
-from ..plugin_utils._actions.backup_trial import proof_of
+from ..plugin_utils._actions.backup_make import Made, compare_members, make, note_on_nodes, source_of
+from ..plugin_utils._actions.backup_place import kept_place
+from ..plugin_utils._actions.backup_trial import file_problems, proof_of, stage_for
 from ..plugin_utils._actions.step_base import StepBase
 from ..plugin_utils._backup import keys, store
 from ..plugin_utils._backup.choice import chosen
 from ..plugin_utils._backup.errors import BackupError
-from ..plugin_utils._backup.pems import pair_problems
 from ..plugin_utils._backup.retention import is_same_cluster, outdated
-from ..plugin_utils._diagnose.etcd.etcd_membership import reference
+from ..plugin_utils._diagnose.etcd.etcd_membership import quorum_members
 from ..plugin_utils._diagnose.nodes.backup_lacks import lacks_of
 from ..plugin_utils._diagnose.nodes.backups import authorities, other_backups, traits_of
 from ..plugin_utils._diagnose.pki.certificates import age
 from ..plugin_utils._diagnose.sizes import counted, human
 from ..plugin_utils._inspect.backup import Backup, Proof, Receipt
-from ..plugin_utils._repair.etcd.etcd_args import peer_args
 from ..plugin_utils._repair.registry import Refuse
-from ..plugin_utils._repair.transfer.archived import stage, unpacked, workplace
+from ..plugin_utils._repair.transfer.archived import stage, unpacked
 from ..plugin_utils._repair.work import StepRefused
 from ..plugin_utils._report import report
 from ..plugin_utils._report.backups_text import listing, note_lines, proof_lines
@@ -96,7 +95,7 @@ class ActionModule(StepBase):
     def _make(self) -> dict[str, Any]:
         """Make and store a backup, prune the outdated ones, and return the task's result."""
         self._check()
-        cluster, place = self._cluster(), self._location()[0]
+        cluster, place = self._cluster() if self._task.check_mode else compare_members(self), self._location()[0]
         days, weeks = self._option("keep_days", "count", 7), self._option("keep_weeks", "count", 4)
         source = source_of(cluster)
         if self._task.check_mode:
@@ -177,24 +176,29 @@ class ActionModule(StepBase):
     def _verify(self) -> dict[str, Any]:
         """Check a stored backup, and repeat its trial if possible. Raises BackupError if it is not proven."""
         result, cluster = self._open(), self._cluster()
-        peer = None if self._task.check_mode else reference(cluster)
+        members = () if self._task.check_mode else quorum_members(cluster)
+        hosts = next((stage_for(cluster, node) for node in members if not node.outside), None)
         with unpacked(self) as unpacker:
             index = unpacker.index
-            contents = unpacker.files(each.name for each in index.machines)
-            if peer is None:
-                problems = (*index.proof.problems, *pair_problems(index.machines, contents)[0])
-                lines = ["Its trial was not repeated, because that needs a working etcd member, and no --check."]
+            contents = unpacker.files(machine.name for machine in index.machines)
+            if hosts is None or not hosts.master:
+                problems = (*index.proof.problems, *file_problems(index.machines, contents))
+                if not problems and not index.proof.kinds:
+                    problems = ("no API server was ever started from it",)
+                lines = [
+                    "Its trial was not repeated, because that needs a working etcd and API server, and no --check."
+                ]
             else:
-                with workplace(self, peer.name, "verify") as place:
-                    stage(self, unpacker, index.snapshot, f"{place}/snapshot.db", peer.name)
-                    proof = proof_of(
-                        self, peer_args(peer), f"{place}/snapshot.db", index.machines, contents, index.prefix
-                    )
-                problems, lines = proof.problems, proof_lines(replace(proof, limits=()))
-        _tell([*lines, *note_lines(list(dict.fromkeys((*index.proof.limits, *lacks_of(index.machines)))))])
+                with kept_place(self, (hosts.member, hosts.master)) as place:
+                    stage(self, unpacker, index.snapshot, f"{place}/snapshot.db", hosts.master)
+                    proof = proof_of(self, hosts, f"{place}/snapshot.db", index.machines, contents, index.prefix)
+                problems = tuple(filter(None, (index.proof.disagreement, *proof.problems)))
+                lines = proof_lines(replace(proof, problems=problems, limits=()))
+        limits = dict.fromkeys((*index.proof.limits, *lacks_of(index.machines)))
+        _tell([*lines, *note_lines([limit for limit in limits if limit not in problems])])
         if problems:
             raise BackupError(f"the backup is not proven: {'; '.join(dict.fromkeys(problems))}")
-        return {**result, "tried": peer is not None}
+        return {**result, "tried": bool(hosts and hosts.master)}
 
 
 def _tell(sentences: list[str]) -> None:

@@ -11,7 +11,8 @@ version_added: 1.1.0
 description:
   - A backup is one archive with a snapshot of etcd and the keys and configuration of each host, encrypted in the format
     of age.
-  - Before it is stored, an etcd is started from the snapshot on a node, and the saved keys must decrypt its Secrets.
+  - Before it is stored, etcd and an API server are started from it on a node, without a network, and every kind of
+    object is listed. If that fails, the backup is stored as not proven, and the task fails.
   - Except for V(check) and V(list), M(kuberevive.cluster.node_info) must have inspected the nodes in this run. Use
     C(run_once).
 requirements:

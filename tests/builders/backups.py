@@ -10,7 +10,7 @@ from pathlib import Path
 import pyrage
 
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._backup.archive import packing
-from ansible_collections.kuberevive.cluster.plugins.plugin_utils._backup.store import Store, opened, put_receipt
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._backup.store import Store, opened, put_backup
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._inspect.backup import (
     SNAPSHOT,
     Backup,
@@ -41,7 +41,7 @@ INDEX = Index(
     made=datetime(2026, 1, 2, 3, 4, 5, tzinfo=timezone.utc),
     cluster="c" * 64,
     snapshot=Blob(SNAPSHOT, len(DATA), hashlib.sha256(DATA).hexdigest()),
-    proof=Proof(revision=900, uid="u1", keys=500, own=40),
+    proof=Proof(revision=900, uid="u1", keys=500, own=40, kinds=60),
     machines=(Machine("m1", ("masters", "etcd"), addresses=(("eth0", "192.0.2.11"),), entries=_ENTRIES),),
 )
 
@@ -59,9 +59,12 @@ def stored(store: Store, key: Key, index: Index = INDEX, data: bytes = DATA) -> 
     """The name of the archive."""
     index = replace(index, snapshot=Blob(SNAPSHOT, len(data), hashlib.sha256(data).hexdigest()))
     store.prepare()
-    with store.writing(index.name) as sink, packing(sink, [key.recipient], index, CONTENTS) as packer:
-        packer.add(index.snapshot, [data])
-    return put_receipt(store, index).name
+
+    def write(sink, dated):
+        with packing(sink, [key.recipient], dated, CONTENTS) as packer:
+            packer.add(dated.snapshot, [data])
+
+    return put_backup(store, index, write).name
 
 
 def verified(store, name, key):

@@ -22,7 +22,7 @@ def test_age_and_tar_alone_open_it(story: Story, tmp_path) -> None:
     index = json.loads((tmp_path / "index.json").read_text(encoding="utf-8"))
     assert {machine["name"] for machine in index["machines"]} == set(story.on)
     assert hashlib.sha256((tmp_path / "etcd/snapshot.db").read_bytes()).hexdigest() == index["snapshot"]["sha256"]
-    assert (index["proof"]["decrypted"] > 0) == bool(story.encryption)
+    assert index["proof"]["kinds"] > 40
     assert b"PRIVATE KEY" not in (tmp_path / "index.json").read_bytes() + archives(story)[0].read_bytes()
 
 
@@ -36,5 +36,5 @@ def test_the_pods_of_the_worker_were_not_restarted(story: Story) -> None:
 def test_it_can_be_proven_again_and_leaves_nothing_on_the_nodes(story: Story) -> None:
     run = play(story, "verify-backup", "verified")
     assert (run.rc, "Proven: etcd starts from the snapshot" in run.text) == (0, True), run.text
-    left = "pgrep -x trial; ls -d /var/lib/kuberevive/.[a-z]* 2>/dev/null; true"
+    left = "pgrep ^trial; ls -d /var/lib/kuberevive/.[a-z]* 2>/dev/null; true"
     assert {name: ask(story, name, left) for name in story.on} == dict.fromkeys(story.on, "")

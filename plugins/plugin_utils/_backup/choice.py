@@ -104,7 +104,7 @@ def _surplus(earlier: Receipt, best: Receipt) -> str:
 def _doubt(receipt: Receipt, own: list[Receipt]) -> str:
     """Say why a newer backup was not chosen."""
     if receipt.proof is None:
-        return "has no receipt"
+        return "is damaged" if receipt.is_damaged else "has no receipt"
     return "not proven" if receipt in own else "may be of a copy of this cluster"
 
 

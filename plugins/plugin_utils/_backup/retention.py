@@ -9,7 +9,7 @@ from .._inspect.backup import Receipt
 
 __all__ = ["before_losses", "is_same_cluster", "outdated"]
 
-_UNPROVEN = 3  # how many unproven backups are kept after the newest proven one
+_UNPROVEN = 3  # how many unproven backups are kept at least, after the newest proven one
 _RESTORE = 1_000_000_000  # a restore of etcd raises the revision by at least so much
 
 
@@ -26,30 +26,33 @@ def is_same_cluster(one: Receipt, other: Receipt) -> bool:
 def outdated(stored: Sequence[Receipt], new: Receipt, days: int, weeks: int) -> list[Receipt]:
     """Return the backups that the new one makes needless. stored: all of the location, the oldest first.
 
-    Only days and weeks with a proven backup count, so a job that fails for a month removes nothing.
+    Proven backups are counted apart from the later unproven ones, and only a proven one removes any of them. One whose
+    trial only started etcd, before 1.4.0, counts as proven: a site may have no better one.
     """
     receipts = [each for each in stored if each.fingerprints and new.fingerprints and is_same_cluster(each, new)]
-    last = {(frozenset(each.hosts), each.fingerprints): each.name for each in receipts if each.is_proven}
-    kept = {new.name, *last.values(), *(each.name for era in _eras(receipts) for each in _kept(era, days, weeks))}
-    newest = max((each.made for each in receipts if each.is_proven), default=None)
-    later = [each for each in receipts if each.proof and not each.is_proven and (newest is None or each.made > newest)]
-    kept |= {each.name for each in later[-_UNPROVEN:]}
-    return [each for each in receipts if each.proof is not None and each.name not in kept]
+    proven = [each for each in receipts if each.is_proven]
+    last = {(frozenset(each.hosts), each.fingerprints): each for each in proven}
+    later = [each for each in receipts if each.proof and (not proven or each.made > proven[-1].made)]
+    # Where no backup can be proven, the unproven ones are the only history.
+    eras = (*_eras(proven), *_eras([each for each in later if each.proof and each.proof.revision]))
+    kept = [new, *last.values(), *later[-_UNPROVEN:], *(each for era in eras for each in _kept(era, days, weeks))]
+    names = {each.name for each in (kept if new.is_proven else (*kept, *proven))}
+    return [each for each in receipts if each.proof is not None and each.name not in names]
 
 
 def before_losses(receipts: Sequence[Receipt]) -> list[Receipt]:
     """Return each last backup of one cluster before it was emptied, restored or created anew."""
-    return [era[-1] for era in _eras(receipts)[:-1]]
+    return [era[-1] for era in _eras([each for each in receipts if each.is_proven])[:-1]]
 
 
 def _eras(receipts: Sequence[Receipt]) -> list[list[Receipt]]:
-    """Split the proven backups where a later one cannot replace the earlier ones.
+    """Split the backups where a later one cannot replace the earlier ones.
 
     That is where the cluster was created anew, lost half of its objects, or was restored or rolled back.
     """
     eras: list[list[Receipt]] = []
     uid, most, revision = "", 0, 0
-    for receipt, proof in ((each, each.proof) for each in receipts if each.proof and each.is_proven):
+    for receipt, proof in ((each, each.proof) for each in receipts if each.proof):
         if not eras or proof.uid != uid or 2 * proof.own < most or not 0 <= proof.revision - revision < _RESTORE:
             eras.append([])
             most = 0

@@ -19,7 +19,7 @@ from .index import as_json, receipt_of
 from .keys import identities
 from .streams import CHUNK, Reader, Writer
 
-__all__ = ["Store", "check_writable", "located", "opened", "prune", "put_archive", "put_receipt", "receipts"]
+__all__ = ["Store", "check_writable", "located", "opened", "prune", "put_backup", "receipts"]
 
 _ATTEMPTS = 5  # to find a free name for an archive
 
@@ -83,36 +83,57 @@ def _receipt(store: Store, name: str, sizes: dict[str, int]) -> Receipt | None:
             if name in store.sizes():
                 raise
             return None  # another run has just removed the backup
-        if stored is not None and (stored.name, stored.size) == (name, sizes[name]):
-            return stored
+        if stored is not None and stored.name == name:
+            damaged = replace(stored, size=sizes[name], proof=None, is_damaged=True)
+            return stored if stored.size == sizes[name] else damaged
     try:
-        return Receipt(
-            name, datetime.strptime(parts_of(name)[1], "%Y%m%dT%H%M%SZ").replace(tzinfo=timezone.utc), sizes[name]
-        )
+        made = datetime.strptime(parts_of(name)[1], "%Y%m%dT%H%M%SZ").replace(tzinfo=timezone.utc)
     except ValueError:  # no archive of ours has that name
         return None
+    return Receipt(name, made, sizes[name])
 
 
-def put_archive(store: Store, index: Index, write: Callable[[Writer, Index], None]) -> Index:
-    """Store an archive and return its index. If a copy of the cluster has taken the name, use the next second."""
+def put_backup(
+    store: Store, index: Index, write: Callable[[Writer, Index], None], fingerprints: Collection[str] = ()
+) -> Receipt:
+    """Store an archive with its receipt, or neither. If another backup has taken the name, use the next second."""
     for seconds in range(_ATTEMPTS):
         dated = replace(index, made=index.made + timedelta(seconds=seconds))
         if not {dated.name, _receipt_name(dated.name)} & store.sizes().keys():
             with suppress(NameTaken):
-                with store.writing(dated.name) as sink:
-                    write(sink, dated)
-                return dated
+                return _put(store, dated, write, fingerprints)
     raise NameTaken(store.location, index.name)
 
 
-def put_receipt(store: Store, index: Index, fingerprints: Collection[str] = ()) -> Receipt:
-    """Store and return the receipt for the archive that was just written."""
-    size = store.sizes().get(index.name, 0)
-    hosts = tuple(each.name for each in index.machines)
-    receipt = Receipt(index.name, index.made, size, index.proof, hosts, fingerprints=tuple(sorted(fingerprints)))
-    with store.writing(_receipt_name(index.name)) as file:
-        file.write(as_json(receipt))
+def _put(store: Store, index: Index, write: Callable[[Writer, Index], None], fingerprints: Collection[str]) -> Receipt:
+    """Store the receipt before the archive gets its name: only an archive without a receipt would be kept for ever."""
+    hosts, has_receipt = tuple(machine.name for machine in index.machines), False
+    try:
+        with store.writing(index.name) as file:
+            write(sink := _Counting(file), index)
+            receipt = Receipt(
+                index.name, index.made, sink.size, index.proof, hosts, fingerprints=tuple(sorted(fingerprints))
+            )
+            with store.writing(_receipt_name(index.name)) as file_of_receipt:
+                file_of_receipt.write(as_json(receipt))
+            has_receipt = True
+    except BaseException as error:
+        with suppress(BackupError):
+            if has_receipt and (isinstance(error, NameTaken) or index.name not in store.sizes()):
+                store.remove(_receipt_name(index.name))
+        raise
     return receipt
+
+
+class _Counting:
+    """A Writer that counts the bytes that it passes on."""
+
+    def __init__(self, file: Writer) -> None:
+        self._file, self.size = file, 0
+
+    def write(self, data: bytes, /) -> int:
+        self.size += len(data)
+        return self._file.write(data)
 
 
 def prune(store: Store, outdated: Collection[Receipt]) -> list[str]:

@@ -149,8 +149,12 @@ class Proof:
     objects: dict[str, int] = field(default_factory=dict)
     # How many of those objects do not belong to Kubernetes itself.
     own: int = 0
-    # The number of records that the trial decrypted.
-    decrypted: int = 0
+    # The number of kinds that an API server has listed. 0 before 1.4.0, whose trial only started etcd.
+    kinds: int = 0
+    # The number of records that such a trial decrypted itself.
+    decrypted: int | None = None
+    # The one of the problems that no later trial can test: the snapshot's member did not agree with a majority.
+    disagreement: str = ""
 
 
 @dataclass(frozen=True)
@@ -198,6 +202,8 @@ class Receipt:
     format: int = FORMAT
     # One for each machine of the control plane, to tell a cluster from its copies. Receipts of 1.1.0 have none.
     fingerprints: tuple[str, ...] = ()
+    # The archive has another size than its stored receipt says.
+    is_damaged: bool = False
 
     @property
     def cluster(self) -> str:

@@ -16,6 +16,7 @@ __all__ = ["last_line", "listing", "note_lines", "proof_lines"]
 
 _SHOWN = ("namespaces", "nodes", "deployments", "persistentvolumes", "secrets")
 _LIMITS = 10
+_ETCD_ONLY = "etcd proven"
 
 
 def last_line(cluster: Cluster) -> str:
@@ -36,13 +37,9 @@ def proof_lines(proof: Proof) -> list[str]:
     if proof.problems:
         return notes
     objects = ", ".join(f"{name}: {proof.objects.get(name, 0)}" for name in _SHOWN)
-    secrets = (
-        f"the saved keys decrypt all {proof.decrypted} encrypted records"
-        if proof.decrypted
-        else "no record needs a saved key"
-    )
     started = f"etcd starts from the snapshot, at revision {proof.revision} with {proof.keys} keys ({objects})"
-    return [f"Proven: {started}; {secrets}; the saved keys of the CAs and service accounts match.", *notes]
+    listed = f"an API server starts from the saved files, and lists all {proof.kinds} kinds"
+    return [f"Proven: {started}; {listed}; the saved keys of the CAs and service accounts match.", *notes]
 
 
 def listing(receipts: Sequence[Receipt], location: str, now: datetime) -> list[str]:
@@ -58,11 +55,13 @@ def listing(receipts: Sequence[Receipt], location: str, now: datetime) -> list[s
     lines = [f"Backups in {location}:"]
     for group in groups:
         hosts = group[-1].hosts
-        names = ", ".join(hosts[:5]) + f" and {len(hosts) - 5} more" * (len(hosts) > 5)
+        names = ", ".join(hosts[:5]) + (f" and {len(hosts) - 5} more" if len(hosts) > 5 else "")
         remark = "" if group[-1].fingerprints else " (machines not recorded, so never removed automatically)"
         lines += [f"Of {names or 'unknown hosts'}{remark}:", *_table(group, now)]
     if any(map(before_losses, groups)):
         lines.append("* The last one before the cluster was emptied or restored. Later ones do not replace it.")
+    if any(_state(each) == _ETCD_ONLY for each in receipts):
+        lines.append(f"{_ETCD_ONLY}: its test restore started no API server. verify-backup does the whole test.")
     return lines
 
 
@@ -73,12 +72,20 @@ def _belongs(receipt: Receipt, newest: Receipt) -> bool:
     return is_same_cluster(receipt, newest) or not (receipt.hosts or newest.hosts)
 
 
+def _state(receipt: Receipt) -> str:
+    if receipt.proof is None:
+        return "damaged" if receipt.is_damaged else "no receipt"
+    if not receipt.is_proven:
+        return "NOT PROVEN"
+    return "proven" if receipt.proof.kinds else _ETCD_ONLY
+
+
 def _table(receipts: Sequence[Receipt], now: datetime) -> list[str]:
     before = {each.name for each in before_losses(receipts)}
     rows = [("MADE", "SIZE", "KEYS", "STATE", "ARCHIVE")]
     for each in receipts:
-        state = "no receipt" if each.proof is None else "proven" if each.is_proven else "NOT PROVEN"
+        state = f"{_state(each)}*" if each.name in before else _state(each)
         keys = str(each.proof.keys) if each.proof else "?"
-        rows.append((age(each.made, now), human(each.size), keys, state + "*" * (each.name in before), each.name))
+        rows.append((age(each.made, now), human(each.size), keys, state, each.name))
     widths = [max(map(len, column)) for column in zip(*rows, strict=True)]
     return ["  ".join(cell.ljust(width) for cell, width in zip(row, widths, strict=True)).rstrip() for row in rows]

@@ -6,7 +6,7 @@
 
 - name: Inspect every node
   kuberevive.cluster.node_info:
-    sections: [pki, kubelet, etcd]
+    sections: [pki, kubelet, etcd, apiserver]
     control_plane: true
 
 - name: Verify the backup

@@ -8,7 +8,7 @@ from ..._inspect.backup import Machine
 from ..sizes import grouped
 from .services import EVENTS
 
-__all__ = ["lacks_of", "may_start_empty"]
+__all__ = ["lacks_of", "may_start_empty", "stored_elsewhere"]
 
 # A cluster works without the old objects of these resources.
 _SHORT_LIVED = {"events", "events.k8s.io/events", "coordination.k8s.io/leases"}
@@ -17,6 +17,12 @@ _SHORT_LIVED = {"events", "events.k8s.io/events", "coordination.k8s.io/leases"}
 def may_start_empty(machines: Sequence[Machine]) -> bool:
     """Return whether a restore may start the etcd for events without its data."""
     return all(resource in _SHORT_LIVED for each in machines for resource in each.overrides)
+
+
+def stored_elsewhere(machines: Sequence[Machine]) -> list[str]:
+    """Return a sentence for each lasting resource that another etcd stores. No backup without it is proven."""
+    lasting = (override for machine in machines for override in machine.overrides.items())
+    return list(dict.fromkeys(_elsewhere(machines, name, at) for name, at in lasting if name not in _SHORT_LIVED))
 
 
 def lacks_of(machines: Sequence[Machine]) -> list[str]:

@@ -6,14 +6,14 @@ import re
 from collections.abc import Iterator
 from typing import Any
 
-__all__ = ["mounts_of", "path_on_node", "paths_of"]
+__all__ = ["mount_points", "mounts_of", "path_on_node", "paths_of"]
 
 _PATH = re.compile(r"(?:^|[=,:])(/[^=,:\s]+)")
 
 
 def mounts_of(pod: dict[str, Any]) -> tuple[str, ...]:
     """Return the host paths that the pod's containers mount."""
-    return tuple(dict.fromkeys(host for __, host in _mounts(pod)))
+    return tuple(dict.fromkeys(host for __, host in mount_points(pod)))
 
 
 def paths_of(pod: dict[str, Any]) -> tuple[str, ...]:
@@ -30,12 +30,12 @@ def paths_of(pod: dict[str, Any]) -> tuple[str, ...]:
 
 def path_on_node(pod: dict[str, Any], path: str) -> str:
     """Return where that path of a container is on the node, or "" if it is in no mount."""
-    mounts = sorted(_mounts(pod), key=lambda pair: -len(pair[0]))
+    mounts = sorted(mount_points(pod), key=lambda pair: -len(pair[0]))
     inner, host = next(((i, h) for i, h in mounts if path == i or path.startswith(i + "/")), ("", ""))
     return host + path[len(inner) :] if host else ""
 
 
-def _mounts(pod: dict[str, Any]) -> Iterator[tuple[str, str]]:
+def mount_points(pod: dict[str, Any]) -> Iterator[tuple[str, str]]:
     """Yield (path in the container, path on the node) for each hostPath mount."""
     spec = pod.get("spec") or {}
     hosts = {

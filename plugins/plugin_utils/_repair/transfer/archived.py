@@ -14,7 +14,7 @@ from ..._backup.store import located, opened
 from ..._inspect.backup import Blob, Entry
 from ..work import StepRefused, Work
 
-__all__ = ["WORK", "archived", "archived_entry", "archived_manifest", "stage", "unpacked", "workplace"]
+__all__ = ["WORK", "archived", "archived_entry", "archived_manifest", "place_for", "stage", "unpacked", "workplace"]
 
 WORK = "backup_work.sh"
 
@@ -59,10 +59,15 @@ def archived_manifest(work: Work, path: str) -> bytes:
     return content
 
 
+def place_for(work: Work, purpose: str) -> str:
+    """Return the path of this run's temporary directory on a node. Inspections ignore it."""
+    return f"/var/lib/kuberevive/.{purpose}-{work.store.run_id}"
+
+
 @contextmanager
 def workplace(work: Work, host: str, purpose: str) -> Iterator[str]:
-    """Create a temporary directory on the host, which inspections ignore, and yield its path."""
-    place = f"/var/lib/kuberevive/.{purpose}-{work.store.run_id}"
+    """Create a temporary directory on the host for a repair, and yield its path."""
+    place = place_for(work, purpose)
     if why := work.outcome(work.pipe(WORK, {"do": "begin", "place": place}, at=host), f"create {place}").failed:
         raise AnsibleError(why)
     try:

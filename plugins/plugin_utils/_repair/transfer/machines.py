@@ -15,11 +15,14 @@ from ansible.errors import AnsibleError
 
 from ..._backup.index import is_plain_path
 from ..._backup.pems import certificates_in, has_private_key, keys_in
+from ..._diagnose.edits.named import values_of
 from ..._diagnose.nodes.machines import named_in, outline, wanted
 from ..._diagnose.nodes.services import NOT_FROM_PEERS, SETTINGS, is_written_at_work, paths_in
 from ..._inspect.backup import Entry, Machine
 from ..._inspect.edits.history import History
 from ..._inspect.text.flags import flag_value
+from ..._inspect.text.manifests import ManifestUnreadable, pod_of
+from ..._inspect.text.mounts import path_on_node
 from ...model import Cluster, Node
 from ..work import Work
 
@@ -31,6 +34,11 @@ _AT_ONCE = 10
 _MOST = 1 << 26  # bytes of one answer
 # The longest chain of files that name each other.
 _DEPTH = 8
+_API = "kube-apiserver"
+# The keys with which its configuration files name other files.
+_NESTED = (
+    "path kubeConfigFile certificate-authority client-certificate client-key tokenFile caBundle clientCert clientKey"
+)
 
 
 class _TooLarge(AnsibleError):
@@ -99,6 +107,7 @@ def read_machine(work: Work, node: Node, cluster: Cluster) -> Files:
             raise AnsibleError(f"{path} is {why}")
         if found.parts.get(path):
             found.lacks.append(f"{path}, which is {why}")
+    _read_nested(work, node, found, history)
     for part, trees in asked.services.items():
         _read_settings(work, node, found, part, trees)
     found.named.update(_add(work, node, found, "", dict.fromkeys(asked.mounted, True)))
@@ -144,6 +153,28 @@ def _read_settings(work: Work, node: Node, found: _Answers, part: str, trees: Se
         unknown = {path: is_whole for path, is_whole in paths.items() if path not in found.contents}
         found.named.update(_add(work, node, found, part, unknown))
     found.lacks.append(f"the files that the settings of {part} name through more than {_DEPTH} others")
+
+
+def _read_nested(work: Work, node: Node, found: _Answers, history: History) -> None:
+    """Read the files that the API server's own configuration files name, such as those of admission plugins."""
+    own = history.files.get(_API, ())
+    manifest = next((found.contents.get(file.path) for file in own if file.form == "manifest"), None)
+    try:
+        pod = pod_of(manifest.decode(errors="replace")) if manifest else None
+    except ManifestUnreadable:
+        return
+
+    def on_node(path: str) -> str:
+        return path_on_node(pod, path) if pod else path
+
+    paths = [on_node(file.path) for file in own if file.form in ("yaml", "kubeconfig")]
+    while paths:
+        named = [
+            on_node(value) if value.startswith("/") else posixpath.normpath(f"{posixpath.dirname(path)}/{value}")
+            for path in paths
+            for value in values_of(found.contents.get(path, b"").decode(errors="replace"), _NESTED)
+        ]
+        paths = _add(work, node, found, _API, {path: False for path in named if path and path not in found.entries})
 
 
 def _add(work: Work, node: Node, found: _Answers, part: str, paths: dict[str, bool]) -> list[str]:

@@ -122,8 +122,8 @@ def test_the_files_of_a_member_come_in_whole_blocks_and_only_the_log_is_filled_u
 def test_a_backup_removes_the_places_of_killed_ones_and_no_run(machine):
     home = machine.root / "home"
     machine.places["/var/lib/kuberevive "] = f"{home} "
-    for name in (".backup-1", "20260101T000000Z-1"):
+    for name in (".backup-0", "20260101T000000Z-1"):
         (home / name).mkdir(parents=True)
     skip = "kr_private() { :; }; cd " + str(home)
-    assert machine.run("backup_work.sh", skip, do="begin", place=".backup-2").done
-    assert sorted(each.name for each in home.iterdir()) == [".backup-2", "20260101T000000Z-1"]
+    assert machine.run("backup_work.sh", skip, do="begin", place=".backup-run1").done
+    assert sorted(each.name for each in home.iterdir()) == [".backup-run1", "20260101T000000Z-1"]

@@ -32,6 +32,17 @@ def test_nothing_to_keep_still_keeps_the_last_proven_one():
     assert after([GOOD] * 5 + [Proof(("no",))] * 30, 0, 0) == [4, 32, 33, 34]
 
 
+def test_an_unproven_one_removes_no_proven_one_even_with_a_shorter_retention():
+    proofs = [GOOD] * 5 + [Proof(("no",))]
+    stored = [Receipt(str(n), INDEX.made + timedelta(days=n), 1, p, fingerprints=("a",)) for n, p in enumerate(proofs)]
+    assert outdated(stored, stored[-1], 0, 0) == []
+
+
+def test_a_site_whose_backups_cannot_be_proven_keeps_its_history():
+    unproven = Proof(("secrets are in another etcd",), revision=5, uid="u1", own=40)
+    assert after([GOOD] + [unproven] * 59) == [0, 44, 51, *range(53, 60)]
+
+
 def test_one_from_just_before_a_change_outlasts_the_one_after_it():
     assert after([GOOD] * 3, hours=1) == [0, 1, 2]
 

@@ -2,11 +2,15 @@
 
 from __future__ import annotations
 
+import errno
+import itertools
 import os
 import random
+import re
 import threading
 from dataclasses import replace
 from datetime import timedelta
+from pathlib import Path
 from unittest.mock import Mock
 
 import pytest
@@ -16,6 +20,7 @@ from builders.strict_bucket import StrictBucket
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._backup import store
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._backup.directory import Directory
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._backup.errors import BackupError, NameTaken
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._report.backups_text import listing
 
 
 @pytest.fixture
@@ -75,10 +80,37 @@ def test_two_backups_of_the_same_second_are_both_kept(server, bucket, tmp_path, 
     def overtaken(sink, index):
         sink.write(b"clone")
         if index == INDEX:
-            store.put_archive(place, INDEX, lambda other, _: other.write(b"production"))
+            store.put_backup(place, INDEX, lambda other, _: other.write(b"production"))
 
-    later = store.put_archive(place, INDEX, overtaken)
-    assert (place.sizes(), server.uploads) == ({INDEX.name: len("production"), later.name: len("clone")}, {})
+    later = store.put_backup(place, INDEX, overtaken)
+    found = [(receipt.name, receipt.size, receipt.is_proven) for receipt in store.receipts(place)]
+    assert (found, server.uploads) == ([(INDEX.name, len("production"), True), (later.name, len("clone"), True)], {})
+
+
+@pytest.mark.parametrize("error", [KeyboardInterrupt(), OSError(errno.ENOSPC, "No space left on device")])
+@pytest.mark.parametrize(("call", "number"), [("fsync", 0), ("link", 0), ("fsync", 2), ("link", 1)])
+def test_an_archive_and_its_receipt_are_stored_together_or_not_at_all(tmp_path, monkeypatch, error, call, number):
+    real, calls = getattr(os, call), itertools.count()
+
+    def failing(*args):
+        if next(calls) == number:
+            monkeypatch.setattr(Path, "rename", Mock(side_effect=error))
+            raise error
+        return real(*args)
+
+    monkeypatch.setattr(os, call, failing)
+    with pytest.raises((KeyboardInterrupt, BackupError)):
+        store.put_backup(Directory(str(tmp_path)), INDEX, lambda sink, _: sink.write(b"data"))
+    assert not list(tmp_path.iterdir())
+
+
+def test_the_list_tells_a_cut_archive_and_an_earlier_proof_from_a_proven_one(tmp_path):
+    place, key = Directory(str(tmp_path / "backups")), Key(tmp_path / "key")
+    proofs = (replace(INDEX.proof, kinds=0), INDEX.proof, INDEX.proof)
+    names = [stored(place, key, replace(INDEX, proof=proof)) for proof in proofs]
+    os.truncate(tmp_path / "backups" / names[1], 100)
+    rows = [line for line in listing(store.receipts(place), "", INDEX.made) if line.endswith(".age")]
+    assert [re.split(" {2,}", row)[3] for row in rows] == ["etcd proven", "damaged", "proven"]
 
 
 def test_an_object_that_appears_after_the_last_listing_is_not_replaced(server, bucket, monkeypatch):

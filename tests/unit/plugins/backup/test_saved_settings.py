@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import base64
+import json
 import subprocess
 from contextlib import nullcontext
 from dataclasses import replace
@@ -16,7 +17,7 @@ from ansible_collections.kuberevive.cluster.plugins.plugin_utils._diagnose.nodes
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._diagnose.nodes.machines import outline
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._diagnose.nodes.services import paths_in
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._inspect.backup import BACKUP, Machine
-from ansible_collections.kuberevive.cluster.plugins.plugin_utils._inspect.edits.history import History
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._inspect.edits.history import ConfigFile, History
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._inspect.host.units import Unit
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._repair.nodes import node_rebuild_apply as node_rebuild
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._repair.transfer import machines
@@ -66,13 +67,13 @@ def read(tmp_path, shell):
         said = subprocess.run([*shell, "-s"], input=text.encode(), capture_output=True, check=True).stdout
         take(iter([b"\n".join(map(on_node, said.split(b"\n")))]))
 
-    def run(files, units=("keepalived", "haproxy", "etcd-events")):
+    def run(files, units=("keepalived", "haproxy", "etcd-events"), history=None):
         for path, text in {**files, "/bin/systemctl": f"#!/bin/sh\necho FragmentPath={root}{UNITS}/$6"}.items():
             (tmp_path / path[1:]).parent.mkdir(parents=True, exist_ok=True)
             (tmp_path / path[1:]).write_text(text)
         (tmp_path / "bin/systemctl").chmod(0o755)
         host = replace(M1.host, units=tuple(Unit(name, "loaded", "active", "enabled") for name in units))
-        work = SimpleNamespace(pull=pull, streams=lambda _: True, history=lambda *_: History())
+        work = SimpleNamespace(pull=pull, streams=lambda _: True, history=lambda *_: history or History())
         return machines.read_machine(work, replace(M1, host=host), HEALTHY)
 
     return run
@@ -88,6 +89,21 @@ def test_settings_and_the_files_that_they_name_are_saved_but_no_data_and_no_prog
     assert keeps["/etc/fstab"]
     assert not any(keeps[path] for path in SAVED if path.startswith(("/etc/containerd", "/etc/keep", "/etc/sysconfig")))
     assert args["restarted"] == ["keepalived", "haproxy", "etcd-events"]
+
+
+def test_the_files_that_the_api_servers_configuration_names_are_saved(read):
+    files = {"/opt/a/all.yaml": "plugins: [{path: hook.yaml}]", "/opt/a/hook.yaml": "kubeConfigFile: /srv/k/conf"}
+    files |= {"/srv/k/conf": "client-key: ../key", "/srv/key": "a key"}
+    history = History({"kube-apiserver": (ConfigFile("/opt/a/all.yaml", "yaml"),)})
+    assert set(read(files | {"/opt/a/other": "x"}, (), history)[1]) == set(files)
+
+
+def test_such_a_file_is_found_through_the_mounts_of_the_pod(read):
+    container = {"command": ["a"], "volumeMounts": [{"name": "v", "mountPath": "/in"}]}
+    spec = {"containers": [container], "volumes": [{"name": "v", "hostPath": {"path": "/opt/a"}}]}
+    files = {"/opt/pod": json.dumps({"kind": "Pod", "spec": spec}), "/opt/a/all": "path: /in/more", "/opt/a/more": "x"}
+    own = (ConfigFile("/opt/pod", "manifest"), ConfigFile("/in/all", "yaml"), ConfigFile("/opt/a/all", "other"))
+    assert set(read(files, (), History({"kube-apiserver": own}))[1]) == set(files)
 
 
 def test_a_linked_directory_is_saved_and_a_large_file_is_named(read, tmp_path):

@@ -47,12 +47,13 @@ def test_the_quota_of_the_trial_exceeds_its_snapshot(tmp_path, shell):
     machine, snapshot = Machine(tmp_path, shell), tmp_path / "snapshot.db"
     snapshot.touch()
     os.truncate(snapshot, 8 << 30)
-    machine.program("etcd", f'[ "$1" = --version ] || echo "$*" >{tmp_path}/flags')
-    machine.program("curl", f"test -s {tmp_path}/flags")
-    skipped = "".join(
-        f"kr_{name}() {{ :; }}\n" for name in ("room", "find_restorer", "restore_file", "restored_status")
-    )
-    skipped += f'kr_own_process() {{ echo $$; }}; cp() {{ [ "$1" = -L ] || ln {tmp_path}/bin/etcd "$2"; }}'
-    args = dict.fromkeys(("peer_ca", "peer_cert", "peer_key"), "/x")
-    assert machine.run("backup_work.sh", skipped, do="try", place=tmp_path, file=snapshot, **args).done
+    (tmp_path / "trial").mkdir()
+    for name in ("nsenter", "mount", "chroot", "ip"):
+        machine.program(name, "exit 1")
+    passed = ("room", "limit", "find_restorer", "restore_file", "restored_status")
+    skipped = "".join(f"kr_{name}() {{ :; }}\n" for name in passed) + "kr_wait_on() { wait; }"
+    machine.program("unshare", f'echo "$* " >{tmp_path}/flags')
+    (tmp_path / "keeper").write_text(f"{os.getpid()}\n")
+    answer = machine.run("backup_trial.sh", skipped, do="etcd", place=tmp_path, file=snapshot)
+    assert "etcd does not start" in answer.failure
     assert f"--quota-backend-bytes {10 << 30} " in (tmp_path / "flags").read_text()

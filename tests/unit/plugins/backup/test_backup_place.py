@@ -1,0 +1,77 @@
+"""The place of a backup on a node lasts as long as its controller, and one backup waits for the other."""
+
+from __future__ import annotations
+
+import multiprocessing
+import time
+
+import pytest
+from builders.backup_node import BackupNode
+
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._actions.backup_place import kept_place
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._backup.errors import BackupError
+
+PLACE = "/var/lib/kuberevive/.backup-run1"
+FORK = multiprocessing.get_context("fork")
+
+
+def soon(condition):
+    until = time.monotonic() + 60
+    while not condition() and time.monotonic() < until:
+        time.sleep(0.05)
+    return condition()
+
+
+def hold(node):
+    with kept_place(node, ["m1"]) as place:
+        node.pipe("backup_trial.sh", {"do": "begin", "place": place})
+        node.here(f"{place}/snapshot").touch()
+        time.sleep(600)
+
+
+@pytest.fixture
+def controller(tmp_path, shell):
+    process = FORK.Process(target=hold, args=(BackupNode(tmp_path, shell=shell),))
+    process.start()
+    assert soon((tmp_path / "vault/.backup-run1/snapshot").exists)
+    yield process
+    process.kill()
+    process.join()
+
+
+def test_the_node_cleans_up_after_a_killed_controller(controller, tmp_path):
+    controller.kill()
+    assert soon(lambda: not list((tmp_path / "vault").iterdir()))
+
+
+def test_a_second_backup_waits_and_removes_nothing(controller, tmp_path):
+    second, was_there = BackupNode(tmp_path, run="run2", edits={"kr_wait 3 ": "kr_wait 0 "}), []
+
+    def waits(layer, text):
+        time.sleep(0.3)
+        was_there.append((tmp_path / "vault/.backup-run1/snapshot").exists())
+        controller.kill()
+
+    second.say = waits
+    with kept_place(second, ["m1"]):
+        assert ([path.name for path in (tmp_path / "vault").iterdir()], was_there) == ([".backup-run2"], [True])
+    assert not list((tmp_path / "vault").iterdir())
+
+
+def test_the_node_cleans_up_when_the_connection_falls_silent(tmp_path):
+    node, seen = BackupNode(tmp_path), []
+
+    def silence():
+        seen.append(soon(node.here(f"{PLACE}/keeper").exists))
+        seen.append(soon(lambda: not node.here(PLACE).exists()))
+        yield b""
+
+    node.pipe("backup_work.sh", {"do": "keep", "place": PLACE}, 2, feed=silence())
+    assert seen == [True, True]
+
+
+def test_a_node_without_room_says_so(tmp_path):
+    (tmp_path / "vault").touch()
+    node = BackupNode(tmp_path, edits={"kr_wait 3 ": "kr_wait 0 "})
+    with pytest.raises(BackupError, match=r"m1: .* free some space first"), kept_place(node, ["m1"]):
+        pass
