@@ -15,17 +15,15 @@ from ansible.utils.display import Display
 from ..plugin_utils._actions.backup_make import Made, compare_members, make, note_on_nodes, source_of
 from ..plugin_utils._actions.backup_place import kept_place
 from ..plugin_utils._actions.backup_trial import file_problems, proof_of, stage_for
+from ..plugin_utils._actions.reads.backup_read import open_backup
 from ..plugin_utils._actions.step_base import StepBase
 from ..plugin_utils._backup import keys, store
-from ..plugin_utils._backup.choice import chosen
 from ..plugin_utils._backup.errors import BackupError
 from ..plugin_utils._backup.retention import is_same_cluster, outdated
 from ..plugin_utils._diagnose.etcd.etcd_membership import quorum_members
 from ..plugin_utils._diagnose.nodes.backup_lacks import lacks_of
-from ..plugin_utils._diagnose.nodes.backups import authorities, other_backups, traits_of
-from ..plugin_utils._diagnose.pki.certificates import age
 from ..plugin_utils._diagnose.sizes import counted, human
-from ..plugin_utils._inspect.backup import Backup, Proof, Receipt
+from ..plugin_utils._inspect.backup import Proof, Receipt
 from ..plugin_utils._repair.registry import Refuse
 from ..plugin_utils._repair.transfer.archived import stage, unpacked
 from ..plugin_utils._repair.work import StepRefused
@@ -152,26 +150,9 @@ class ActionModule(StepBase):
         if self.store.note("backup-tried"):
             return {}
         self.store.put_note("backup-tried", True)
-        cluster, key = self._cluster(), self._option("key")
-        keys.identities(key)
-        (place, name), known = self._location(), authorities(cluster)
-        hosts = [node.name for node in (*cluster.hosts, *cluster.unseen)]
-        name, others = (name, {}) if name else chosen(store.receipts(place), traits_of(cluster), place.location)
-        with store.opened(place, name, key) as unpacker:
-            index = unpacker.index
-            if index.cluster not in known if known else not any(map(index.machine, hosts)):
-                how = (
-                    "no node has its CA" if known else f"its hosts are {', '.join(m.name for m in index.machines[:5])}"
-                )
-                raise BackupError(
-                    f"{place.location}/{name} is the backup of another cluster, because {how}: name the right one"
-                )
-            unpacker.verify()
-        backup = Backup(place.location, name, index, key, self._option("endpoint"), others)
+        backup = open_backup(self._cluster(), *map(self._option, ("location", "endpoint", "key")))
         self.store.put_backup(backup)
-        doubt = f", but was not proven: {'; '.join(index.proof.problems)}" if index.proof.problems else ""
-        _tell([f"The backup {name} from {age(index.made, cluster.now)} is whole{doubt}{other_backups(backup)}."])
-        return {"path": f"{place.location}/{name}"}
+        return {"path": f"{backup.location}/{backup.name}"}
 
     def _verify(self) -> dict[str, Any]:
         """Check a stored backup, and repeat its trial if possible. Raises BackupError if it is not proven."""
