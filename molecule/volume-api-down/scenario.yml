@@ -10,6 +10,7 @@ finds:
   host.mount_missing: [w1]
   kubelet.start_unsafe: [w1]
   pki.cert_expired: [m1]
+  pki.kubeconfig_expired: [m1]
 follows: ["kubelet.*", "pki.*", "etcd.*", "apiserver.*", "controllers.*", "node.*", "addon.*"]
 steps:
   kubelet_hold: [w1]

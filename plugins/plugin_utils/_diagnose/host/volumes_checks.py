@@ -6,16 +6,21 @@ from collections.abc import Sequence
 
 from ...model import Cluster, Node
 from ..engine import CouldNotTell, Found, Ok, Verdict, check
+from ..node_gates import briefly
 from .volumes import Misplaced, misplaced, must_be_held, unlocated
 
 __all__: list[str] = []
 
 
 def _found(wrong: Sequence[Misplaced], consequence: str) -> Found:
-    """Return the finding for these volumes. Its summary names three of them, and its evidence the others."""
+    """Return the finding for these volumes. Its summary names three of them, and its evidence all."""
     sentences = [volume.sentence for volume in wrong]
     more = [f"{len(sentences) - 3} more volumes"] if sentences[3:] else []
-    return Found("critical", f"{'; '.join((*sentences[:3], *more))}: {consequence}", tuple(sentences[3:]))
+    return Found("critical", f"{'; '.join((*sentences[:3], *more))}: {consequence}", _evidence(wrong))
+
+
+def _evidence(wrong: Sequence[Misplaced]) -> tuple[str, ...]:
+    return tuple(f"{', '.join(one.volume.pods)}: {one.volume.name} needs {' or '.join(one.mounts)}" for one in wrong)
 
 
 @check("host.volume_unmounted", needs=("host",))
@@ -46,5 +51,7 @@ def _start_unsafe(node: Node, cluster: Cluster) -> Verdict:
 
     Repair: `kubelet_hold`.
     """
-    names = ", ".join(wrong.volume.name for wrong in must_be_held(node, cluster)[:3])
-    return Found("critical", f"the kubelet would start the pods of {names} as soon as it can") if names else Ok()
+    if not (wrong := must_be_held(node, cluster)):
+        return Ok()
+    pods = briefly(list(dict.fromkeys(pod for one in wrong for pod in one.volume.pods)))
+    return Found("critical", f"the kubelet is about to start {pods} without the data", _evidence(wrong))
