@@ -351,6 +351,15 @@ class Finding:
     accepted: str = ""
     # The summary as the check gave it, if a hint at recent edits was added since.
     own_summary: str = field(default="", metadata=INTERNAL)
+    # What the summary quotes from the node: paths, addresses, components, and the messages of other programs.
+    quoted: tuple[str, ...] = field(default=(), metadata=INTERNAL)
+    # The recently edited file that the summary hints at, and the keys of the edited lines.
+    edited: tuple[str, ...] = field(default=(), metadata=INTERNAL)
+
+    @property
+    def observed(self) -> tuple[str, ...]:
+        """Return the texts in which a path, a value or another program's error may be looked up."""
+        return (*self.quoted, *self.evidence)
 
     @property
     def id(self) -> str:

@@ -84,6 +84,7 @@ class Found:
     # "<code>@<host>", set only if the check knows better than explained_by. The finding's own id makes it a root cause.
     cause: str = ""
     about: str = ""
+    quoted: tuple[str, ...] = ()
 
 
 Verdict = Ok | NotApplicable | CouldNotTell | Found
@@ -283,6 +284,7 @@ def _finding(each: Check, node: Node, found: Found) -> Finding:
         refs=refs_of(found.code or each.code),
         settling=found.settling,
         about=found.about,
+        quoted=found.quoted,
     )
 
 

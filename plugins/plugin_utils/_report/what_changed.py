@@ -73,7 +73,7 @@ class NodeChanges:
 def what_changed(judgement: Judgement, cluster: Cluster) -> list[NodeChanges]:
     """Return the recent changes of each node that has a problem now and had the second look."""
     nodes = map(cluster.node, troubled_hosts(cluster, judgement.findings))
-    hinted = [finding for finding in judgement.findings if finding.own_summary]
+    hinted = [finding for finding in judgement.findings if finding.edited]
     return [_of_node(cluster, node, node.history, hinted) for node in nodes if node.history]
 
 
@@ -84,7 +84,9 @@ def _of_node(cluster: Cluster, node: Node, history: History, hinted: list[Findin
     """
     down = broken(cluster, node)
     every = {name: changes_of(cluster, node, name) for name in history.files}
-    hints = " ".join(finding.summary for finding in hinted if finding.host == node.name)
+    hints = " ".join(
+        text for finding in hinted if finding.host == node.name for text in (*finding.edited, *finding.quoted)
+    )
     every |= {name: own.with_worked for name, own in every.items() if any(path in hints for path in own.worked)}
     # Leave out the starts and stops of components that work.
     events = {e: None for name, each in every.items() for e in each.events if name in down or e.subject != name}

@@ -55,7 +55,13 @@ def flag_rejected(node: Node, cluster: Cluster) -> Verdict:
     # The port was opened for the probes; repairing them closes it again.
     is_for_probes = search(failure.line, "port_invalid")
     cause = f"apiserver.probe_misdirected@{node.name}" if is_for_probes and misdirected(facts) else ""
-    return Found("critical", failure.headline, (*failure.evidence, f"restarts: {facts.restarts}"), cause=cause)
+    return Found(
+        "critical",
+        failure.headline,
+        (*failure.evidence, f"restarts: {facts.restarts}"),
+        cause=cause,
+        quoted=failure.quoted,
+    )
 
 
 @check(
@@ -107,7 +113,9 @@ def down(node: Node, cluster: Cluster) -> Verdict:
         evidence.append(facts.service.status)
     evidence.append("its process is running" if facts.started else "no kube-apiserver process is running")
     summary = f"kube-apiserver does not answer at {facts.endpoint}"
-    found = Found("critical", summary, (*evidence, *kubelet_says(node, "kube-apiserver")), settling=True)
+    found = Found(
+        "critical", summary, (*evidence, *kubelet_says(node, "kube-apiserver")), settling=True, quoted=(facts.endpoint,)
+    )
     return with_reason(found, node, cluster, "kube-apiserver")
 
 
@@ -176,7 +184,8 @@ def not_ready(node: Node, cluster: Cluster) -> Verdict:
     else:
         summary = "kube-apiserver is listening, but does not answer"
         evidence = f"{where}: {facts.ask_error or 'no answer'}"
-    return with_reason(Found("critical", summary, (evidence,), settling=True), node, cluster, "kube-apiserver")
+    found = Found("critical", summary, (evidence,), settling=True, quoted=facts.readyz_failed)
+    return with_reason(found, node, cluster, "kube-apiserver")
 
 
 @check(

@@ -37,7 +37,9 @@ def _cluster(node: Node, cluster: Cluster) -> Verdict | Iterator[Verdict]:
         return _NOT_ASKED
     known = waits(cluster)
     verdicts: list[Verdict] = [
-        Found("critical" if wait.is_certain else "warning", wait.text, wait.evidence, about=wait.kind)
+        Found(
+            "critical" if wait.is_certain else "warning", wait.text, wait.evidence, about=wait.kind, quoted=(wait.text,)
+        )
         for wait in known.found
         if wait.stops_cluster
     ]
@@ -55,7 +57,9 @@ def _node(node: Node, cluster: Cluster) -> Verdict | Iterator[Verdict]:
         return _NOT_ASKED
     known, limit = waits(cluster), limit_of(cluster)
     verdicts: list[Verdict] = [
-        Found("critical" if wait.is_certain else "warning", wait.text, wait.evidence, about=wait.kind)
+        Found(
+            "critical" if wait.is_certain else "warning", wait.text, wait.evidence, about=wait.kind, quoted=(wait.text,)
+        )
         for wait in known.found
         if _hits(wait, node.name, limit)
     ]

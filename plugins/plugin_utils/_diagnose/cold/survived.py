@@ -14,7 +14,7 @@ def is_survived(finding: Finding, cluster: Cluster) -> bool:
     if finding.code.startswith("cold."):
         nodes = cluster.nodes if finding.code == "cold.cluster_waits" else (cluster.node(finding.host),)
         booted = min(node.boot.booted if node.boot is not None else 0 for node in nodes)
-        proofs = [0 < wait.since < booted for wait in waits(cluster).found if wait.text == finding.summary]
+        proofs = [0 < wait.since < booted for wait in waits(cluster).found if wait.text in finding.quoted]
     else:
         own = (cause for cause in differences_of(cluster, finding.host) if cause.code == finding.code and cause.summary)
         proofs = [cause.effect == "survived" for cause in own if cause.summary in finding.summary]

@@ -13,7 +13,7 @@ from ...model import Cluster, Finding, Node, once
 from ..addons.addons import STARTING, system_workloads
 from ..addons.roles import CODES, DNS, NETWORK, PROXY, role_of, workload_of
 from ..apiserver.working_apiservers import has_new_certificate
-from ..edits.failure_rules import cleaned
+from ..edits.failure_rules import cleaned, search
 from ..rbac.denials import is_lifted
 from .errors import Error, Forbidden, Refused, Undecryptable, Unknown, Unreachable, read_error, webhook_in
 
@@ -112,13 +112,17 @@ def _programs(finding: Finding, cluster: Cluster) -> list[tuple[str, str]]:
         names = ((name, role_of(name)) for name in _by_component(cluster) if "/" in name)
         return [(name, "" if role in anywhere else host) for name, role in names if role in roles]
     # The kubelet has each request for logs authorized by the API server.
-    if code == "node.logs_unavailable" and any("Authorization error" in line for line in finding.evidence):
+    if (
+        code == "node.logs_unavailable"
+        and host in cluster.asked
+        and search(cluster.asked[host].log, "logs_not_authorized")
+    ):
         return [("kubelet", host)]
     return {
         "apiserver.down": [(API, host)],
         "apiserver.not_ready": [(API, host)],
         "apiserver.canary_failed": [(API, host), (_MANAGER, "")],
-        "controllers.lease_stale": [(name, "") for name in (_MANAGER, _SCHEDULER) if name in finding.summary],
+        "controllers.lease_stale": [(name, "") for name in (_MANAGER, _SCHEDULER) if name in finding.quoted],
         "controllers.garbage_not_collected": [(_MANAGER, "")],
         "node.not_ready": [("kubelet", host)],
         "addon.not_ready": [(f"kube-system/{finding.about}", "")],

@@ -86,10 +86,11 @@ def with_headlines(findings: tuple[Finding, ...], cluster: Cluster) -> tuple[Fin
 
 def _with_headline(finding: Finding, cluster: Cluster) -> Finding:
     complaint = _unexplained(finding, cluster)
-    if complaint is None or complaint.said in finding.summary:
+    if complaint is None or any(complaint.said in text for text in finding.quoted):
         return finding
     who = complaint.name if complaint.host == finding.host else f"{complaint.name} on {complaint.host}"
-    return replace(finding, summary=f"{finding.summary}; {who} keeps failing with: {complaint.said}")
+    summary = f"{finding.summary}; {who} keeps failing with: {complaint.said}"
+    return replace(finding, summary=summary, quoted=(*finding.quoted, complaint.said))
 
 
 def _unexplained(finding: Finding, cluster: Cluster) -> Complaint | None:

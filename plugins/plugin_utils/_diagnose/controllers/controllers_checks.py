@@ -298,6 +298,7 @@ def lease_stale(node: Node, cluster: Cluster) -> Iterator[Verdict]:
                     f"read through {pulse.reported_by}",
                     *_reasons(name, cluster),
                 ),
+                quoted=(name,),
                 settling=True,
             )
 

@@ -46,13 +46,14 @@ class _Edit(NamedTuple):
         return not self.has_worked or is_beyond or self.is_in(finding)
 
     def has_value_in(self, finding: Finding) -> bool:
-        """Return whether a new value is a word of the finding's summary."""
-        return any(one.new and one.new.rpartition("=")[2] in finding.summary.split() for one in self.lines)
+        """Return whether a new value is a word of what the finding quotes."""
+        words = " ".join(finding.quoted).split()
+        return any(one.new and one.new.rpartition("=")[2] in words for one in self.lines)
 
     def is_in(self, finding: Finding) -> bool:
         """Return whether the finding mentions the edited file or one of the edited flags."""
         words = (self.path, *(one.key for one in self.lines if one.key.startswith("--")))
-        return any(word in text for word in words for text in (finding.summary, *finding.evidence))
+        return any(word in text for word in words for text in finding.observed)
 
 
 def with_changes(findings: tuple[Finding, ...], cluster: Cluster) -> tuple[Finding, ...]:
@@ -82,7 +83,8 @@ def with_changes(findings: tuple[Finding, ...], cluster: Cluster) -> tuple[Findi
             about = next(filter(edit.may_explain, chain(filter(edit.is_in, grave), others)), None)
             if about and about not in told:
                 hinted = f"{about.summary}; changed shortly before: {_describe_edit(edit)}"
-                told[about] = replace(about, summary=hinted, own_summary=about.summary)
+                edited = (edit.path, *list(dict.fromkeys(line.key for line in edit.lines))[:_MAX_LINES])
+                told[about] = replace(about, summary=hinted, own_summary=about.summary, edited=edited)
     return tuple(told.get(finding, finding) for finding in findings)
 
 

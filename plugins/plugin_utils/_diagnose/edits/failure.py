@@ -58,6 +58,12 @@ class Failure:
         return f"{self.subject}: {self.cause}" if self.cause else ""
 
     @property
+    def quoted(self) -> tuple[str, ...]:
+        """Return what the headline may quote: the message, and the subject that its rule has found in it."""
+        found = match(self.line)
+        return (self.message, *(found.groups.values() if found else ()))
+
+    @property
     def lines(self) -> tuple[str, ...]:
         """Return each place as a line of evidence: "FILE:LINE: KEY=VALUE"."""
         return tuple(

@@ -944,6 +944,9 @@
 - name: container_named
   pattern: 'StartContainer\\*" for \\*"(?P<container>[\w-]+)'
   sample: 'failed to "StartContainer" for "etcd" with ErrImagePull'
+- name: not_yet_valid # Go has the same words for a certificate that has expired
+  pattern: 'is not yet valid'
+  sample: "x509: certificate has expired or is not yet valid"
 - name: port_invalid
   pattern: 'port value'
   sample: "invalid port value 8080: only zero is allowed"

@@ -5,6 +5,7 @@ from __future__ import annotations
 from datetime import timedelta
 
 from ...model import Cluster, Finding, Node, once
+from ..edits.failure_rules import matching
 from ..node_gates import max_skew
 
 __all__ = ["wrong_clock_behind"]
@@ -15,12 +16,11 @@ _OF_THE_API = (
     *("apiserver.down", "apiserver.not_ready", "apiserver.canary_failed", "controllers.down"),
     *("controllers.lease_stale", "node.not_ready", "node.logs_unavailable", "node.canary_failed"),
 )
-_WORDS = "is not yet valid"  # Go says "certificate has expired or is not yet valid" for both
 
 
 def wrong_clock_behind(finding: Finding, cluster: Cluster) -> str:
     """Return the id of the finding about the clock that explains this finding, or ""."""
-    is_said = finding.code != "host.clock_wrong" and any(_WORDS in text for text in finding.evidence)
+    is_said = finding.code != "host.clock_wrong" and bool(matching(finding.observed, "not_yet_valid"))
     if not is_said and finding.code not in (*_OF_A_NODE, *_OF_THE_API):
         return ""
     rejecting = _rejecting(cluster)

@@ -40,7 +40,7 @@ def _address(node: Node, cluster: Cluster) -> Verdict:
     new = likely_address(node, old[0])
     if not lost(node):
         summary = f"{node.name} has moved from {old[0]} to {new or 'another address'}, and the move is unfinished"
-        return Found("critical", summary, tuple(named_in(old[0], node, cluster)))
+        return Found("critical", summary, tuple(named_in(old[0], node, cluster)), quoted=(old[0], new or ""))
     now = briefly(
         [f"{address} on {name}" for name, address in kubelet.addresses if not name.startswith(POD_INTERFACES)]
     )
@@ -50,6 +50,7 @@ def _address(node: Node, cluster: Cluster) -> Verdict:
         "critical",
         f"{node.name} no longer has the address {' and '.join(old)}, which its components use; it has {now}",
         tuple(line for each in old for line in (*named_in(each, node, cluster), _way_back(each, node) + move)),
+        quoted=(*old, now),
     )
 
 

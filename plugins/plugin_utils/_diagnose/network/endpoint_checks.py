@@ -35,7 +35,7 @@ def _unresolved(node: Node, cluster: Cluster) -> Verdict:
         if n.kubelet is not None and n.kubelet.endpoint is not None and n.kubelet.endpoint.address
     )
     summary = f"{endpoint.name}, the name of the API server, cannot be resolved on {node.name}"
-    return Found("critical", summary, others[:5] or ("no other kubelet uses this name",))
+    return Found("critical", summary, others[:5] or ("no other kubelet uses this name",), quoted=(endpoint.name,))
 
 
 @check(
@@ -70,7 +70,7 @@ def _unreachable(node: Node, cluster: Cluster) -> Verdict:
     )
     summary = f"{node.name} cannot connect to {failed.to.at}, where its kubelet expects the API server"
     evidence = (failed.line, *_workaround(node, failed.to, cluster), *ready)
-    return Found("critical", summary, evidence, settling=_has_balancer(cluster))
+    return Found("critical", summary, evidence, settling=_has_balancer(cluster), quoted=(failed.to.at,))
 
 
 def _workaround(node: Node, to: Unreached, cluster: Cluster) -> Iterator[str]:

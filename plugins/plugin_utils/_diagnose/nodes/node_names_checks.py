@@ -94,6 +94,7 @@ def host_name_changed(node: Node, cluster: Cluster) -> Verdict:
         f"the host name of {node.name} has changed from {names[0]} to {kubelet.hostname},"
         " which its certificate does not allow",
         (f"{', '.join(kubelet.name_sources)}",),
+        quoted=(names[0], kubelet.hostname),
     )
 
 

@@ -131,6 +131,7 @@ def _not_ready(claimed: NodeObject, pulse: Pulse) -> Verdict:
         f"node {claimed.name} is not Ready, although its kubelet reports" + (f": {why}" if why else ""),
         (f"{condition}; its lease was renewed {_age(pulse)} ago",),
         settling=True,
+        quoted=(why,),
     )
 
 

@@ -59,7 +59,8 @@ def _images(node: Node, cluster: Cluster) -> Verdict:
     )
     cause = next((cause_of(cluster, each.workload) for each in edited), "")
     severity: Severity = "critical" if missing_images(node, cluster, only_vital=True) else "warning"
-    return Found(severity, summary, needs.errors[-2:] or needs.stuck or pull_errors(node, cluster), cause=cause)
+    evidence = needs.errors[-2:] or needs.stuck or pull_errors(node, cluster)
+    return Found(severity, summary, evidence, cause=cause, quoted=tuple(images))
 
 
 @check("runtime.copy_unfinished", needs=("host",))
@@ -147,7 +148,13 @@ def _network_config(node: Node, cluster: Cluster) -> Verdict:
         f"{needs.network_config} is empty or damaged" if needs.network_config else "/etc/cni/net.d has no configuration"
     )
     may_come = others is None or has_network_pods(cluster)
-    return Found("critical", f"pods on {node.name} cannot get a network: {what}", (evidence,), settling=may_come)
+    return Found(
+        "critical",
+        f"pods on {node.name} cannot get a network: {what}",
+        (evidence,),
+        settling=may_come,
+        quoted=(needs.network_config or "/etc/cni/net.d",),
+    )
 
 
 @check("kubelet.network_plugin_missing", needs=("kubelet",), explained_by=_OF_FILE)

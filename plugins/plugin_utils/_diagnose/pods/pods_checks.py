@@ -76,6 +76,7 @@ def _stuck(node: Node, cluster: Cluster) -> Verdict:
             "critical" if found[0].stops_all else "warning",
             f"{what} on {node.name}: {found[0].said}",
             (*advice, *(_described(each, is_first=each is found[0]) for each in found[:3])),
+            quoted=(found[0].said,),
             settling=True,
         )
     if silent := unexplained(node):
@@ -156,6 +157,7 @@ def _takes_no_pods(node: Node, cluster: Cluster) -> Iterator[Verdict]:
             "warning" if is_partial else "critical",
             f"{node.name} {what}, because it has the condition {each.kind}: {each.message}",
             (f"since {each.since}", _CONDITIONS[each.kind], *evicted),
+            quoted=(each.message,),
             settling=True,
         )
     most = pods.allocatable.get("pods", "")

@@ -46,6 +46,7 @@ def _kubelet(node: Node, cluster: Cluster) -> Verdict:
         f"no container starts on {node.name}: the container runtime uses the cgroup driver systemd, "
         "and the kubelet cgroupfs",
         (excerpt(said[-1]), *_remedy(node, cluster, of_kubelet=CGROUPFS)),
+        quoted=("systemd", CGROUPFS),
     )
 
 

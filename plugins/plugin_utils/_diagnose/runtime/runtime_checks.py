@@ -66,14 +66,14 @@ def _down(node: Node, cluster: Cluster) -> Verdict:
         kubelet = failure_of(cluster, node, "kubelet")
         if kubelet is not None and kubelet.is_own and kubelet.rule is not None and kubelet.rule.check == "socket":
             cause = cause or f"kubelet.down@{node.name}"
-        return Found("critical", summary, evidence, cause=cause)
+        return Found("critical", summary, evidence, cause=cause, quoted=(facts.socket,))
     if facts.hangs:
         summary = f"{facts.unit} hangs: it is running, but does not answer on {facts.socket}"
         silence = "it has neither listed its containers nor told its version in time"
-        return Found("critical", summary, (state, silence), settling=True)
+        return Found("critical", summary, (state, silence), settling=True, quoted=(facts.socket,))
     if facts.answers is False:
         summary = f"{facts.unit} is running, but answers with an error on {facts.socket}"
-        return Found("critical", summary, (state, facts.ask_error), settling=True)
+        return Found("critical", summary, (state, facts.ask_error), settling=True, quoted=(facts.socket,))
     if facts.answers is None:
         return CouldNotTell(f"{facts.unit} could not be queried: no client on the node, or no answer in time")
     return Ok()
@@ -163,7 +163,7 @@ def _shim(facts: RuntimeFacts) -> Verdict | None:
             f"the kubelet expects cri-dockerd at {facts.socket}, "
             "but this node has neither that socket nor a unit for it"
         )
-        return Found("critical", summary, ("no unit that runs cri-dockerd",))
+        return Found("critical", summary, ("no unit that runs cri-dockerd",), quoted=(facts.socket,))
     if name == "?":
         return CouldNotTell(f"several units run cri-dockerd, and it is unknown which of them serves {facts.socket}")
     if unit is None:
@@ -204,7 +204,12 @@ def _config(node: Node, cluster: Cluster) -> Verdict:
     if not donors and facts.config.state == "empty" and able.takes_empty_config:
         # No node has a different one: an empty file may be normal in this cluster.
         return Found("info", f"{facts.config.path} is empty on every node that could be compared", _config_state(facts))
-    found = Found("critical", f"{facts.config.path}: {problem}; {usual}", (*_config_state(facts), *others))
+    found = Found(
+        "critical",
+        f"{facts.config.path}: {problem}; {usual}",
+        (*_config_state(facts), *others),
+        quoted=(facts.config.path,),
+    )
     return with_reason(found, node, cluster, RUNTIME, only_own=True)
 
 

@@ -181,8 +181,8 @@ def _is_named(cluster: Cluster, finding: Finding, component: str) -> bool:
     """Return whether the finding names a value that a revert of the component's files would remove."""
     # Our own hint names each recent flag, whether or not it has anything to do with the problem.
     has_worked = not _reverts(cluster, finding.host, component)
-    summary = finding.own_summary if has_worked or finding.code in _IF_NAMED else ""
-    said = " ".join((summary or finding.summary, *finding.evidence))
+    hinted = () if has_worked or finding.code in _IF_NAMED else finding.edited
+    said = " ".join((*finding.observed, *hinted))
     for way in _ways(cluster, finding.host, component):
         for path, text in way.texts.items():
             old = _trouble(cluster, finding.host, component).files[path].text

@@ -114,7 +114,7 @@ def test_a_drop_in_of_a_repair_is_no_suspect(name, is_suspect):
 
 
 def test_it_stays_a_suspect_for_a_failure_that_names_it():
-    finding = Finding("runtime.image_missing", "w1", "critical", "mirror.example/pause:3 cannot be pulled")
+    finding = Finding("runtime.image_missing", "w1", "critical", "no image", quoted=("mirror.example/pause:3",))
     assert outcome(finding, started=20) == (True, True, True)
 
 
