@@ -17,6 +17,8 @@ from ..._inspect.boot.boot import Row
 from ..._inspect.host.host import HostFacts
 from ..._inspect.kubelet.kubelet import KubeletFacts
 from ..._inspect.rbac.rbac_defaults import minor_of
+from ..._inspect.text.scalars import NUMBER, YAML_BOOLEANS, number
+from ..._inspect.text.yaml_text import first_nodes
 from ...model import Node, facts_of
 from .devices import changed_loader_files
 from .differences import STATES, Difference, Mend, comment_out
@@ -43,7 +45,7 @@ _TYPES = {
     "str": r"(eviction(Hard|Soft)|(kube|system)Reserved)\..+|containerLogMaxSize|clusterDomain|staticPodPath",
 }
 _TYPE_NAMES = {"int": "a number", "bool": "true or false", "seq": "a list", "map": "a mapping", "str": "a text"}
-# The pattern of a setting's name -> the pattern of its valid values.
+# The pattern of a setting's name -> the pattern of its valid values. Any value with which a kubelet runs is valid, too.
 _VALUES = {
     "apiVersion": r"kubelet\.config\.k8s\.io/v1beta1",
     "cgroupDriver": "systemd|cgroupfs",
@@ -92,6 +94,14 @@ def containerd_socket(machine: Machine) -> str:
     return settings.get("plugins.io.containerd.server.v1.grpc.address") or settings.get("grpc.address", "")
 
 
+def _text_of(node: yaml.Node) -> str:
+    """Return a value as the kubelet reads it, in one spelling: n is false, and 1e2 is 100."""
+    kind, text = node.tag.rpartition(":")[2], str(node.value)
+    if kind == "bool":
+        return str(YAML_BOOLEANS.get(text, text)).lower()
+    return str(number(text)) if kind == "int" and NUMBER.match(text) else text
+
+
 def _flag_of(key: str) -> str:
     return _FLAGS.get(key) or re.sub("(?<=[a-z])(?=[A-Z])", "-", key).lower()
 
@@ -106,8 +116,8 @@ class KubeletSettings:
         self.unparsable: list[str] = []
         for path in machine.boot.all("kubelet_config"):
             try:
-                top = next(iter(yaml.compose_all(machine.boot.text(path), yaml.SafeLoader)), None)
-            except yaml.YAMLError:
+                top = first_nodes(machine.boot.text(path))
+            except (yaml.YAMLError, ValueError):
                 self.unparsable.append(path)
                 continue
             self._add(top, "", machine.lines(path))
@@ -121,7 +131,7 @@ class KubeletSettings:
             own = tuple(row for row in rows if key.start_mark.line < row.number <= last.end_mark.line + 1)
             items = [value] if isinstance(value, yaml.ScalarNode) else value.value if kind == "seq" else []
             if kind != "null" and own:
-                self.entries[name] = _Entry(kind, ",".join(str(item.value) for item in items), own)
+                self.entries[name] = _Entry(kind, ",".join(map(_text_of, items)), own)
             self._add(value, f"{name}.", rows)
 
     def value(self, key: str, default: str = "") -> str:
@@ -218,7 +228,7 @@ def _with_settings(settings: KubeletSettings, node: Node) -> Node:
     kubelet, host = facts_of(node, KubeletFacts), facts_of(node, HostFacts)
     has_moved = kubelet.healthz_at != KubeletFacts.healthz_at and settings.is_new("healthzPort")
     kubelet = replace(kubelet, healthz="ok") if has_moved and kubelet.running and not kubelet.healthz else kubelet
-    refuses_swap = settings.value("failSwapOn", "true").lower() not in ("false", "no", "off")
+    refuses_swap = settings.value("failSwapOn", "true").lower() != "false"
     return replace(node, kubelet=kubelet, host=replace(host, fail_swap_on=refuses_swap))
 
 
@@ -236,7 +246,7 @@ def _invalid(settings: KubeletSettings) -> Iterator[tuple[str, str, str]]:
             continue
         if entry and kind and entry.kind != kind:
             yield key, f"must be {_TYPE_NAMES[kind]}", ""
-        elif value and not re.fullmatch(valid, value):
+        elif value and not re.fullmatch(valid, value) and all(peer.value(key) != value for peer in settings.peers):
             running = facts_of(settings.machine.node, KubeletFacts).cgroup_drivers[:1] if key == "cgroupDriver" else ()
             yield (
                 key,

@@ -111,6 +111,7 @@ HARMLESS = {
     "an application's image that a registry has": of_workload,
     "ciphers": lambda: setting("", "tlsCipherSuites: [TLS_ECDHE_RSA_WITH_AES_128_GCM_SHA256, TLS_AES_128_GCM_SHA256]"),
     "reservations": lambda: setting("", "systemReserved: {cpu: 100m, pid: '99'}\nenforceNodeAllocatable: [pods]"),
+    "a truth value and a number as Kubernetes spells them": lambda: setting("", "failSwapOn: n\nmaxPods: 1e2"),
     "a comment": lambda: setting("", "# ours"),
     "an unknown key": lambda: setting("", "noSuchSetting: 1"),
     "valid settings": lambda: setting(
