@@ -1,7 +1,7 @@
 ---
 says: >-
-  A worker forwards nothing, and a global network policy selects every pod. It allows everything, so it excuses nothing: the
-  finding and the repair are those of a cluster without it.
+  A worker forwards nothing, and network policies select the pods. They allow everything, so they excuse nothing: the
+  finding and the repair are those of a cluster without them.
 profile: v1.31
 topology: "1+1"
 breaks:
@@ -14,4 +14,4 @@ follows: [node.pod_network_broken]
 steps:
   packet_path: [w1]
 prove:
-  - {at: m1, sh: "kubectl --kubeconfig /etc/kubernetes/admin.conf get globalnetworkpolicy default.allow-all"}
+  - {at: m1, sh: "kubectl --kubeconfig /etc/kubernetes/admin.conf -n kube-system get networkpolicy allow-all"}

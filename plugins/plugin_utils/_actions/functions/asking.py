@@ -140,7 +140,7 @@ class _Round:
         again = self._ask_all({h: Errand(ports=each.ports, is_patient=True) for h, each in errands.items()}, {})
         tried = {host: each.further.ports for host, each in again.items()}
         if closed := node_ports.differing([each for some in tried.values() for each in some], self.cluster):
-            later = self._with_referred(self._list(with_policies=True, also=[offered.PROXY_SETTINGS]), {})
+            later = self._with_referred(self._list(with_policies=True, also=[offered.PROXY_SETTINGS]))
             context = (later, self.offered.port_networks, Policies(later))
             for host, some in tried.items():
                 tried[host] = tuple(node_ports.weighed(each, *context) if each in closed else each for each in some)
@@ -161,7 +161,7 @@ class _Round:
 
     def _looked_closer(self, first: Mapping[str, Asked], due: Mapping[str, list[ring.Due]]) -> dict[str, Asked]:
         """Compare the failures with the network policies, and ask other pods where the first ones prove nothing."""
-        later = self._with_referred(self._list(with_policies=True), first)
+        later = self._with_referred(self._list(with_policies=True))
         policies = Policies(later)
         kept = {host: tuple(ring.confirmed(each.questions, later, policies)) for host, each in first.items()}
         able = {host: each for host, each in due.items() if first[host].untried in ("", _NOT_ENTERED)}
@@ -180,12 +180,9 @@ class _Round:
             found[host] = Asked(questions, why, forward_policy=policy, further=further)
         return found
 
-    def _with_referred(self, listed: Listing, asked: Mapping[str, Asked]) -> Listing:
+    def _with_referred(self, listed: Listing) -> Listing:
         """Read what the policies refer to. Without it, they may deny more."""
-        ends = {
-            end for a in asked.values() for q in a.questions if q.has_failed for end in (q.host, q.destination_host)
-        }
-        if not (paths := listing.referred(listed, (name for host, name in self.nodes.items() if host in ends))):
+        if not (paths := listing.referred(listed)):
             return listed
         try:
             return listing.with_referred(listed, paths, "\n".join(self._read("lists", paths).rest))

@@ -1,8 +1,8 @@
 # shellcheck shell=sh
 # Reads KR_ARG_PATHS through this node's API server, with the first of the kubeconfigs KR_ARG_CONFS that is accepted.
 # KR_ARG_DO:
-# lists  print each row as JSON, with its cells and a few fields. Only a network policy, and a tier or network
-#        set of Calico, is printed whole. The rows that KR_ARG_ALSO has within a second follow, each after "also".
+# lists  print each row as JSON, with its cells and a few fields. Only a network policy is printed whole.
+#        The rows that KR_ARG_ALSO has within a second follow, each after "also".
 # logs   print "log PATH CODE [ERROR]" for each log. The log itself does not leave the node.
 # Needs: list.sh
 # Requires: ca confs do paths
@@ -14,11 +14,11 @@ kr_short_rows() {
   # shellcheck disable=SC2086 # a list of paths
   kr_lists_within "$1" kr_list "$kr_login" 9 $2 | awk '
     function field(pattern) { return match($0, pattern) ? "," substr($0, RSTART, RLENGTH) : "" }
-    !/^[{]/ || /"object":[{]("apiVersion":"[^"]*",)?"kind":"([A-Za-z]*Network(Policy|Set)|Tier)"/ { print; next }
+    !/^[{]/ || /"object":[{]("apiVersion":"[^"]*",)?"kind":"[A-Za-z]*NetworkPolicy"/ { print; next }
     match($0, /\],"(object|conditions)":/) {
       row = substr($0, 1, RSTART)
       row = row field("\"namespace\":\"[^\"]*\"") field("\"uid\":\"[^\"]*\"") field("\"generateName\":\"[^\"]*\"")
-      row = row field("\"serviceAccountName\":\"[^\"]*\"") field("\"externalTrafficPolicy\":\"[A-Za-z]*\"")
+      row = row field("\"externalTrafficPolicy\":\"[A-Za-z]*\"")
       if (match($0, /\\nnodePortAddresses:[][0-9a-z .:\/,"\\-]*/)) {
         networks = substr($0, RSTART + 20, RLENGTH - 20); gsub(/[^0-9a-f.:\/]+/, " ", networks)
         row = row ",\"nodePortAddresses\":\"" networks "\""

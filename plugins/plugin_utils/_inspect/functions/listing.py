@@ -29,7 +29,7 @@ POLICIES = (
     "projectcalico.org/v3/globalnetworkpolicies",
 )
 _WHOLE = "includeObject=Object"
-_NAMESPACES, _ACCOUNTS = "/api/v1/namespaces", "/api/v1/serviceaccounts"
+_NAMESPACES = "/api/v1/namespaces"
 _APISERVERS = "/api/v1/namespaces/default/endpoints/kubernetes"
 _DNS_PODS = f"/api/v1/namespaces/kube-system/pods?labelSelector=k8s-app%3Dkube-dns&{_WHOLE}"
 _ADDRESS = re.compile(r"[0-9a-f]*[.:][0-9a-f.:]+")
@@ -86,13 +86,6 @@ class Surroundings:
     # The address and port of each endpoint of the Service kubernetes. An empty address stands for further ones.
     apiservers: tuple[tuple[str, int], ...] = ()
     dns_pods: tuple[RunningPod, ...] = ()
-    # NAMESPACE/NAME of a pod -> the name of its service account.
-    accounts: dict[str, str] = field(default_factory=dict)
-    # NAMESPACE/NAME of a service account -> its labels.
-    account_labels: dict[str, dict[str, str]] = field(default_factory=dict)
-    # Of Calico: the spec of each tier, and the network sets, or None.
-    tiers: dict[str, dict[str, Any]] = field(default_factory=dict)
-    network_sets: tuple[dict[str, Any], ...] | None = None
 
 
 @dataclass(frozen=True)
@@ -142,18 +135,9 @@ def parse(text: str, canaries: Mapping[str, str]) -> Listing:
     )
 
 
-def referred(listed: Listing, nodes: Iterable[str]) -> list[str]:
-    """Return the API paths of what the listed policies refer to. Service accounts are read for the pods of `nodes`."""
-    if not listed.policies:
-        return []
-    found = [_NAMESPACES, _APISERVERS, _DNS_PODS]
-    groups = {each["apiVersion"] for each in listed.policies if "projectcalico.org/" in each["apiVersion"]}
-    for group in sorted(groups)[:1]:
-        found += [f"/apis/{group}/{kind}?{_WHOLE}" for kind in ("tiers", "networksets", "globalnetworksets")]
-    specs = json.dumps([(each.get("spec"), each.get("specs")) for each in listed.policies])
-    if re.search(r"(?i)serviceaccount|pcsa\.", specs):
-        found += [_ACCOUNTS, *(f"{_pods_of(name)}&{_WHOLE}" for name in nodes)]
-    return found
+def referred(listed: Listing) -> list[str]:
+    """Return the API paths of what the listed policies refer to."""
+    return [_NAMESPACES, _APISERVERS, _DNS_PODS] if listed.policies else []
 
 
 def with_referred(listed: Listing, asked: list[str], text: str) -> Listing:
@@ -163,15 +147,10 @@ def with_referred(listed: Listing, asked: list[str], text: str) -> Listing:
     def of(part: str) -> list[dict[str, Any]]:
         return [row for path, each in lists.items() if part in path for row in _rows(each)]
 
-    sets = [each.code in (200, 404) for path, each in lists.items() if "networksets?" in path]
     known = Surroundings(
         namespaces={row["cells"][0]: row.get("labels", {}) for row in _rows(lists[_NAMESPACES])},
         apiservers=tuple(each for row in of(_APISERVERS) for each in _endpoints(row["cells"][1])),
         dns_pods=tuple(_pod(row, []) for row in of(_DNS_PODS) if row["cells"][2] == "Running"),
-        accounts={_name(row): row.get("serviceAccountName", "") for row in of("/pods?")},
-        account_labels={_name(row): row.get("labels", {}) for row in of(_ACCOUNTS)},
-        tiers={row["object"]["metadata"]["name"]: row["object"].get("spec") or {} for row in of("/tiers?")},
-        network_sets=tuple(row["object"] for row in of("networksets?")) if sets and all(sets) else None,
     )
     return replace(listed, surroundings=known)
 

@@ -122,18 +122,28 @@ NOTHING_IN_SHOP = plain(policyTypes=BOTH)
 @pytest.mark.parametrize(
     "policy",
     [
-        calico(types=BOTH, ingress=[ALLOW], egress=[ALLOW]),
-        calico(egress=[{"action": "Deny", "destination": {"nets": ["192.0.2.1/32"]}}, ALLOW]),
+        plain(policyTypes=BOTH, ingress=[{}], egress=[{}]),
         calico(types=BOTH, namespaceSelector="team == 'a'"),
-        cilium(egress=[{"toEntities": ["all"]}], egressDeny=[{"toCIDR": ["192.0.2.1/32"]}]),
-        cilium(enableDefaultDeny={"egress": False}, egressDeny=[{"toCIDR": ["192.0.2.1/32"]}]),
-        admin(egress=[{"action": "Deny", "to": [{"networks": ["169.254.169.254/32"]}]}]),
+        cilium(endpointSelector={"matchLabels": {"app": "other"}}, egress=[{}]),
     ],
 )
 def test_a_policy_that_cannot_deny_the_questions_changes_nothing(ask, policy):
     without, with_it = (judged(ask(Site(SHOP, each, w1_is_dead))) for each in ((), (policy,)))
     assert {each.id for each in without.critical} == {f"node.pod_network_broken@{host}" for host in HOSTS}
     assert with_it.findings == without.findings
+
+
+@pytest.mark.parametrize(
+    "policy",
+    [
+        calico(types=BOTH, ingress=[ALLOW], egress=[ALLOW]),
+        cilium(egress=[{"toEntities": ["all"]}]),
+        admin(egress=[ALLOW]),
+    ],
+)
+@pytest.mark.parametrize(("passes", "ending"), [(w1_is_dead, "not_proven"), (lambda *_: True, "healthy")])
+def test_under_rules_that_are_not_evaluated_only_answers_prove_anything(ask, policy, passes, ending):
+    assert state(ask(Site(SHOP, [policy], passes))) == ending
 
 
 OPERATOR = {host: [f"calico-system/api-{host}", f"calico-system/goldmane-{host}", f"shop/{host}"] for host in HOSTS}

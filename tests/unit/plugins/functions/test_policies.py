@@ -29,10 +29,6 @@ KNOWN = Surroundings(
     namespaces={"shop": {NAME: "shop", "team": "a"}, "bank": {NAME: "bank"}, "kube-system": {NAME: "kube-system"}},
     apiservers=(("192.168.0.1", 6443),),
     dns_pods=(COREDNS,),
-    accounts={WEB.name: "front", DB.name: "default", COREDNS.name: "coredns"},
-    account_labels={"shop/front": {"role": "ui"}, "bank/default": {}, "kube-system/coredns": {}},
-    tiers={"early": {"order": 10}, "lenient": {"order": 20, "defaultAction": "Pass"}, "late": {"order": 2e6}},
-    network_sets=({"metadata": {"labels": {"set": "db"}}, "spec": {"nets": ["10.244.2.0/24"]}},),
 )
 SERVICES = Services("10.96.0.1", ("10.96.0.10",), "")
 POD = Question("pod_to_pod", "w1", WEB.name, 7, WEB.address, DB.address, 61009, "tcp", "timeout")
@@ -89,130 +85,54 @@ KUBERNETES = [
     (out({"to": [{"ipBlock": {"cidr": "::/0"}}]}), ALL),
     ([out(), out({"ports": [UDP53]})], "pod api"),
 ]
-ALLOW, DENY, PASS, LOG = ({"action": each} for each in ("Allow", "Deny", "Pass", "Log"))
+ALLOW = {"action": "Allow"}
 
 
-def but(**rule):
-    """A policy of Calico that denies one thing, and allows the rest."""
-    return calico(egress=[DENY | rule, ALLOW])
+def proxied():
+    ports = [{"ports": [{"port": "53", "protocol": "ANY"}], "rules": {"dns": [{"matchPattern": "*"}]}}]
+    return cilium("shop", egress=[{"toPorts": ports}])
 
 
-CALICO = [
-    (calico(), ALL),
+# Whatever their rules say, these may deny all that leaves or reaches a pod that they select.
+FOREIGN = [
+    (calico(egress=[ALLOW]), ALL),
     (calico(version="projectcalico.org/v3"), ALL),
-    (calico(types=["Ingress", "Egress"], ingress=[ALLOW], egress=[ALLOW]), ""),
-    (calico(types=["Ingress", "Egress"], egress=[ALLOW]), "pod dns"),
-    (calico(types=None, egress=[ALLOW]), "pod dns"),
-    (calico(egress=[LOG]), ALL),
-    (calico(egress=[LOG, ALLOW, DENY]), ""),
-    (calico(egress=[PASS, DENY]), ""),
-    (calico("bank"), ""),
-    (calico(preDNAT=True), ""),
-    (calico(selector="has(app) && app == 'db'"), ""),
-    (calico(selector="app == 'db' || app == 'web'"), ALL),
+    (calico("bank"), "pod"),
+    (calico("other"), ""),
+    (calico(selector="has(app) && app == 'db'"), "pod"),
+    (calico(selector="app == 'none'"), ""),
     (calico(selector="app ~ 'db'"), ALL),
+    (calico(selector="projectcalico.org/namespace == 'kube-system'"), "dns"),
+    (calico(selector="projectcalico.org/serviceaccount == 'x'"), ALL),
     (calico(namespaceSelector="team == 'b'"), ""),
     (calico(namespaceSelector="team == 'a'"), ALL),
-    (calico(namespaceSelector="projectcalico.org/name not in {'shop', 'kube-system'}"), ""),
-    (calico(serviceAccountSelector="role == 'batch'"), ""),
-    (calico(serviceAccountSelector="role == 'ui'"), ALL),
-    (but(destination={"nets": ["192.0.2.1/32"]}), ""),
-    (but(destination={"nets": ["192.168.0.0/24"]}), "api"),
-    (but(destination={"notNets": ["10.244.0.0/16"]}), "api"),
-    (but(protocol="UDP"), "dns"),
-    (but(notProtocol=6), "dns"),
-    (but(protocol="ICMP", icmp={"type": 8}), ""),
-    (but(ipVersion=6), ""),
-    (but(protocol="TCP", destination={"ports": [22, "2379:2380"]}), ""),
-    (but(protocol="TCP", destination={"notPorts": [6443]}), "pod"),
-    (but(source={"serviceAccounts": {"names": ["other"]}}), ""),
-    (but(source={"selector": "app == 'web'"}), ALL),
-    (but(destination={"namespaceSelector": "all()", "selector": "app == 'db'"}), "pod"),
-    (but(destination={"namespaceSelector": "all()", "notSelector": "app == 'db'"}), "dns"),
-    (but(destination={"selector": "set == 'db'"}), "pod api"),
-    (but(destination={"domains": ["example.org"]}), ALL),
-    (calico(egress=[ALLOW | {"http": {"methods": ["GET"]}}]), ALL),
-    (calico(egress=[ALLOW | {"destination": {"services": {"name": "kubernetes", "namespace": "default"}}}]), "pod dns"),
-    (calico(egress=[ALLOW | {"destination": {"selector": "k8s-app == 'kube-dns'"}}]), "pod api"),
-    (calico("shop", egress=[ALLOW | {"destination": {"selector": "k8s-app == 'kube-dns'"}}]), ALL),
-    ([calico(), calico(egress=[ALLOW])], ""),
-    ([calico(order=2, egress=[DENY]), calico(order=1, egress=[ALLOW])], ""),
-    ([calico(order=1, egress=[DENY]), calico(order=2, egress=[ALLOW])], ALL),
-    ([calico(order=1, egress=[ALLOW]), calico(order=1, egress=[DENY])], ALL),
-    ([calico(order=2000, egress=[DENY]), out({"ports": [UDP53]})], "pod api"),
-    ([calico(order=100, egress=[ALLOW]), out()], ""),
-    ([calico(tier="early"), calico(egress=[ALLOW])], ALL),
-    ([calico(tier="early", egress=[ALLOW]), calico()], ""),
-    ([calico(tier="early", egress=[PASS]), calico()], ALL),
-    ([calico(tier="lenient")], ""),
-    ([calico(tier="late"), calico(egress=[ALLOW])], ""),
-    ([calico(tier="unread", egress=[ALLOW]), calico()], ALL),
+    (calico(namespaceSelector="projectcalico.org/name not in {'shop', 'kube-system'}"), "pod"),
+    (calico(serviceAccountSelector="role == 'batch'"), ALL),
+    ([calico(), out({})], ALL),
+    (cilium(egress=[{"toEntities": ["all"]}]), ALL),
+    (cilium("shop", endpointSelector=labelled(**{"k8s:app": "web"})), ALL),
+    (cilium(endpointSelector=labelled(**{"reserved:health": ""})), ""),
+    (cilium(endpointSelector=labelled(**{"io.kubernetes.pod.namespace": "bank"})), "pod"),
+    (cilium(endpointSelector=labelled(**{"io.cilium.k8s.namespace.labels.team": "b"})), ""),
+    (cilium(endpointSelector=labelled(**{"io.cilium.k8s.policy.serviceaccount": "x"})), ALL),
+    (cilium(endpointSelector=None, nodeSelector={}), ""),
+    (cilium() | {"spec": None, "specs": [{"nodeSelector": {}}, {"endpointSelector": {}}]}, ALL),
+    (admin(egress=[ALLOW]), ALL),
+    (admin(subject={"namespaces": labelled(team="b")}), ""),
+    (
+        admin("ClusterNetworkPolicy", subject={"pods": {"namespaceSelector": {}, "podSelector": labelled(app="db")}}),
+        "pod",
+    ),
+    (antrea(appliedTo=[{"podSelector": {}}], egress=[ALLOW]), ALL),
+    (antrea(appliedTo=[{"podSelector": labelled(app="x")}]), ""),
+    (antrea(appliedTo=[{"group": "g"}]), ALL),
+    (antrea(egress=[{"appliedTo": [{"podSelector": {}}]}]), ALL),
 ]
-EVERYTHING = [{"toEntities": ["all"]}]
-NO_DEFAULT = {"enableDefaultDeny": {"egress": False}}
-TO_DNS = {"toEndpoints": [{"matchLabels": {"k8s:io.kubernetes.pod.namespace": "kube-system"}}]}
-
-
-def proxied(pattern):
-    ports = [{"ports": [{"port": "53", "protocol": "ANY"}], "rules": {"dns": [{"matchPattern": pattern}]}}]
-    return cilium("shop", egress=[TO_DNS | {"toPorts": ports}])
-
-
-CILIUM = [
-    (cilium(egress=EVERYTHING, egressDeny=[{"toCIDR": ["192.0.2.1/32"]}]), ""),
-    (cilium(egressDeny=[{"toCIDR": ["192.0.2.1/32"]}]), ALL),
-    (cilium(egressDeny=[{"toCIDR": ["192.0.2.1/32"]}], **NO_DEFAULT), ""),
-    (cilium(egressDeny=[{"toCIDRSet": [{"cidr": "0.0.0.0/0"}]}], **NO_DEFAULT), "api"),
-    (cilium(egressDeny=[{"toEntities": ["kube-apiserver"]}], **NO_DEFAULT), "api"),
-    (cilium(egressDeny=[{"toPorts": [{"ports": [{"port": "53", "protocol": "UDP"}]}]}], egress=EVERYTHING), "dns"),
-    (cilium(ingressDeny=[{"fromEntities": ["world"]}], ingress=[{"fromEntities": ["cluster"]}]), ""),
-    (cilium("bank", ingressDeny=[{"fromEntities": ["all"]}], ingress=[{"fromEntities": ["all"]}]), "pod"),
-    (cilium("shop", endpointSelector={"matchLabels": {"k8s:app": "web"}}, egress=[{}]), ALL),
-    (cilium("shop", ingress=[{}]), ""),
-    (cilium(endpointSelector={"matchLabels": {"reserved:health": ""}}, egress=[{}]), ""),
-    (cilium(endpointSelector={"matchLabels": {"io.cilium.k8s.namespace.labels.team": "b"}}, egress=[{}]), ""),
-    (cilium(endpointSelector={"matchLabels": {"io.cilium.k8s.policy.serviceaccount": "x"}}, egress=[{}]), ""),
-    (cilium(endpointSelector=None, nodeSelector={}, egress=[{}]), ""),
-    (cilium(egress=[{"toEndpoints": [{}]}]), "api"),
-    (cilium("shop", egress=[{"toEndpoints": [{}]}]), ALL),
-    (cilium(egress=[{"toCIDR": ["0.0.0.0/0"]}]), ALL),
-    (cilium(egress=[{"toEntities": ["cluster"]}]), ""),
-    (proxied("*"), "pod api"),
-    (proxied("*.*.svc.x"), "pod api"),
-    (proxied("*.svc.x"), ALL),
-    (cilium() | {"spec": None, "specs": [cilium(egress=[{}])["spec"], cilium(egress=[TO_DNS])["spec"]]}, "pod api"),
-    ([out(), cilium(egress=EVERYTHING, **NO_DEFAULT)], ""),
-    ([out({}), cilium(egressDeny=[TO_DNS], **NO_DEFAULT)], "dns"),
-]
-PODS = {"to": [{"namespaces": {}}]}
-BASELINE, CLUSTER = "BaselineAdminNetworkPolicy", "ClusterNetworkPolicy"
-CLUSTER_WIDE = [
-    (admin(egress=[DENY | PODS]), "pod dns"),
-    (admin(egress=[ALLOW | PODS]), ""),
-    (admin(egress=[DENY | PODS], subject={"namespaces": labelled(team="b")}), ""),
-    (admin(egress=[DENY | {"to": [{"networks": ["192.0.2.0/24"]}]}]), ""),
-    (admin(egress=[DENY | {"to": [{"nodes": {}}]}]), "api"),
-    (admin(egress=[DENY | PODS | {"ports": [{"portNumber": UDP53}]}]), "dns"),
-    (admin(egress=[DENY | PODS | {"ports": [{"portRange": {"start": 1, "end": 1024}}]}]), ""),
-    (admin(ingress=[DENY | {"from": [{"pods": {"namespaceSelector": {}, "podSelector": labelled(app="x")}}]}]), ""),
-    ([admin(priority=1, egress=[PASS | PODS]), admin(priority=2, egress=[DENY | PODS])], ""),
-    ([admin(egress=[ALLOW | PODS]), out()], "api"),
-    ([admin(egress=[DENY | PODS]), out({})], "pod dns"),
-    ([admin(BASELINE, egress=[DENY | PODS])], "pod dns"),
-    ([admin(BASELINE, egress=[DENY | PODS]), out({})], ""),
-    ([admin(CLUSTER, tier="Baseline", egress=[DENY | PODS]), out({})], ""),
-    ([admin(CLUSTER, tier="Admin", egress=[{"action": "Accept"} | PODS]), out()], "api"),
-    (admin(CLUSTER, egress=[DENY | PODS | {"protocols": [{"udp": {"destinationPort": {"number": 53}}}]}]), "dns"),
-    (antrea(appliedTo=[{"podSelector": {}}], egress=[ALLOW]), ""),
-    (antrea(appliedTo=[{"podSelector": {}}], egress=[{"action": "Drop"}]), ALL),
-    (antrea(appliedTo=[{"podSelector": labelled(app="x")}], egress=[{"action": "Drop"}]), ""),
-    (antrea(appliedTo=[{"group": "g"}], egress=[{"action": "Reject", "ports": [UDP53]}]), "dns"),
-]
-CASES = [*KUBERNETES, *CALICO, *CILIUM, *CLUSTER_WIDE]
+CASES = [*KUBERNETES, *FOREIGN]
 
 
 @pytest.mark.parametrize(("policies", "expected"), CASES)
-def test_a_policy_excuses_only_what_its_rules_can_deny(policies, expected):
+def test_a_policy_excuses_only_what_it_may_deny(policies, expected):
     assert denied(policies) == expected
 
 
@@ -222,8 +142,7 @@ def test_what_is_unread_never_takes_an_excuse_away():
 
 
 def test_a_rule_that_allows_everything_needs_nothing_else_to_be_read():
-    policies = [calico(namespaceSelector="team == 'a'", serviceAccountSelector="has(x)", egress=[ALLOW])]
-    assert denied(policies, Surroundings()) == ""
+    assert denied(out({}), Surroundings()) == ""
 
 
 def test_cilium_may_ignore_a_block_of_addresses_in_the_cluster():
@@ -232,7 +151,7 @@ def test_cilium_may_ignore_a_block_of_addresses_in_the_cluster():
 
 @pytest.mark.parametrize(
     ("policy", "said", "excuses"),
-    [(proxied("a.b"), "REFUSED", True), (proxied("a.b"), "SERVFAIL", False), (out(), "REFUSED", False)],
+    [(proxied(), "REFUSED", True), (proxied(), "SERVFAIL", False), (out(), "REFUSED", False)],
 )
 def test_only_a_proxy_of_dns_answers_with_an_error(policy, said, excuses):
     judge = Policies(Listing(SERVICES, {}, (policy,), surroundings=KNOWN))
@@ -281,4 +200,4 @@ def test_a_malformed_policy_is_no_crash():
         holder, key = chance.choice(list(places(policy["spec"])))
         holder[key] = chance.choice([None, 7, "x", "1:2:3", [], [None], ["x"], {}, {"x": 1}, True])
         assert set(denied(policy).split()) <= set(ALL.split())
-    assert denied(calico(egress=[{"action": 7}, ALLOW])) == ALL
+    assert denied(calico(selector=7)) == ALL

@@ -140,31 +140,23 @@ def test_pods_and_policies_are_listed_and_no_annotation_or_log_leaves_the_node(s
 
 
 def test_what_policies_refer_to_is_listed_and_no_variable_of_a_pod_leaves_the_node(shell, tmp_path):
-    policy, about = calico(serviceAccountSelector="has(x)"), {"namespace": "a", "uid": "1", "labels": {"x": "y"}}
-    pod = {"metadata": about, "spec": {"containers": [{"env": [{"value": "hunter2"}]}], "serviceAccountName": "front"}}
-    tier = {"kind": "Tier", "metadata": {"name": "early"}, "spec": {"order": 1}}
-    nets = {"kind": "GlobalNetworkSet", "metadata": {"name": "bad"}, "spec": {"nets": ["192.0.2.0/24"]}}
+    policy, about = calico(), {"namespace": "a", "uid": "1", "labels": {"x": "y"}}
+    pod = {"metadata": about, "spec": {"containers": [{"env": [{"value": "hunter2"}]}]}}
     machine = Machine(tmp_path, shell)
     machine.answers(
         {
             "GET /api/v1/namespaces": rows((["a"], {"metadata": {"labels": {"team": "a"}}}), (["b"], {})),
             "GET /api/v1/namespaces/default/endpoints/kubernetes": rows((["k", "[fd00::1]:6443 + 2 more..."], {})),
-            "GET /api/v1/serviceaccounts": rows((["front"], {"metadata": about})),
-            "GET /api/v1/pods": rows((["web"], pod)),
-            "GET /apis/crd.projectcalico.org/v1/tiers": rows((["early"], tier)),
-            "GET /apis/crd.projectcalico.org/v1/globalnetworksets": rows((["bad"], nets)),
+            "GET /api/v1/namespaces/kube-system/pods": rows((["web", "1/1", "Running", "0", "1d", "10.244.0.2"], pod)),
         }
     )
     listed = listing.Listing(Services(), policies=(policy,))
-    paths = listing.referred(listed, ["w1"])
+    paths = listing.referred(listed)
     args = {"do": "lists", "confs": tmp_path / "admin.conf", "paths": "\n".join(paths)}
     text = "\n".join(machine.run(READS, 'kr_as() { curl "$4"; }', **args).rest)
     assert "hunter2" not in text
     assert listing.with_referred(listed, paths, text).surroundings == listing.Surroundings(
         namespaces={"a": {"team": "a"}, "b": {}},
         apiservers=(("fd00::1", 6443), ("", 6443)),
-        accounts={"a/web": "front"},
-        account_labels={"a/front": {"x": "y"}},
-        tiers={"early": {"order": 1}},
-        network_sets=(nets,),
+        dns_pods=(listing.RunningPod("a/web", "1", "10.244.0.2", workload="web", labels={"x": "y"}),),
     )

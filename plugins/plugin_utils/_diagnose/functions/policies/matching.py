@@ -1,4 +1,4 @@
-"""What all families of policies share: a packet, its two ends, label selectors, and answers that may be unknown."""
+"""What all kinds of policies share: a packet, its two ends, label selectors, and answers that may be unknown."""
 
 from __future__ import annotations
 
@@ -8,18 +8,12 @@ from dataclasses import dataclass, field
 from typing import Any, Literal
 
 __all__ = [
-    "ADMIN",
-    "BASELINE",
     "CLOSED",
-    "DEFAULT",
-    "UNORDERED",
-    "Action",
     "End",
     "Flow",
     "Json",
     "Labels",
     "Maybe",
-    "Policy",
     "Way",
     "every",
     "has_port",
@@ -34,15 +28,9 @@ Json = Mapping[str, Any]
 # None: it cannot be told.
 Maybe = bool | None
 Way = Literal["ingress", "egress"]
-# "pass" leaves the packet to the next tier.
-Action = Literal["allow", "deny", "pass"]
 
 # No application should listen here, and Linux gives this port to no client. The pod's kernel answers with a reset.
 CLOSED = 61009
-# The tiers of Kubernetes. Calico shares the one in the middle; no tier of Calico can have the name of the others.
-ADMIN, DEFAULT, BASELINE = "(admin)", "default", "(baseline)"
-# The first tier, for denials whose place among the other policies is not evaluated.
-UNORDERED = "(unordered)"
 
 
 @dataclass(frozen=True)
@@ -63,7 +51,7 @@ class Labels:
         return Labels(known, (*self.unread, *(prefix + each for each in others.unread)))
 
 
-@dataclass(frozen=True, eq=False)  # hashed by its identity, so that the labels that a plugin derives can be cached
+@dataclass(frozen=True)
 class End:
     """The sender or the receiver of a packet, after a Service's address was translated."""
 
@@ -74,9 +62,6 @@ class End:
     namespace: str = ""
     labels: Labels = Labels()
     namespace_labels: Labels = Labels()
-    # The name of the pod's service account; empty if it is unknown.
-    account: str = ""
-    account_labels: Labels = Labels(unread=("",))
 
 
 @dataclass(frozen=True)
@@ -89,30 +74,10 @@ class Flow:
     protocol: str
     # 0 if it is unknown.
     port: int
-    # The name that DNS is asked for.
-    name: str = ""
 
     def peer(self, way: Way) -> End:
         """Return the end that a rule for this direction names."""
         return self.target if way == "egress" else self.source
-
-
-@dataclass(frozen=True)
-class Policy:
-    """What a policy of any family says about one direction."""
-
-    # The kind and the name.
-    title: str
-    tier: str
-    # Within a tier, the lowest comes first.
-    order: float
-    applies: Callable[[End], Maybe]
-    # Yields the action of each rule in turn, and whether the rule matches.
-    rules: Callable[[Flow], Iterable[tuple[Action, Maybe]]]
-    # Whether the tier denies what no policy allows, once this policy applies.
-    isolates: bool = False
-    # Whether a rule lets a proxy refuse names.
-    filters_names: bool = False
 
 
 def every(answers: Iterable[Maybe]) -> Maybe:
