@@ -9,7 +9,7 @@ allow: [network.open_ports]
 finds:
   network.kubelet_blocked: [w1]
 steps:
-  firewall_open: [w1]
+  firewall_allow: [w1]
 prove:
   - at: w1
     sh: iptables -S OUTSIDE | grep -q REJECT && iptables -S INPUT | sed -n 2p | grep -q 'dports 10250 -j ACCEPT'

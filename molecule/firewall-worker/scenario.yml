@@ -11,7 +11,7 @@ finds:
 evidence:
   network.kubelet_blocked: nftables is active on w1
 steps:
-  firewall_open: [w1]
+  firewall_allow: [w1]
 prove:
   - at: w1
     sh: |

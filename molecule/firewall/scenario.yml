@@ -10,7 +10,7 @@ finds:
   network.blocked: [m1, m2, m3]
 follows: ["apiserver.*", "controllers.*", "node.*", etcd.member_unreachable, network.kubelet_blocked]
 steps:
-  firewall_open: [m1, m2, m3]
+  firewall_allow: [m1, m2, m3]
 # --check cannot predict packet_path: no pod can be listed while no API server works.
 also:
   packet_path: [m1, m2, m3, w1]

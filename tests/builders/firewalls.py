@@ -2,19 +2,22 @@
 
 from __future__ import annotations
 
+import re
 from collections.abc import Mapping
 from dataclasses import replace
 from pathlib import Path
 
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._diagnose.packets.needs import Need
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._inspect.host.units import Unit
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._inspect.network.traces import Connection, Traces
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._inspect.packets.packets import Dumps
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._repair import registry
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._repair.network.firewall_commands import first_commands
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._repair.undo.undo import changes_of, undo_of
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._sh.files import read_script
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._sh.step_text import assignments, joined
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._transport.answer import Answer
-from ansible_collections.kuberevive.cluster.plugins.plugin_utils.model import Cluster
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils.model import Cluster, Finding
 
 from .captured import captured, changed
 from .confined import confined
@@ -22,7 +25,7 @@ from .namespaces import CONNECTIONS, Network
 from .probe_functions import tool
 from .sh_files import sh_file
 
-__all__ = ["CLOSED", "NEEDED", "PODS", "Firewalled", "allowing", "cluster_with"]
+__all__ = ["CLOSED", "NEEDED", "PODS", "Firewalled", "allowing", "cluster_with", "opened", "opening", "ports_first"]
 
 PODS = "10.244.0.0/16"
 _HOSTS = {"a": "m1", "b": "w1"}
@@ -64,6 +67,29 @@ def allowing(cluster: Cluster, host: str, allow: tuple[str, ...] = ("network.ope
     return registry.KINDS["firewall_allow"].plan(cluster.node(host), cluster, ())
 
 
+def opening(cluster: Cluster, host: str, allow: tuple[str, ...] = ("network.open_ports",)) -> registry.Planned:
+    """Plan firewall_allow for a blocked port of the node."""
+    registry.load()
+    cluster = replace(cluster, allow=frozenset(allow))
+    finding = Finding("network.blocked", host, "critical", "blocked", consent="network.open_ports")
+    return registry.KINDS["firewall_allow"].plan(cluster.node(host), cluster, (finding,))
+
+
+def opened(args: Mapping[str, list[str]]) -> dict[str, list[str]]:
+    """Map each source to the ports that a step opens before all rules, such as tcp:6443."""
+    found: dict[str, list[str]] = {}
+    for row in args["first"]:
+        if rule := re.fullmatch(r"iptables .* -s (\S+)/32 -p (\w+) .*--dports (\S+) .*", row.replace("\x1f", " ")):
+            found.setdefault(rule[1], []).extend(f"{rule[2]}:{port}" for port in rule[3].split(","))
+    return found
+
+
+def ports_first(*ports: str) -> dict[str, str]:
+    """Return the arguments of firewall_allow.sh that open ports such as tcp:6443 for 10.0.0.1 and 10.0.0.2."""
+    needs = [Need("input", 4, source, "", *port.split(":")) for source in ("10.0.0.1", "10.0.0.2") for port in ports]
+    return {"commands": "", "first": "\n".join(map("\x1f".join, first_commands(needs)))}
+
+
 class Firewalled:
     """The namespaces, with listeners on the ports of the nodes, and a directory for what the repair saves."""
 
@@ -86,6 +112,11 @@ class Firewalled:
         """Plan the repair and run its script."""
         commands = allowing(cluster or self.cluster(), _HOSTS[host]).args["commands"]
         return self.run(host, "firewall_allow.sh", commands=commands)
+
+    def open_ports(self, host: str, cluster: Cluster) -> Answer:
+        """Plan the repair with the consent network.open_ports, and run its script."""
+        args = opening(cluster, _HOSTS[host]).args
+        return self.run(host, "firewall_allow.sh", commands=args["commands"], first=args["first"])
 
     def roll_back(self, host: str) -> Answer:
         """Take back the rules that the journal names."""

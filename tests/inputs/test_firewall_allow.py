@@ -3,9 +3,10 @@
 import os
 import shutil
 from contextlib import ExitStack
+from dataclasses import replace
 
 import pytest
-from builders.firewalls import NEEDED, Firewalled, allowing
+from builders.firewalls import NEEDED, Firewalled, allowing, cluster_with
 from builders.namespaces import Network
 
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._inspect.network.traces import Connection
@@ -103,3 +104,24 @@ def test_with_ipvs_and_calico_all_services_the_node_ports_the_cache_and_bgp_pass
     assert not more & nodes.reached(*more, awaited=set())
     nodes.allow("b")
     assert nodes.reached(*more, awaited=NEEDED | more) == NEEDED | more
+
+
+TO_KUBELET = Connection("a", "kube-apiserver", "kubelet", "10.0.0.2", 10250)
+CLOSING = {
+    "iptables": "iptables -N OUT; iptables -A OUT -p tcp -j REJECT; iptables -I INPUT -j OUT",
+    "another table": "iptables -t mangle -A INPUT -p tcp -j DROP",
+    "nft and iptables": "iptables -P INPUT DROP; "
+    "nft 'table inet f { chain c { type filter hook input priority 5; meta l4proto tcp reject; }; }'",
+}
+
+
+@pytest.mark.parametrize("name", CLOSING)
+def test_only_the_ports_are_opened_on_a_node_whose_rules_were_not_read(nodes, name):
+    nodes.network.sh("b", CLOSING[name])
+    nodes.systemctl("b", "false")
+    listing, to_etcd = "nft -s list ruleset", replace(TO_KUBELET, port=2379)
+    before, unread = nodes.network.sh("b", listing), cluster_with({})
+    assert not nodes.network.connects(TO_KUBELET, 0.2)
+    assert (nodes.open_ports("b", unread).changed, nodes.open_ports("b", unread).changed) == (True, False)
+    assert (nodes.network.connects(TO_KUBELET, 5), nodes.network.connects(to_etcd, 0.2)) == (True, False)
+    assert (nodes.roll_back("b").changed, nodes.network.sh("b", listing)) == (True, before)

@@ -7,7 +7,7 @@ from contextlib import ExitStack
 from pathlib import Path
 
 import pytest
-from builders.firewalls import NEEDED, Firewalled, allowing
+from builders.firewalls import NEEDED, Firewalled, allowing, cluster_with
 from builders.namespaces import Network
 
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._inspect.network.traces import Connection
@@ -126,3 +126,23 @@ def test_ufw_allows_what_is_needed_until_the_rollback(nodes, outgoing):
     repaired(nodes, "ufw reload")
     assert (nodes.roll_back("b").changed, nodes.network.sh("b", "ufw status")) == (True, before)
     assert not nodes.roll_back("b").changed
+
+
+@pytest.mark.parametrize(
+    ("start", "reload", "listing"),
+    [
+        ((FIREWALLD, "nftables", "public", ""), "firewall-cmd --reload", LISTING),
+        ((UFW, "allow"), "ufw reload", "ufw status"),
+    ],
+    ids=["firewalld", "ufw"],
+)
+def test_the_ports_of_a_node_whose_rules_were_not_read_are_open_until_the_rollback(nodes, start, reload, listing):
+    nodes.network.sh("b", OVERLAY, str(UNPACKED / "bookworm"))
+    nodes.network.sh("b", *start)
+    to_kubelet, unread = Connection("a", "kube-apiserver", "kubelet", "10.0.0.2", 10250), cluster_with({})
+    before, made = nodes.network.sh("b", listing), nodes.reached(awaited=set())
+    assert to_kubelet not in made
+    assert (nodes.open_ports("b", unread).changed, nodes.open_ports("b", unread).changed) == (True, False)
+    nodes.network.sh("b", f"{reload} && {PROXY}")
+    assert nodes.reached(awaited={to_kubelet, *made}) == {to_kubelet, *made}
+    assert (nodes.roll_back("b").changed, nodes.network.sh("b", listing)) == (True, before)

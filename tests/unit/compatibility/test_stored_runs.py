@@ -139,6 +139,17 @@ def test_a_renewal_that_failed_is_no_repair() -> None:
     assert repairs_of(changes_of(journal)) == ()
 
 
+def test_ports_that_firewall_open_has_opened_are_listed_and_stay(shell: list[str], tmp_path: Path) -> None:
+    node = Stored(shell, tmp_path, "1.0.0", "w1")
+    texts = ("firewall iptables\x1f-w\x1f-D\x1fINPUT\x1f-j\x1fACCEPT\x1f", "iptables: ports 10250 opened")
+    with (node.directory / "journal").open("a") as journal:
+        journal.writelines(f"2026-12-01T00:00:00Z\tfirewall_open@w1\t{text}\n" for text in texts)
+    listed = RunInfo.__new__(RunInfo)._run(node.run, node.ask("list").values[node.run])
+    assert listed["undo"]["firewall_open"] == "cannot be undone"
+    undo = node.undo("all")
+    assert (undo.firewall, [kind for kind, __ in undo.kept], "swap_off" in undo.kinds) == ((), ["firewall_open"], True)
+
+
 def test_a_new_run_names_its_format(shell: list[str], tmp_path: Path) -> None:
     step(shell, tmp_path, "journal.sh", run="run1")
     assert (tmp_path / "vault" / "run1" / "format").read_text() == "1\n"

@@ -14,10 +14,10 @@ __all__: list[str] = []
 def _port_blocked(node: Node, cluster: Cluster) -> Verdict:
     """Other nodes cannot connect to etcd or kube-apiserver on this node, usually because of a firewall.
 
-    Repair: `firewall_allow` or `firewall_open`, with consent: adds rules; nothing is removed or turned off.
+    Repair: `firewall_allow`, with consent: adds rules; nothing is removed or turned off.
     """
     failed = blocked(cluster).get(node.name, ())
-    if failed and _would_open(cluster):
+    if failed and cluster.would("firewall_allow"):
         return NotApplicable("its ports would be open")
     if not failed:
         untried = _untried(cluster)
@@ -40,10 +40,6 @@ def _port_blocked(node: Node, cluster: Cluster) -> Verdict:
     )
 
 
-def _would_open(cluster: Cluster) -> bool:
-    return cluster.would("firewall_allow") or cluster.would("firewall_open")
-
-
 def _tools(node: Node) -> tuple[str, ...]:
     """Return evidence about the firewall units that are active on the node."""
     active = [u.name for u in facts_of(node, HostFacts).units if u.name in FIREWALL_UNITS and u.active == "active"]
@@ -64,7 +60,7 @@ def _kubelet_port_blocked(node: Node, cluster: Cluster) -> Verdict:
     """The control plane cannot connect to the kubelet of this Ready node, so logs, exec and metrics fail. At most 50
     nodes are tried.
 
-    Repair: `firewall_allow` or `firewall_open`, with consent: adds rules; nothing is removed or turned off.
+    Repair: `firewall_allow`, with consent: adds rules; nothing is removed or turned off.
     """
     tried = kubelets_tried(cluster)
     if node.name not in tried:
@@ -72,7 +68,7 @@ def _kubelet_port_blocked(node: Node, cluster: Cluster) -> Verdict:
     failed = tried[node.name]
     if failed is None:
         return Ok()
-    if _would_open(cluster):
+    if cluster.would("firewall_allow"):
         return NotApplicable("its port would be open")
     summary = (
         f"{failed.by} cannot connect to the kubelet of {node.name}, so that kubectl logs and exec fail, "

@@ -3,6 +3,6 @@
 walk.py leads the packet through interfaces.py, routing.py and filtering.py. Each raises Lost with a change from
 changes.py or rule_changes.py; scopes.py says which packets an exception covers. mending.py applies that change to the
 dump and walks again. kernel_hops.py connects all this to a Cluster.
-needs.py lists what the cluster needs of a firewall. With rule_ways.py, openings.py judges that for firewall_open, and
-managers.py for firewall_allow.
+needs.py lists what the cluster needs of a firewall. With rule_ways.py, managers.py finds the defaults that refuse
+those packets, and openings.py the rules that a port skips if it is opened before all rules.
 """

@@ -227,7 +227,7 @@ class Passage:
 
     def _dropped(self, chain: Chain, at: int, verb: str) -> Lost:
         """Blame a rule or a policy that drops the packet."""
-        # A hop of the kind "filter" closes a port of the node, which firewall_open can open.
+        # A hop of the kind "filter" closes a port of the node, which firewall_allow can open.
         is_port = self._hook == "input" and chain.table != "mangle" and "-" not in chain.tool
         lost = self._blamed(chain, at, "filter" if is_port else f"{self._hook} filter", f"{verb}s {self._packet}")
         return self._with_changes(lost, chain, at)

@@ -15,7 +15,7 @@ from ...model import Cluster, Node, once
 from .kernel_hops import INNER, world_of
 from .walk import overlays
 
-__all__ = ["Need", "addresses_of", "caveats", "needs_of", "node_ports", "plugin_ports"]
+__all__ = ["Need", "addresses_of", "caveats", "needs_of", "plugin_ports", "port_needs"]
 
 # A protocol, and a port, a range LOW-HIGH or "".
 Port = tuple[str, str]
@@ -65,6 +65,14 @@ def needs_of(cluster: Cluster, host: str) -> tuple[Need, ...]:
     return tuple(dict.fromkeys(each for each in found if each.version in versions))
 
 
+def port_needs(cluster: Cluster, node: Node) -> list[Need]:
+    """Return the ports that the other nodes need of the node, for each IPv4 address alone. No dump is needed."""
+    own = addresses_of(node)  # a bridge may have the same address on each node
+    ports = (each for other in cluster.hosts if other is not node for each in _ports_for(cluster, other, node))
+    found = {Need("input", version_of(source), source, "", *port) for sources, port in ports for source in sources}
+    return sorted(need for need in found if need.version == 4 and need.port and need.source not in own)
+
+
 def caveats(cluster: Cluster, host: str) -> Iterator[str]:
     """Say where the needs are wider or narrower than the operator may think."""
     kernel = world_of(cluster).kernels[host]
@@ -90,7 +98,7 @@ def addresses_of(node: Node) -> list[str]:
     return _routable(*(address for address in outer if address not in kubelet.floating))
 
 
-def node_ports(cluster: Cluster, client: Node, server: Node) -> Iterator[tuple[list[str], Port]]:
+def _ports_for(cluster: Cluster, client: Node, server: Node) -> Iterator[tuple[list[str], Port]]:
     """Yield the ports of the server that the client or its load balancer needs, each after the source addresses.
 
     Every node may need a kubelet, for a pod such as metrics-server. A worker has no use for etcd.
@@ -129,9 +137,9 @@ def _between_nodes(cluster: Cluster, node: Node) -> Iterator[Need]:
     clients: dict[Port, set[str]] = {}
     servers: dict[Port, set[str]] = {}
     for other in (each for each in cluster.hosts if each is not node):
-        for sources, port in node_ports(cluster, other, node):
+        for sources, port in _ports_for(cluster, other, node):
             clients.setdefault(port, set()).update(sources)
-        for __, port in node_ports(cluster, node, other):
+        for __, port in _ports_for(cluster, node, other):
             servers.setdefault(port, set()).update(addresses_of(other))
         if node.is_master:  # it may have the load balancer
             clients.setdefault(_endpoint(other)[1], set()).update(addresses_of(other))

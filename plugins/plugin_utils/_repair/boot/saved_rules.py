@@ -13,7 +13,7 @@ from ..._diagnose.boot.machine import Machine
 from ..._diagnose.packets.managers import Gate
 from ..._diagnose.packets.needs import Need
 from ..._diagnose.sizes import grouped
-from ..network.firewall_commands import commands_for
+from ..network.firewall_commands import commands_for, iptables_tests
 from ..registry import Refuse
 
 __all__ = ["openings", "skipped"]
@@ -56,10 +56,8 @@ def openings(machine: Machine, manager: str) -> Iterator[Mend]:
 
 
 def _iptables(chain: str, need: Need) -> str:
-    options = {"-s": need.source, "-d": need.destination, "-p": need.protocol, "--dport": need.port.replace("-", ":")}
-    options["-m conntrack --ctstate"] = "RELATED,ESTABLISHED" if need.is_reply else ""
-    tests = "".join(f" {option} {value}" for option, value in options.items() if value)
-    return f'-I {chain}{tests} -m comment --comment "{_COMMENT}" -j ACCEPT'
+    state = ["-m conntrack --ctstate RELATED,ESTABLISHED"] if need.is_reply else []
+    return " ".join(("-I", chain, *iptables_tests(need), *state, f'-m comment --comment "{_COMMENT}" -j ACCEPT'))
 
 
 def _firewalld(machine: Machine, needs: list[Need]) -> Iterator[Mend]:

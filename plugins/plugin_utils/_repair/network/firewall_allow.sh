@@ -1,9 +1,11 @@
 # shellcheck shell=sh
 # Run commands that add rules with the managers of this node's firewall. Each line of KR_ARG_COMMANDS is a command whose
-# words the byte 037 separates; no shell reads them.
+# words the byte 037 separates; no shell reads them. KR_ARG_FIRST has such commands for every tool, of which only those
+# of the tool in charge are run, once for each of its places.
 # Writes only: the rules that are read at boot.
-# Needs: firewall_lib.sh
+# Needs: firewall_lib.sh firewall_places.sh
 # Requires: commands
+# Optional: first
 KR_GAP=$(printf '\037')
 
 # kr_settings [--permanent]: print what firewalld has, as lines that begin with the zone or policy.
@@ -69,20 +71,29 @@ kr_allow_one() {
     'firewall-cmd --permanent --policy='*) kr_firewalld "$@" ;;
     'firewall-cmd '*--direct* | 'firewall-cmd '*--add-source=*) kr_add_one "$@" ;;
     'firewall-cmd --reload') kr_reload ;;
+    'ufw insert 1 '*) shift 2; kr_ufw_rule first "$@" ;;
     'ufw '*) kr_ufw_rule last "$@" ;;
+    'iptables -t '*) kr_table=$2; shift 3; kr_iptables_insert "$kr_table" "$@" ;;
     'nft '*) kr_nft_add "$@" ;;
     *) kr_fail "$kr_tool is no program that manages a firewall" ;;
   esac </dev/null
 }
 
+kr_first=$([ -z "${KR_ARG_FIRST:-}" ] || kr_firewall_places | while read -r kr_tool kr_place; do
+  printf '%s\n' "$KR_ARG_FIRST" | sed -n "/^$kr_tool$KR_GAP/{s|@PLACE|$(printf %s "$kr_place" | tr ' ' '\037')|;p;}"
+done)
+[ -n "$KR_ARG_COMMANDS$kr_first" ] || [ -z "${KR_ARG_FIRST:-}" ] || kr_refuse no_firewall "neither firewalld, ufw, \
+iptables nor nftables closes a port of this node: allow the blocked ports in the firewalls or security groups between \
+the nodes, and check the routes and the host policies of the network plugin"
 case $KR_ARG_COMMANDS in *--reload*) kr_mind_reload ;; esac
 kr_no_obstacle
-kr_todo=$KR_ARG_COMMANDS$NL
+kr_todo=${kr_first:+$kr_first$NL}${KR_ARG_COMMANDS:+$KR_ARG_COMMANDS$NL}
 while [ -n "$kr_todo" ]; do
   kr_allow_one "${kr_todo%%"$NL"*}"
   kr_todo=${kr_todo#*"$NL"}
 done
 KR_PASSING=''
 [ -z "$KR_NFT_LINES" ] || kr_nftables_lasting
-[ -z "${KR_HAS_ADDED:-}" ] || kr_did "the firewall allows what the cluster needs$([ -n "$KR_PASSING" ] ||
+[ -z "$KR_IPTABLES_LINES" ] || kr_iptables_lasting
+[ -z "${KR_HAS_ADDED:-}" ] || kr_did "the firewall has the new rules$([ -n "$KR_PASSING" ] ||
   echo ', also after a reload or a reboot')"

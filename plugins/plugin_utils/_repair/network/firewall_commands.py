@@ -1,4 +1,4 @@
-"""Write the commands with which firewalld, ufw or nft accepts what the cluster needs."""
+"""Write the commands with which firewalld, ufw, nft or iptables accepts what the cluster needs."""
 
 from __future__ import annotations
 
@@ -12,7 +12,7 @@ from ..._diagnose.packets.needs import Need
 from ..._inspect.packets.ip_text import is_within
 from ..._inspect.packets.packets import Kernel
 
-__all__ = ["Commands", "commands_for"]
+__all__ = ["Commands", "commands_for", "first_commands", "iptables_tests"]
 
 _POLICY = "kuberevive"
 _COMMENT = "Kubernetes, by Kuberevive"
@@ -39,8 +39,7 @@ def commands_for(kernel: Kernel, gate: Gate, needs: Collection[Need]) -> Command
     if gate.manager == "ufw":
         return _ufw(needs)
     if gate.chain[3].endswith("INPUT"):
-        rules = (f"--zone={gate.place}", *map(_rich_rule, needs))
-        return Commands((("firewall-cmd", *rules), (*_PERMANENT, *rules)))
+        return Commands(_zone(gate.place, needs))
     if gate.chain[0] != "nft":
         return Commands(tuple((*tool, *_direct(each)) for tool in (_PERMANENT[:1], _PERMANENT) for each in needs))
     if not gate.place:
@@ -48,6 +47,38 @@ def commands_for(kernel: Kernel, gate: Gate, needs: Collection[Need]) -> Command
             notes=("firewalld before 0.9 cannot allow single forwarded packets: those of pods stay closed",)
         )
     return _policy(kernel, gate, needs)
+
+
+def first_commands(needs: Collection[Need]) -> tuple[_Command, ...]:
+    """Return the commands of each tool that accept these ports of the node before all rules.
+
+    The node's rules may be unread. So firewall_places.sh chooses the tool, and the zone, table or chain for @PLACE.
+    """
+    return (
+        *_zone("@PLACE", needs),
+        *(("ufw", "insert", "1", *words[1:]) for words in _ufw(needs).lines),
+        *_iptables("@PLACE", needs),
+        *_nft("insert", ("@PLACE",), needs),
+    )
+
+
+def iptables_tests(need: Need) -> list[str]:
+    """Return the options of iptables that match the need's addresses, protocol and port."""
+    options = {"-s": need.source, "-d": need.destination, "-p": need.protocol, "--dport": need.port.replace("-", ":")}
+    return [word for option in options.items() if option[1] for word in option]
+
+
+def _iptables(table: str, needs: Iterable[Need]) -> Iterator[_Command]:
+    """Yield a rule for each source and protocol, in the words of iptables-save: the saved rules get it, too."""
+    for need, ports in _joined(needs, "port").items():
+        tests = iptables_tests(need._replace(source=f"{need.source}/32", port=""))
+        listed = ",".join(sorted(ports, key=int))
+        yield "iptables", "-t", table, "-I", "INPUT", *tests, "-m", "multiport", "--dports", listed, "-j", "ACCEPT"
+
+
+def _zone(zone: str, needs: Iterable[Need]) -> tuple[_Command, ...]:
+    rules = (f"--zone={zone}", *map(_rich_rule, needs))
+    return ("firewall-cmd", *rules), (*_PERMANENT, *rules)
 
 
 def _policy(kernel: Kernel, gate: Gate, needs: Collection[Need]) -> Commands:
@@ -98,9 +129,17 @@ def _rich_rule(need: Need) -> str:
 
 def _direct(need: Need) -> _Command:
     """Return the options for firewalld with iptables as its back end, where a policy would need a reload."""
-    options = {"-s": need.source, "-d": need.destination, "-p": need.protocol, "--dport": need.port}
-    words = (word for option in options.items() if option[1] for word in option)
-    return "--direct", "--add-rule", f"ipv{need.version}", "filter", "FORWARD", _LAST, *words, "-j", "ACCEPT"
+    return (
+        "--direct",
+        "--add-rule",
+        f"ipv{need.version}",
+        "filter",
+        "FORWARD",
+        _LAST,
+        *iptables_tests(need),
+        "-j",
+        "ACCEPT",
+    )
 
 
 def _ufw(needs: Collection[Need]) -> Commands:
@@ -128,7 +167,7 @@ def _nft(verb: str, chain: tuple[str, ...], needs: Iterable[Need]) -> Iterator[_
         tests |= {f"{need.protocol} dport": need.port} if need.port else {"meta l4proto": need.protocol}
         tests["ct state"] = "established, related" if need.is_reply else ""
         text = " ".join(f"{name} {{ {values} }}" for name, values in tests.items() if values)
-        comment = f"{_COMMENT} {zlib.crc32(f'{need.version} {text}'.encode())}"
+        comment = f"{_COMMENT} {zlib.crc32(f'{verb} {need.version} {text}'.encode())}"
         yield "nft", verb, "rule", *chain, f'{text} accept comment "{comment}"'
 
 

@@ -1,12 +1,10 @@
 # shellcheck shell=sh
-# Add rules with firewalld, ufw or nft, unless they exist. Each function notes how firewall_close.sh takes them back.
+# Add rules with firewalld, ufw, iptables or nft, unless they exist, and note how firewall_close.sh takes them back.
 # Writes only: the rules that are read at boot.
 # Optional: notes
 kr_ignore_changes # these functions decide by the present content of the files
-# shellcheck disable=SC2034 # the scripts that follow use it
-KR_COMMENT='Kubernetes, by Kuberevive'
-# The commands of nft that have to be repeated at boot.
-KR_NFT_LINES=''
+# The commands of nft that have to be repeated at boot, and the lines "TABLE -A CHAIN RULE" for the file of iptables.
+KR_NFT_LINES='' KR_IPTABLES_LINES=''
 
 # kr_on_close WORD…: note the command that takes a new rule back. From now on, a failure has something to take back.
 kr_on_close() {
@@ -56,6 +54,43 @@ kr_ufw_rule() {
     *:route) shift; kr_on_close ufw route delete "$@" ;;
     *) kr_on_close ufw delete "$@" ;;
   esac
+}
+
+# kr_iptables_insert TABLE CHAIN WORD…: add a rule before all others.
+kr_iptables_insert() {
+  kr_table=$1
+  shift
+  KR_IPTABLES_LINES="$KR_IPTABLES_LINES$kr_table -A $*$NL"
+  ! kr_limit 20 iptables -w -t "$kr_table" -C "$@" 2>/dev/null || return 0
+  kr_on_close iptables -w -t "$kr_table" -D "$@"
+  kr_limit 20 iptables -w -t "$kr_table" -I "$@" || kr_fail "iptables rejected the rule $*"
+}
+
+# kr_iptables_lasting: put KR_IPTABLES_LINES into the files that are read at boot, before the first rule of INPUT or at
+# the end of its table. If the lines there begin with counters, so do the new ones.
+kr_iptables_lasting() {
+  kr_is_saved=''
+  for kr_f in /etc/iptables/rules.v4 /etc/sysconfig/iptables; do
+    [ -f "$kr_f" ] || continue
+    kr_is_saved=yes
+    kr_text=$(printf %s "$KR_IPTABLES_LINES" | awk '
+      FNR == 1 { pass++ }
+      pass == 1 { wanted[++count] = $0; next }
+      /^\*/ { table = substr($1, 2) }
+      pass == 2 { sub(/^\[[0-9:]+\] /, ""); has[table " " $0]; next }
+      /^(\[[0-9:]+\] )?-A INPUT |^COMMIT/ && !done[table]++ {
+        for (i = 1; i <= count; i++) if (index(wanted[i], table " ") == 1 && !(wanted[i] in has))
+          print (/^\[/ ? "[0:0] " : "") substr(wanted[i], length(table) + 2)
+      }
+      { print }' - "$kr_f" "$kr_f") || kr_fail "$kr_f could not be read"
+    [ "$kr_text" != "$(cat "$kr_f")" ] || continue
+    kr_backup "$kr_f"
+    printf '%s\n' "$kr_text" | kr_put "$kr_f" "$(stat -L -c %a "$kr_f")" root:root || exit 4
+    kr_file_on_close "$kr_f"
+  done
+  [ -z "$kr_is_saved" ] || return 0
+  KR_PASSING=iptables
+  kr_passing "no file of rules is read at boot, so these rules last until the next boot"
 }
 
 # kr_nft_add add|insert rule FAMILY TABLE CHAIN TEXT: add a rule. TEXT ends with a comment that no other rule has.

@@ -270,6 +270,8 @@ def _undoing(kind: str) -> registry.Undoing:
     """Return the rule that says whether changes of this kind can be undone."""
     if kind in registry.KINDS:
         return registry.KINDS[kind].undo
+    if kind == "firewall_open":  # in the journals of 1.3.0 and earlier
+        return registry.Undoing("never", "close the ports with the tool of the firewall: the journal lists them")
     if kind == _OTHER:
         return registry.Undoing("never", "it is no part of the trial")
     if kind == _OF_OBJECTS:

@@ -9,6 +9,7 @@ from typing import Any
 import pytest
 from builders.captured import captured, changed
 from builders.etcd_nodes import ETCD_HELD, HELD, SILENT
+from builders.firewalls import opened
 from builders.judged import judge
 
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._inspect.controllers.controllers import (
@@ -119,9 +120,9 @@ def test_ports_are_opened_with_consent_for_nodes_and_load_balancer() -> None:
     _, (refusal,) = plan(subject, findings)
     assert refusal.consent == "network.open_ports"
     (step,), _ = plan(replace(subject, allow=frozenset(("network.open_ports",))), findings)
-    assert step.args["ports"] == [2379, 2380, 6443, 10250]
-    assert {BALANCER, at(subject.node("m1")), at(subject.node("m3"))} <= set(step.args["sources"])
-    assert not {m2, "172.17.0.1", "198.51.100.66"} & set(step.args["sources"])
+    assert opened(step.args)[at(subject.node("m1"))] == ["tcp:2379", "tcp:2380", "tcp:6443", "tcp:10250"]
+    assert {BALANCER, at(subject.node("m1")), at(subject.node("m3"))} <= set(opened(step.args))
+    assert not {m2, "172.17.0.1", "198.51.100.66"} & set(opened(step.args))
     assert not found(predict(subject, [step]), "network.blocked")
 
 
@@ -154,8 +155,8 @@ def test_a_kubelet_that_the_control_plane_cannot_reach_is_found_although_its_nod
         _, (refusal,) = plan(subject, findings)
         assert refusal.consent == "network.open_ports"
         (step,), _ = plan(replace(subject, allow=frozenset(("network.open_ports",))), findings)
-        assert (step.kind, step.host, step.args["ports"]) == ("firewall_open", "w1", [10250])
-        assert at(subject.node("m1")) in step.args["sources"]
+        assert (step.kind, step.host, step.args["commands"]) == ("firewall_allow", "w1", [])
+        assert opened(step.args)[at(subject.node("m1"))] == ["tcp:10250"]
 
 
 def test_a_load_balancer_that_does_not_run_is_started_where_its_address_is_dead() -> None:

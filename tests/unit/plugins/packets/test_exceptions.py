@@ -1,16 +1,17 @@
 """Test how narrow the planned exceptions and the advice are, on the kernels that were recorded on lab nodes."""
 
 import json
+import re
 from dataclasses import replace
 
 import pytest
 from builders.captured import captured, changed
+from builders.firewalls import opened, opening
 from builders.recorded_kernels import BLACKHOLE, FIXTURES, broken, first, planned
-from builders.small_steps import Machine
 
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._diagnose.packets.mending import by_hand, mend
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._diagnose.packets.needs import Need
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._diagnose.packets.openings import (
-    Opening,
     judge_openings,
 )
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._diagnose.packets.trip import World
@@ -25,7 +26,6 @@ from ansible_collections.kuberevive.cluster.plugins.plugin_utils._repair.undo.un
 M1, W1, PODS = "10.77.2.11", "10.77.2.21", "10.244.0.0/16"
 TO_POD = Connection("w1", "pod", "pod", "10.244.0.4", 80, to_host="m1", source="10.244.1.4")
 TO_KUBELET = Connection("m1", "kube-apiserver", "kubelet", W1, 10250, to_host="w1")
-OPEN = "firewall_open.sh"
 
 
 def dumps(host, *lines, **texts):
@@ -177,7 +177,7 @@ def test_the_advice_does_not_overrule_the_operators_own_rule():
 
 
 OTHER = "10.77.2.22"
-WANTED = [Opening(source, "tcp", port) for source in (M1, OTHER) for port in (2379, 10250)]
+WANTED = [Need("input", 4, source, "", "tcp", str(port)) for source in (M1, OTHER) for port in (2379, 10250)]
 BLAMED = "-A INPUT -p tcp -m multiport --dports 2379,10250 -j REJECT"
 
 
@@ -193,67 +193,58 @@ BLAMED = "-A INPUT -p tcp -m multiport --dports 2379,10250 -j REJECT"
         ([f"-A INPUT -s {M1}/32 -m comment --comment quarantine -j DROP"], [(M1, 2379), (M1, 10250)]),
     ],
 )
-def test_firewall_open_leaves_closed_what_another_rule_closes_on_purpose(lines, closed):
-    judged = judge_openings(read_kernel(dumps("w1", *lines)), WANTED, [Opening(M1, "tcp", 10250)])
-    assert [(each.source, each.port) for each in WANTED if each not in judged.opened] == closed
+def test_open_ports_leaves_closed_what_another_rule_closes_on_purpose(lines, closed):
+    judged = judge_openings(read_kernel(dumps("w1", *lines)), WANTED, [Need("input", 4, M1, "", "tcp", "10250")])
+    assert [(each.source, int(each.port)) for each in WANTED if each not in judged.opened] == closed
     assert len(judged.kept) == bool(closed)
 
 
-def test_firewall_open_lists_every_rule_that_it_may_skip():
+def test_open_ports_lists_every_rule_that_it_may_skip():
     lines = (BLAMED, "-A INPUT -m set --match-set unread src -j DROP", "-A INPUT -p udp -j DROP", ":INPUT DROP")
     judged = judge_openings(read_kernel(dumps("w1", *lines)), WANTED, WANTED[:1])
     assert {each.removeprefix("iptables -t filter ") for each in judged.skipped} == {*lines[:2], "-P INPUT DROP"}
 
 
-def with_closed_kubelet(*lines):
+def with_closed_kubelet(*lines, failed=()):
     """Return a cluster in which m1 does not reach the kubelet of w1."""
     cluster = captured("current", "healthy")
     for host, address in (("m1", M1), ("w1", W1)):
         cluster = changed(cluster, host, "kubelet", addresses=(("eth0", address), ("docker0", f"172.17.{host[1]}.1")))
     unreached = (Unreached(W1, 10250, "timeout"),)
     cluster = changed(cluster, "m1", "controllers", kubelets=(W1,), kubelets_unreached=unreached)
-    traces = Traces((), packets=dumps("w1", *lines))
+    traces = Traces((), packets=replace(dumps("w1", *lines), failed=failed))
     return replace(cluster, nodes=tuple(replace(n, traces=traces) if n.name == "w1" else n for n in cluster.nodes))
 
 
-def opening(cluster, host, findings=()):
-    registry.load()
-    return registry.KINDS["firewall_open"].plan(cluster.node(host), cluster, findings)
-
-
-def test_the_question_of_firewall_open_shows_what_is_opened_and_skipped():
+def test_the_question_of_open_ports_shows_what_is_opened_and_skipped():
     with pytest.raises(registry.Refuse) as no:
-        opening(with_closed_kubelet(BLAMED), "w1", ("a finding",))
+        opening(with_closed_kubelet(BLAMED), "w1", ())
     assert no.value.consent == "network.open_ports"
     assert no.value.diff[1].startswith("+ accept TCP port 10250 from ")
     assert (M1 in no.value.diff[1], "172.17" in no.value.diff[1]) == (True, False)
     assert no.value.diff[2:] == (f"these packets then skip: iptables -t filter {BLAMED}",)
 
 
-def test_firewall_open_lifts_no_quarantine():
+def test_open_ports_lifts_no_quarantine():
     with pytest.raises(registry.Refuse, match="SEC-4711") as no:
         opening(with_closed_kubelet(f"-A INPUT -s {M1}/32 -m comment --comment SEC-4711 -j DROP"), "w1")
     assert not no.value.consent
 
 
 def test_etcd_is_not_opened_for_workers():
-    args = opening(with_closed_kubelet(), "m2").args
-    assert [each for each in args["closed"] if each.startswith((W1, M1))] == [f"{W1}/tcp:2379", f"{W1}/tcp:2380"]
+    ports = opened(opening(with_closed_kubelet(), "m2").args)
+    assert (ports[W1], ports[M1]) == (["tcp:6443", "tcp:10250"], ["tcp:2379", "tcp:2380", "tcp:6443", "tcp:10250"])
 
 
-@pytest.mark.needs("root")
-@pytest.mark.parametrize("tool", ["ufw", "nft"])
-def test_the_script_leaves_the_closed_ports_out(shell, tmp_path, tool):
-    machine, told = Machine(tmp_path, shell), tmp_path / "told"
-    (tmp_path / "etc").mkdir()
-    machine.places |= {"/etc": tmp_path / "etc"}
-    chains = "printf 'table inet f {\\nchain c {\\ntype filter hook input priority 0; policy drop;\\n'"
-    answers = {"ufw": 'status) echo "Status: active"', "nft": f"list) {chains}"}
-    for each in ("iptables", "systemctl"):
-        machine.program(each, "exit 1")
-    machine.program(tool, f'case $1 in {answers[tool]} ;; *) echo "$*" >>{told} ;; esac')
-    closed = "10.0.0.2/tcp:2380\n10.0.0.3/tcp:2380\n10.0.0.3/tcp:6443"
-    assert machine.run(OPEN, ports="2380 6443", sources="10.0.0.1 10.0.0.2 10.0.0.3", closed=closed).done
-    lines = told.read_text().splitlines()
-    rules = [[word for word in line.split() if word[:2] in ("10", "23", "64")][:2] for line in lines]
-    assert rules == [["10.0.0.1", "2380,6443"], ["10.0.0.2", "6443"]]
+def test_no_tool_gets_a_rule_for_a_node_that_another_rule_keeps_out():
+    cluster = with_closed_kubelet(BLAMED, f"-A INPUT ! -s {M1}/32 -p tcp -j DROP")
+    rows = opening(cluster, "w1").args["first"]
+    assert {row.partition("\x1f")[0] for row in rows} == {"firewall-cmd", "ufw", "iptables", "nft"}
+    assert set(re.findall(r"10(?:\.\d+){3}", " ".join(rows))) == {M1}
+
+
+def test_the_question_says_that_the_rules_could_not_be_read():
+    for cluster, host in ((with_closed_kubelet(), "m2"), (with_closed_kubelet(failed=("nft_json",)), "w1")):
+        with pytest.raises(registry.Refuse) as no:
+            opening(cluster, host, ())
+        assert "could not be read" in no.value.diff[-1]

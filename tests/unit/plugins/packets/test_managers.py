@@ -4,6 +4,7 @@ from dataclasses import replace
 
 import pytest
 from builders.captured import captured, changed
+from builders.firewalls import opened
 from builders.judged import judge
 from builders.recorded_kernels import FIXTURES
 
@@ -15,6 +16,7 @@ from ansible_collections.kuberevive.cluster.plugins.plugin_utils._inspect.networ
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._inspect.network.traces import Traces
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._inspect.packets.packets import parse
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._inspect.records import read_probe
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._repair.binding import parsed
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._repair.plan import plan
 
 M1, W1, PODS = "10.77.0.11", "10.77.0.21", "10.244.0.0/16"
@@ -89,19 +91,39 @@ def test_with_ipvs_pods_get_the_whole_network_of_the_services(manager):
 
 @pytest.mark.parametrize("manager", ["firewalld", "ufw"])
 def test_the_older_consents_open_only_the_ports_of_the_node(manager):
-    steps, refusals = planned(firewalled(manager), PORTS, PATH)
-    assert [(each.kind, each.args["ports"]) for each in steps] == [("firewall_open", [10250])]
-    assert [(each.kind, each.consent) for each in refusals] == [("firewall_allow", FIREWALL)]
-    assert [each.kind for each in next(planned(firewalled(manager), PORTS, PATH, FIREWALL))] == ["firewall_allow"]
+    cluster = firewalled(manager)
+    (step,), __ = planned(cluster, PORTS, PATH)
+    assert (step.consent, step.codes) == (PORTS, ("network.kubelet_blocked",))
+    assert (opened(step.args), step.args["commands"]) == ({M1: ["tcp:10250"]}, [])
+    steps, (question,) = planned(changed(cluster, "m1", "controllers", kubelets_unreached=()), PORTS, PATH)
+    assert (steps, question.kind, question.consent) == ([], "firewall_allow", FIREWALL)
+    (step,), __ = planned(cluster, PORTS, PATH, FIREWALL)
+    assert (step.consent, step.args["first"]) == (FIREWALL, [])
 
 
 def test_no_rule_of_ufw_takes_the_place_of_the_same_rule_of_the_site():
     """ufw would turn the site's "deny" into an "allow"."""
     rule = f"-A ufw-user-input -s {M1}/32 -p tcp -m tcp --dport 10250 -j DROP"
-    (step,), (refusal,) = planned(firewalled("ufw", of_ufw(rule)), FIREWALL)
+    (step,), __ = planned(firewalled("ufw", of_ufw(rule)), FIREWALL)
     assert not any("10250" in each for each in step.args["commands"])
     assert f"stays in force, as a rule of the site: iptables -t filter {rule}" in step.args["caveats"]
-    assert (refusal.kind, refusal.codes) == ("firewall_open", ("network.kubelet_blocked",))
+    assert (step.args["first"], step.codes) == ([], ("network.packets_lost",))
+
+
+def test_a_default_and_a_rule_of_the_site_are_one_question_and_one_step():
+    cluster = firewalled("ufw", of_ufw(f"-A ufw-user-input -s {M1}/32 -p tcp -m tcp --dport 10250 -j DROP"))
+    __, (question,) = planned(cluster)
+    assert question.consent == f"{FIREWALL} {PORTS}"
+    (step,), refusals = planned(replace(cluster, bound=parsed(question.bound_consent.split())))
+    assert (refusals, opened(step.args), bool(step.args["commands"])) == ([], {M1: ["tcp:10250"]}, True)
+    __, (question,) = planned(replace(cluster, attempts={("firewall_allow", "w1"): "failed"}), FIREWALL)
+    assert question.consent == PORTS, "the allowed rules have not helped"
+
+
+def test_a_quarantined_port_does_not_keep_the_pods_from_their_rules():
+    cluster = firewalled("ufw", of_ufw(f"-A ufw-user-input -s {M1}/32 -p tcp -m comment --comment SEC-4711 -j DROP"))
+    (step,), __ = planned(cluster, FIREWALL, PORTS)
+    assert (step.args["first"], step.codes) == ([], ("network.packets_lost",))
 
 
 def test_a_rule_in_front_of_ufw_is_not_its_default():

@@ -5,6 +5,7 @@ from dataclasses import replace
 
 import pytest
 from builders.captured import changed
+from builders.firewalls import opened, opening
 from builders.judged import judge
 from builders.recorded_kernels import BLACKHOLE, TO_API, TO_POD, broken, first, planned
 from builders.sh_files import sh_text
@@ -19,7 +20,7 @@ from ansible_collections.kuberevive.cluster.plugins.plugin_utils._diagnose.packe
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._diagnose.packets.mending import mend
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._diagnose.packets.walk import walk
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._inspect.network.traces import Connection
-from ansible_collections.kuberevive.cluster.plugins.plugin_utils._repair import registry, trial
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._repair import trial
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._repair.packets.packet_path_apply import apply
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._repair.undo.undo import changes_of, undo_of
 
@@ -169,10 +170,8 @@ def test_flushed_service_rules_replace_only_this_nodes_kube_proxy():
     assert [each["replaces"] for each in step.args["restarts"]] == [{"what": "proxy", "node": "w1"}]
 
 
-def test_firewall_open_includes_the_tunnel():
-    cluster = broken(*CILIUM)
-    registry.load()
-    assert registry.KINDS["firewall_open"].plan(cluster.node("w1"), cluster, ()).args["tunnels"] == [8472]
+def test_the_ports_of_a_node_include_the_tunnel():
+    assert {ports[-1] for ports in opened(opening(broken(*CILIUM), "w1").args).values()} == {"udp:8472"}
 
 
 @pytest.mark.parametrize(

@@ -5,12 +5,13 @@ from __future__ import annotations
 from pathlib import Path
 
 import pytest
+from builders.firewalls import ports_first
 from builders.small_steps import Machine
 
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._transport.answer import Answer
 
 pytestmark = pytest.mark.needs("root")
-OPEN = "firewall_open.sh"
+OPEN = "firewall_allow.sh"
 
 
 @pytest.fixture
@@ -124,7 +125,7 @@ def test_a_kubelet_gets_the_cgroup_driver_that_docker_has_now(machine: Machine) 
 
 
 RULE = "-s {}/32 -p tcp -m multiport --dports 2380,6443 -j ACCEPT"
-WANTED = {"ports": "2380\n6443", "sources": "10.0.0.1\n10.0.0.2"}
+WANTED = ports_first("tcp:2380", "tcp:6443")
 
 
 @pytest.mark.parametrize("counters", ["", "[0:0] "])
@@ -135,11 +136,11 @@ def test_iptables_takes_a_rule_for_each_node_and_so_does_its_file(machine: Machi
     rules.write_text(f"*nat\n:INPUT ACCEPT\nCOMMIT\n*filter\n:INPUT DROP\n{last}\nCOMMIT\n")
     machine.program(
         "iptables",
-        f"""shift; log={machine.root}/rules; touch "$log"
+        f"""shift 3; log={machine.root}/rules; touch "$log"
         case $1 in
           -S) echo '-P INPUT DROP' ;;
           -C) shift 2; grep -qxF -- "$*" "$log" ;;
-          -I) shift 3; echo "$*" >>"$log" ;;
+          -I) shift 2; echo "$*" >>"$log" ;;
         esac""",
     )
     for _ in range(2):
@@ -157,7 +158,7 @@ def test_firewalld_and_ufw_are_told_in_their_own_words(machine: Machine) -> None
     log = machine.root / "told"
     machine.program("ufw", f'[ "$1" = status ] && echo "Status: active" || echo "$*" >>{log}')
     assert machine.run(OPEN, **WANTED).done
-    assert "insert 1 allow proto tcp from 10.0.0.2 to any port 2380,6443" in log.read_text()
+    assert "insert 1 allow proto tcp from 10.0.0.2 to 0.0.0.0/0 port 2380,6443" in log.read_text()
     log.unlink()
     zones = "printf 'public (default)\\n  interfaces: eth0\\ndocker\\n  interfaces: docker0\\n'"
     machine.program(
@@ -211,18 +212,18 @@ def nftables(machine: Machine, accepts: str = "true") -> Path:
     return boot
 
 
-NFT_RULE = "ip saddr { 10.0.0.1,10.0.0.2 } tcp dport { 2380,6443 } accept comment"
+NFT_RULE = "ip saddr { 10.0.0.1, 10.0.0.2 } tcp dport { 2380 } accept comment"
 
 
 def test_the_port_of_the_pods_tunnel_is_opened_too(machine: Machine) -> None:
     boot = nftables(machine)
-    assert machine.run(OPEN, **WANTED, tunnels="4789").done
+    assert machine.run(OPEN, **ports_first("tcp:2380", "udp:4789")).done
     for file in (machine.root / "rules/inet.filter.input", boot.with_name("kuberevive.nft")):
         assert NFT_RULE in file.read_text()
-        assert "ip saddr { 10.0.0.1,10.0.0.2 } udp dport { 4789 } accept" in file.read_text()
+        assert "ip saddr { 10.0.0.1, 10.0.0.2 } udp dport { 4789 } accept" in file.read_text()
     machine.program("ufw", f'[ "$1" = status ] && echo "Status: active" || echo "$*" >>{machine.root}/told')
-    assert machine.run(OPEN, **WANTED, tunnels="4789").done
-    assert "allow proto udp from 10.0.0.2 to any port 4789 " in (machine.root / "told").read_text()
+    assert machine.run(OPEN, **ports_first("tcp:2380", "udp:4789")).done
+    assert "allow proto udp from 10.0.0.2 to 0.0.0.0/0 port 4789 " in (machine.root / "told").read_text()
 
 
 def test_chains_of_nftables_accept_before_they_refuse_and_do_so_after_the_next_boot(machine: Machine) -> None:
@@ -230,12 +231,12 @@ def test_chains_of_nftables_accept_before_they_refuse_and_do_so_after_the_next_b
     for _ in range(2):
         answer = machine.run(OPEN, **WANTED)
         assert answer.done, answer
-        assert any("nftables, inet filter input,ip late in" in line for line in answer.lines), answer
+        assert any("rules in ip late in only until the next boot" in line for line in answer.lines), answer
         added = {path.name for path in (machine.root / "rules").iterdir() if path.read_text().count(NFT_RULE) == 1}
         assert added == {"inet.filter.input", "ip.late.in"}
         own = boot.with_name("kuberevive.nft")
         assert boot.read_text().splitlines()[3:] == ["}", f'include "{own}"']
-        first, second, third = own.read_text().splitlines()
+        first, second, third, __ = own.read_text().splitlines()
         assert (first, second) == ("add table inet filter", "add chain inet filter input")
         assert third.startswith(f"insert rule inet filter input {NFT_RULE}")
 
@@ -279,7 +280,7 @@ def test_where_no_firewall_closes_anything_nothing_is_opened(machine: Machine) -
     answer = machine.run(OPEN, **WANTED)
     code, why = answer.refused or ("", "")
     assert code == "no_firewall", answer
-    assert "allow TCP ports 2380,6443 from the other nodes" in why
+    assert "in the firewalls or security groups between the nodes" in why
 
 
 @pytest.mark.parametrize(
@@ -295,7 +296,7 @@ def test_iptables_is_opened_if_a_chain_behind_the_first_one_refuses(machine: Mac
     log = machine.root / "told"
     machine.program(
         "iptables",
-        f"""case "$2 $3" in
+        f"""case "$4 $5" in
           '-S INPUT') printf '%s\\n' '-P INPUT ACCEPT' '-A INPUT -j KUBE-FIREWALL' '-A INPUT -j FIRST' ;;
           '-S KUBE-FIREWALL') echo '-A KUBE-FIREWALL -j DROP' ;;
           '-S FIRST') echo '-A FIRST -g SECOND' ;;
@@ -309,7 +310,7 @@ def test_iptables_is_opened_if_a_chain_behind_the_first_one_refuses(machine: Mac
     assert (asked.done, asked.changed, bool(asked.refused)) == (closes, False, not closes), asked
     assert sorted(machine.root.rglob("*")) == before
     assert machine.run(OPEN, **WANTED).changed is closes
-    assert not closes or log.read_text().splitlines()[0] == f"-w -I INPUT 1 {RULE.format('10.0.0.1')}"
+    assert not closes or log.read_text().splitlines()[0] == f"-w -t filter -I INPUT {RULE.format('10.0.0.1')}"
 
 
 def test_so_is_a_chain_of_nftables_that_jumps_to_one_which_refuses(machine: Machine) -> None:

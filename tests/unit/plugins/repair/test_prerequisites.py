@@ -52,7 +52,7 @@ def test_a_refusal_is_what_the_operator_would_meet_after_saying_yes(
 
 
 def blocked() -> Judgement:
-    found = (Finding("network.blocked", "m2", "critical", "x", repair="firewall_open", consent="network.open_ports"),)
+    found = (Finding("network.blocked", "m2", "critical", "x", repair="firewall_allow", consent="network.open_ports"),)
     return Judgement(found, *plan(HEALTHY, found), ())
 
 
@@ -64,7 +64,7 @@ def test_no_consent_is_asked_for_what_the_node_would_refuse(said: str | None, co
     asked = []
 
     def pipe(script: str, args: dict[str, Any], limit: int, at: str) -> Answer:
-        asked.append((script, args["precheck"], 6443 in args["ports"], at))
+        asked.append((script, args["precheck"], "6443" in args["first"][0], at))
         if said is None:
             raise AnsibleConnectionFailure("lost")
         return Answer(0, said, "")
@@ -73,7 +73,7 @@ def test_no_consent_is_asked_for_what_the_node_would_refuse(said: str | None, co
     following = Refusal("kubelet_start", "m2", ("kubelet.down",), "the ports first", "network.open_ports")
     judgement = replace(judgement, refusals=(*judgement.refusals, following))
     told = with_obstacles(judgement, obstacles(SimpleNamespace(pipe=pipe), judgement, HEALTHY))
-    assert asked == [("firewall_open.sh", True, True, "m2")]
+    assert asked == [("firewall_allow.sh", True, True, "m2")]
     assert [each.consent for each in told.refusals] == [consent, consent]
     assert (told.refusals[0].reason == "look elsewhere") is (not consent)
 
@@ -81,7 +81,7 @@ def test_no_consent_is_asked_for_what_the_node_would_refuse(said: str | None, co
 def test_every_precheck_ends_before_its_repair_begins() -> None:
     """Without that line, a diagnosis would make the repair."""
     scripts = [kind.precheck.split()[-1] for kind in registry.KINDS.values() if kind.precheck]
-    assert {"runtime_database.sh", "firewall_open.sh"} <= set(scripts)
+    assert {"runtime_database.sh", "firewall_allow.sh"} <= set(scripts)
     assert [name for name in scripts if "kr_no_obstacle" not in sh_text(name).splitlines()] == []
 
 
