@@ -6,15 +6,19 @@ from __future__ import annotations
 
 DOCUMENTATION = r"""
 module: firewall_allow
-short_description: Allow what the cluster needs in firewalld, ufw or nftables.service
+short_description: Allow what the cluster needs in firewalld, ufw, nftables or iptables
 version_added: 1.3.0
 description:
-  - Adds rules for the ports of Kubernetes and of the network plugin between the nodes, and for pods to pods, the API
-    servers and DNS. With IPVS, also for pods to all Services, and for the NodePorts. Pods get no other port of a node.
-    The rules hold now, and after a reload or a reboot. The question shows each command.
-  - "Only the manager's defaults are overruled: a rule of the site that refuses such packets stays in force, and is
-    named. Unless a failed connection is made then, the new rules are removed again."
-  - Needs the consent C(network.open_firewall), and the rules of the node as the playbooks read them.
+  - With the consent C(network.open_firewall), overrules the defaults of firewalld, ufw or nftables.service. Adds rules
+    for the ports of Kubernetes and of the network plugin between the nodes, and for pods to pods, the API servers and
+    DNS. With IPVS, also for pods to all Services, and for the NodePorts. Pods get no other port of a node. The question
+    shows each command. A rule of the site that refuses such packets stays in force, and is named.
+  - With C(network.open_ports), only opens the ports between the nodes, for IPv4, but in any firewall and before all its
+    rules. The question lists each rule that these packets would skip, or says that the rules could not be read. A port
+    stays closed to a node if a rule that has not caused the finding singles it out, if a comment marks the rule as
+    deliberate, or if fail2ban or its like manages the rule. If no firewall closes ports on the node, nothing is asked.
+  - The rules hold now, and after a reload or a reboot unless the result says otherwise. Nothing is removed, flushed or
+    turned off. Unless a failed connection is made then, the new rules are removed again.
   - C(rollback.yml) undoes this repair only if C(kuberevive_undo) names it, because the firewall would refuse the
     cluster's packets again.
 options:
@@ -28,7 +32,7 @@ extends_documentation_fragment:
 """
 
 EXAMPLES = r"""
-- name: Allow what the cluster needs in firewalld, ufw or nftables.service
+- name: Allow what the cluster needs in firewalld, ufw, nftables or iptables
   kuberevive.cluster.firewall_allow:
     allow: [network.open_firewall] # read in docs/consents.md what this consent allows
   register: repair
