@@ -145,7 +145,7 @@ def test_ports_that_firewall_open_has_opened_are_listed_and_stay(shell: list[str
     with (node.directory / "journal").open("a") as journal:
         journal.writelines(f"2026-12-01T00:00:00Z\tfirewall_open@w1\t{text}\n" for text in texts)
     listed = RunInfo.__new__(RunInfo)._run(node.run, node.ask("list").values[node.run])
-    assert listed["undo"]["firewall_open"] == "cannot be undone"
+    assert listed["undo"]["open the ports of Kubernetes on a node for the nodes of the cluster"] == "cannot be undone"
     undo = node.undo("all")
     assert (undo.firewall, [kind for kind, __ in undo.kept], "swap_off" in undo.kinds) == ((), ["firewall_open"], True)
 

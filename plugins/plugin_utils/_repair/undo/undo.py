@@ -49,6 +49,7 @@ _OF_ETCD = "stops etcd"  # in the journal of a repair whose undo only does so fo
 _AN_UNDO = "run_undo"
 _OF_OBJECTS = "object_undo"  # the part of an undo that changes objects of the API
 _OTHER = "outside_the_trial"  # stands for all that a run did besides one trial
+_OPENED_PORTS = "firewall_open"  # only in the journals of 1.3.0 and earlier
 _ADMINISTRATORS = "/clusterrolebindings/kubeadm:cluster-admins"
 _RESTORE = ("etcd_quorum_restore", "etcd_member_replace")
 
@@ -161,6 +162,8 @@ def of_trial(journal: str, name: str) -> str:
 def title_of(kind: str) -> str:
     """Return the first line of the kind's documentation, as a phrase for messages."""
     registry.load()
+    if kind == _OPENED_PORTS:
+        return "open the ports of Kubernetes on a node for the nodes of the cluster"
     text = registry.KINDS[kind].doc if kind in registry.KINDS else kind.replace("_", " ")
     return text[:1].lower() + text[1:].partition("\n")[0].rstrip(".")
 
@@ -270,7 +273,7 @@ def _undoing(kind: str) -> registry.Undoing:
     """Return the rule that says whether changes of this kind can be undone."""
     if kind in registry.KINDS:
         return registry.KINDS[kind].undo
-    if kind == "firewall_open":  # in the journals of 1.3.0 and earlier
+    if kind == _OPENED_PORTS:
         return registry.Undoing("never", "close the ports with the tool of the firewall: the journal lists them")
     if kind == _OTHER:
         return registry.Undoing("never", "it is no part of the trial")
