@@ -21,11 +21,13 @@ from .unanswered import explained
 
 __all__ = [
     "CHECKS",
+    "AtBoot",
     "CouldNotTell",
     "Found",
     "NotApplicable",
     "Ok",
     "Verdict",
+    "at_boot",
     "causes",
     "check",
     "judge",
@@ -88,6 +90,13 @@ class Found:
 
 
 Verdict = Ok | NotApplicable | CouldNotTell | Found
+# What a boot does to a finding (see boot/next_boot.py).
+# stays: if the finding is critical, its node would not come back. A warning has no bearing on the boot.
+# risk: the same, but a warning puts the boot at risk.
+# fails: even a warning keeps the node from coming back. It is only a warning because the component still runs.
+# may_pass: the finding is about a process or the running kernel, so only a reboot shows whether it lasts.
+# cured: a boot ends the finding.
+AtBoot = Literal["stays", "risk", "fails", "may_pass", "cured"]
 CheckFunction = Callable[[Node, Cluster], "Verdict | Iterable[Verdict]"]
 
 
@@ -115,6 +124,8 @@ class Check:
     explained_by: tuple[str, ...] = ()
     # Other codes that the check reports -> their possible causes.
     also: Mapping[str, tuple[str, ...]] = field(default_factory=dict)
+    # Each code that the check reports -> what a boot does to its finding.
+    at_boot: Mapping[str, AtBoot] = field(default_factory=dict)
 
     @property
     def layer(self) -> str:
@@ -142,6 +153,7 @@ def check(
     *,
     on: str = "all",
     needs: Iterable[str],
+    at_boot: AtBoot | Mapping[str, AtBoot],
     layer: str = "",
     vital: str = "",
     covered_by: str = "",
@@ -155,13 +167,14 @@ def check(
 
     If a layer in `needs` was not read on a node, the check's answer there is "could not tell".
     `breaks` names the functions of the cluster whose failure the finding explains (see functions.BREAKS). A check with
-    several codes gives them by code.
+    several codes may give that, and `at_boot`, by code.
     """
+    by_code = {name: at_boot[name] if isinstance(at_boot, Mapping) else at_boot for name in (code, *(also or ()))}
     declare(breaks if isinstance(breaks, Mapping) else {code: breaks})
 
     def register(function: CheckFunction) -> CheckFunction:
         how = (on, tuple(needs), layer, vital, covered_by, reported_by, unseen, explained_by, also or {})
-        CHECKS.append(Check(code, function, *how))
+        CHECKS.append(Check(code, function, *how, at_boot=by_code))
         return function
 
     return register
@@ -177,6 +190,13 @@ def causes() -> dict[str, tuple[str, ...]]:
     """Map the code of each finding to its possible causes, the most direct first."""
     load()
     return {code: by for each in CHECKS for code, by in ((each.code, each.explained_by), *each.also.items())}
+
+
+def at_boot() -> dict[str, AtBoot]:
+    """Map the code of each finding to what a boot does to it."""
+    load()
+    declared = {code: effect for known in CHECKS for code, effect in known.at_boot.items()}
+    return {"host.unreachable": "stays", "host.distribution": "stays", **declared}
 
 
 def layers_of() -> dict[str, str]:

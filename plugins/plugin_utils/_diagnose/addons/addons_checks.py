@@ -40,6 +40,7 @@ def _reporter(cluster: Cluster) -> Node | None:
     layer="controllers",
     on="masters",
     needs=("controllers",),
+    at_boot="stays",
     reported_by=_reporter,
     explained_by=(
         "host.ip_forward_off@any",
@@ -155,6 +156,7 @@ def _proxy_reporter(cluster: Cluster) -> Node | None:
     layer="controllers",
     on="masters",
     needs=("controllers",),
+    at_boot="stays",
     reported_by=_proxy_reporter,
     explained_by=(
         "addon.change_unfinished@any",
@@ -194,7 +196,7 @@ def _proxy(node: Node, cluster: Cluster) -> Verdict:
     )
 
 
-@check("addon.repair_unfinished", layer="controllers", on="masters", needs=("host",))
+@check("addon.repair_unfinished", layer="controllers", on="masters", needs=("host",), at_boot="stays")
 def _unfinished(node: Node, cluster: Cluster) -> list[Verdict]:
     """A repair of CoreDNS or kube-proxy was interrupted.
 
@@ -216,7 +218,14 @@ def _follower(cluster: Cluster) -> Node | None:
     return next(iter((*serving(cluster), *marked)), None) if marked else None
 
 
-@check("addon.change_unfinished", layer="controllers", on="masters", needs=("host",), reported_by=_follower)
+@check(
+    "addon.change_unfinished",
+    layer="controllers",
+    on="masters",
+    needs=("host",),
+    at_boot="stays",
+    reported_by=_follower,
+)
 def _not_followed(node: Node, cluster: Cluster) -> Verdict:
     """ConfigMaps, tokens and running pods still have a CA or address that a run has replaced.
 

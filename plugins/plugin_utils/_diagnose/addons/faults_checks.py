@@ -23,6 +23,7 @@ _OF_HOST = (
     "addon.failing",
     layer="controllers",
     needs=("kubelet",),
+    at_boot="stays",
     explained_by=_OF_HOST,
     also={code: _OF_HOST for code in CODES if code != "addon.failing"},
     breaks=CODES,
@@ -81,6 +82,7 @@ def _found(fault: Fault) -> Found:
     "network.config_wrong",
     layer="kubelet",
     needs=("kubelet",),
+    at_boot="may_pass",
     also={"network.plugin_removed": ()},
     breaks=dict.fromkeys(OF_FILES, NETWORK.functions),
 )
@@ -104,6 +106,7 @@ def _files(node: Node, cluster: Cluster) -> Verdict:
     "node.daemon_pod_down",
     layer="kubelet",
     needs=("kubelet",),
+    at_boot="may_pass",
     explained_by=("kubelet.pods_stuck", "node.essential_pod_down", "runtime.down", "node.not_ready", *_OF_HOST),
 )
 def _daemons(node: Node, cluster: Cluster) -> list[Verdict]:
@@ -127,6 +130,7 @@ def _daemons(node: Node, cluster: Cluster) -> list[Verdict]:
     "node.storage_driver_missing",
     layer="kubelet",
     needs=("kubelet",),
+    at_boot="may_pass",
     explained_by=("addon.storage_broken@any", "kubelet.pods_stuck", "node.essential_pod_down"),
     breaks=("volumes@here",),
 )

@@ -15,7 +15,13 @@ from ..pods.pod_needs import kubelet_says
 from .health_probes import misdirected
 
 
-@check("apiserver.manifest_broken", on="masters", needs=("apiserver",), explained_by=("kubelet.node_reset",))
+@check(
+    "apiserver.manifest_broken",
+    on="masters",
+    needs=("apiserver",),
+    at_boot="stays",
+    explained_by=("kubelet.node_reset",),
+)
 def manifest_broken(node: Node, cluster: Cluster) -> Verdict:
     """The manifest of kube-apiserver is missing, empty or not a Pod.
 
@@ -42,7 +48,13 @@ def manifest_broken(node: Node, cluster: Cluster) -> Verdict:
     return with_reason(found, node, cluster, "kube-apiserver", only_own=True)
 
 
-@check("apiserver.flag_rejected", on="masters", needs=("apiserver",), explained_by=("kubelet.manifest_shadowed",))
+@check(
+    "apiserver.flag_rejected",
+    on="masters",
+    needs=("apiserver",),
+    at_boot="stays",
+    explained_by=("kubelet.manifest_shadowed",),
+)
 def flag_rejected(node: Node, cluster: Cluster) -> Verdict:
     """kube-apiserver exits, because its version rejects a flag.
 
@@ -68,6 +80,7 @@ def flag_rejected(node: Node, cluster: Cluster) -> Verdict:
     "apiserver.down",
     on="masters",
     needs=("apiserver",),
+    at_boot="may_pass",
     explained_by=(
         "kubelet.node_reset",
         *SHARED_KEYS_UNUSABLE,
@@ -123,6 +136,7 @@ def down(node: Node, cluster: Cluster) -> Verdict:
     "apiserver.not_ready",
     on="masters",
     needs=("apiserver",),
+    at_boot="may_pass",
     vital="it is unknown whether clients can use this API server",
     explained_by=(
         "kubelet.node_reset",
@@ -192,6 +206,7 @@ def not_ready(node: Node, cluster: Cluster) -> Verdict:
     "apiserver.crash_loop_backoff",
     on="masters",
     needs=("apiserver",),
+    at_boot="stays",
     explained_by=(
         *CONTAINER_UNUSABLE,
         *SHARED_KEYS_UNUSABLE,
@@ -235,6 +250,7 @@ def crash_loop_backoff(node: Node, cluster: Cluster) -> Verdict:
     "apiserver.canary_failed",
     on="masters",
     needs=("apiserver",),
+    at_boot="stays",
     explained_by=(
         "etcd.no_space@any",
         "etcd.data_corrupt@any",
@@ -263,7 +279,7 @@ def canary_failed(node: Node, cluster: Cluster) -> Verdict:
     )
 
 
-@check("apiserver.etcd_server_gone", on="masters", needs=("apiserver",))
+@check("apiserver.etcd_server_gone", on="masters", needs=("apiserver",), at_boot="stays")
 def etcd_server_gone(node: Node, cluster: Cluster) -> Verdict:
     """`--etcd-servers` still has a node that `host.gone=HOST` names.
 

@@ -43,7 +43,7 @@ def _described(facts: ApiserverFacts, probes: tuple[Probe, ...]) -> Iterator[str
     yield from facts.probe_events[-3:]
 
 
-@check("apiserver.probe_unauthorized", on="masters", needs=("apiserver",), layer="apiserver")
+@check("apiserver.probe_unauthorized", on="masters", needs=("apiserver",), at_boot="stays", layer="apiserver")
 def probe_unauthorized(node: Node, cluster: Cluster) -> Verdict:
     """Anonymous requests are disabled, so the kubelet's probes fail, and it keeps restarting kube-apiserver. The
     evidence names the probes, and after how many seconds they fail.
@@ -75,7 +75,7 @@ def probe_unauthorized(node: Node, cluster: Cluster) -> Verdict:
     )
 
 
-@check("apiserver.probe_misdirected", on="masters", needs=("apiserver",), layer="apiserver")
+@check("apiserver.probe_misdirected", on="masters", needs=("apiserver",), at_boot="stays", layer="apiserver")
 def probe_misdirected(node: Node, cluster: Cluster) -> Verdict:
     """The kubelet's probes use a port or scheme on which nothing in kube-apiserver's pod answers.
 

@@ -35,6 +35,7 @@ _IGNORE = {
     layer="rbac",
     on="masters",
     needs=("rbac",),
+    at_boot="stays",
     reported_by=reporting_master,
     explained_by=("node.not_ready@any", "node.none_schedulable@any", "addon.not_ready@any"),
     breaks=("start_pod",),
@@ -96,6 +97,7 @@ def _blocked(node: Node) -> tuple[Blocked, ...]:
     layer="rbac",
     on="masters",
     needs=("rbac",),
+    at_boot="stays",
     reported_by=reporting_master,
     breaks=("start_pod",),
 )
@@ -121,7 +123,7 @@ def _failing(node: Node, cluster: Cluster) -> Verdict:
     )
 
 
-@check("apiserver.conversion_failing", on="masters", needs=("apiserver",), breaks=("cleanup",))
+@check("apiserver.conversion_failing", on="masters", needs=("apiserver",), at_boot="stays", breaks=("cleanup",))
 def _conversion(node: Node, cluster: Cluster) -> Verdict:
     """The conversion webhook of a custom resource does not answer, which blocks garbage collection and the deletion of
     namespaces.
@@ -141,7 +143,14 @@ def _conversion(node: Node, cluster: Cluster) -> Verdict:
     )
 
 
-@check("apiserver.webhook_ignored", layer="rbac", on="masters", needs=("rbac",), reported_by=reporting_master)
+@check(
+    "apiserver.webhook_ignored",
+    layer="rbac",
+    on="masters",
+    needs=("rbac",),
+    at_boot="stays",
+    reported_by=reporting_master,
+)
 def _ignored(node: Node, cluster: Cluster) -> Verdict:
     """An admission webhook that a repair set to Ignore has a ready pod again.
 
@@ -158,7 +167,14 @@ def _ignored(node: Node, cluster: Cluster) -> Verdict:
     )
 
 
-@check("apiserver.webhook_bypassed", layer="rbac", on="masters", needs=("rbac",), reported_by=reporting_master)
+@check(
+    "apiserver.webhook_bypassed",
+    layer="rbac",
+    on="masters",
+    needs=("rbac",),
+    at_boot="stays",
+    reported_by=reporting_master,
+)
 def _bypassed(node: Node, cluster: Cluster) -> Verdict:
     """An admission webhook that a repair set to Ignore still does not answer.
 

@@ -17,7 +17,7 @@ def _verdicts(code: str, node: Node, cluster: Cluster) -> Iterator[Verdict]:
     """Yield the differences with this code. One that only a boot can decide is a risk, and also "could not tell"."""
     if machine_of(cluster, node.name) is None:
         why = node.sections.get("boot" if node.boot is None else "host", "not requested")
-        yield CouldNotTell(f"what the boot uses was not read: {why}", _VITAL * (code == UNREAD))
+        yield CouldNotTell(f"what the boot uses was not read: {why}", _VITAL if code == UNREAD else "")
         return
     own = {
         difference.summary: difference for difference in differences_of(cluster, node.name) if difference.code == code
@@ -32,7 +32,7 @@ def _verdicts(code: str, node: Node, cluster: Cluster) -> Iterator[Verdict]:
         yield Ok()
 
 
-@check("boot.unit_fails", layer="host", on="rebooting", needs=())
+@check("boot.unit_fails", layer="host", on="rebooting", needs=(), at_boot="risk")
 def _units(node: Node, cluster: Cluster) -> Iterator[Verdict]:
     """The unit of a component, sshd or a load balancer is masked, or something that it needs would fail.
 
@@ -41,7 +41,7 @@ def _units(node: Node, cluster: Cluster) -> Iterator[Verdict]:
     return _verdicts("boot.unit_fails", node, cluster)
 
 
-@check("boot.setting_rejected", layer="host", on="rebooting", needs=())
+@check("boot.setting_rejected", layer="host", on="rebooting", needs=(), at_boot="risk")
 def _settings(node: Node, cluster: Cluster) -> Iterator[Verdict]:
     """The kubelet, the runtime, sshd or a load balancer would not start with a newer setting. "Could not tell" for a
     changed file of the boot loader, crypttab, RAID or LVM.
@@ -51,7 +51,7 @@ def _settings(node: Node, cluster: Cluster) -> Iterator[Verdict]:
     return _verdicts("boot.setting_rejected", node, cluster)
 
 
-@check("boot.path_lost", layer="host", on="rebooting", needs=())
+@check("boot.path_lost", layer="host", on="rebooting", needs=(), at_boot="risk")
 def _paths(node: Node, cluster: Cluster) -> Iterator[Verdict]:
     """A program or directory that a start needs is damaged, or would be gone, hidden or read-only after the boot.
 
@@ -60,7 +60,7 @@ def _paths(node: Node, cluster: Cluster) -> Iterator[Verdict]:
     return _verdicts("boot.path_lost", node, cluster)
 
 
-@check("boot.mount_fails", layer="host", on="rebooting", needs=())
+@check("boot.mount_fails", layer="host", on="rebooting", needs=(), at_boot="risk")
 def _mounts(node: Node, cluster: Cluster) -> Iterator[Verdict]:
     """A mount without `nofail` would fail, so that the boot stops in emergency mode.
 
@@ -69,7 +69,7 @@ def _mounts(node: Node, cluster: Cluster) -> Iterator[Verdict]:
     return _verdicts("boot.mount_fails", node, cluster)
 
 
-@check("boot.volume_lost", layer="host", on="rebooting", needs=())
+@check("boot.volume_lost", layer="host", on="rebooting", needs=(), at_boot="risk")
 def _volumes(node: Node, cluster: Cluster) -> Iterator[Verdict]:
     """The boot would not mount the disk of a pod's local volume or writable hostPath.
 
@@ -78,7 +78,7 @@ def _volumes(node: Node, cluster: Cluster) -> Iterator[Verdict]:
     return _verdicts("boot.volume_lost", node, cluster)
 
 
-@check("boot.module_missing", layer="host", on="rebooting", needs=())
+@check("boot.module_missing", layer="host", on="rebooting", needs=(), at_boot="risk")
 def _modules(node: Node, cluster: Cluster) -> Iterator[Verdict]:
     """modprobe.d forbids a module that the node uses, or the next kernel lacks it or its initramfs.
 
@@ -87,7 +87,7 @@ def _modules(node: Node, cluster: Cluster) -> Iterator[Verdict]:
     return _verdicts("boot.module_missing", node, cluster)
 
 
-@check("boot.sysctl_harmful", layer="host", on="rebooting", needs=())
+@check("boot.sysctl_harmful", layer="host", on="rebooting", needs=(), at_boot="risk")
 def _sysctls(node: Node, cluster: Cluster) -> Iterator[Verdict]:
     """A file gives the kernel a limit with which no node works.
 
@@ -96,7 +96,7 @@ def _sysctls(node: Node, cluster: Cluster) -> Iterator[Verdict]:
     return _verdicts("boot.sysctl_harmful", node, cluster)
 
 
-@check("boot.address_lost", layer="host", on="rebooting", needs=())
+@check("boot.address_lost", layer="host", on="rebooting", needs=(), at_boot="risk")
 def _addresses(node: Node, cluster: Cluster) -> Iterator[Verdict]:
     """The boot would not give the node an address that it uses. A warning if the address is leased.
 
@@ -105,7 +105,7 @@ def _addresses(node: Node, cluster: Cluster) -> Iterator[Verdict]:
     return _verdicts("boot.address_lost", node, cluster)
 
 
-@check("boot.route_lost", layer="host", on="rebooting", needs=())
+@check("boot.route_lost", layer="host", on="rebooting", needs=(), at_boot="risk")
 def _routes(node: Node, cluster: Cluster) -> Iterator[Verdict]:
     """The boot would not set the default route, or one to other nodes or their pods.
 
@@ -114,7 +114,7 @@ def _routes(node: Node, cluster: Cluster) -> Iterator[Verdict]:
     return _verdicts("boot.route_lost", node, cluster)
 
 
-@check("boot.firewall_closes", layer="host", on="rebooting", needs=())
+@check("boot.firewall_closes", layer="host", on="rebooting", needs=(), at_boot="risk")
 def _firewall(node: Node, cluster: Cluster) -> Iterator[Verdict]:
     """The saved rules of a firewall that the boot starts refuse SSH or packets of the cluster that pass now.
 

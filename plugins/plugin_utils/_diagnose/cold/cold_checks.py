@@ -26,7 +26,7 @@ def _unread(why: str) -> CouldNotTell:
     return CouldNotTell(f"what the start waits for could not be read: {why}", _VITAL)
 
 
-@check("cold.cluster_waits", layer="controllers", on="masters", needs=(), reported_by=_reporter)
+@check("cold.cluster_waits", layer="controllers", on="masters", needs=(), at_boot="risk", reported_by=_reporter)
 def _cluster(node: Node, cluster: Cluster) -> Verdict | Iterator[Verdict]:
     """Only in `check-reboot`: after a power cut, the cluster would wait for its own webhook, API address or registry. A
     warning if that depends on chance.
@@ -46,7 +46,7 @@ def _cluster(node: Node, cluster: Cluster) -> Verdict | Iterator[Verdict]:
     return iter([*verdicts, _unread(known.unread)] if known.unread else verdicts or [Ok()])
 
 
-@check("cold.node_waits", layer="controllers", needs=())
+@check("cold.node_waits", layer="controllers", needs=(), at_boot="risk")
 def _node(node: Node, cluster: Cluster) -> Verdict | Iterator[Verdict]:
     """Only in `check-reboot`: this node, rebooted alone or with those of `--limit`, would wait for its own webhook, API
     address or registry.

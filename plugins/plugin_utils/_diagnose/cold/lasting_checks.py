@@ -8,7 +8,7 @@ from ..engine import Found, NotApplicable, Verdict, check
 __all__: list[str] = []
 
 
-@check("cold.repair_not_lasting", layer="host", on="hosts", needs=())
+@check("cold.repair_not_lasting", layer="host", on="hosts", needs=(), at_boot="risk")
 def _passing(node: Node, cluster: Cluster) -> Verdict:
     """A repair of this run only lasts until the next boot. Later runs do not report this.
 

@@ -27,6 +27,7 @@ _NO_WRITES = ("etcd.no_space@any", "etcd.data_corrupt@any")
     "controllers.unauthorized",
     on="masters",
     needs=("controllers",),
+    at_boot="stays",
     explained_by=("pki.kubeconfig_expired", "pki.cert_untrusted", "pki.ca_differs", "pki.ca_expired"),
 )
 def unauthorized(node: Node, cluster: Cluster) -> Verdict:
@@ -67,7 +68,7 @@ def _why_no_leases(facts: ControllersFacts, cluster: Cluster) -> CouldNotTell:
     return CouldNotTell(why, lacks=facts.lacks)
 
 
-@check("controllers.kubeconfig_rewritten", on="masters", needs=("controllers",))
+@check("controllers.kubeconfig_rewritten", on="masters", needs=("controllers",), at_boot="stays")
 def kubeconfig_rewritten(node: Node, cluster: Cluster) -> Verdict:
     """A kubeconfig is newer than its running component, and its certificate may have changed.
 
@@ -95,6 +96,7 @@ def kubeconfig_rewritten(node: Node, cluster: Cluster) -> Verdict:
     "controllers.manifest_broken",
     on="masters",
     needs=("controllers", "apiserver"),
+    at_boot="fails",
     explained_by=("kubelet.node_reset",),
 )
 def manifest_broken(node: Node, cluster: Cluster) -> Verdict:
@@ -126,6 +128,7 @@ def _state(node: Node, name: str) -> str:
     "controllers.down",
     on="masters",
     needs=("controllers",),
+    at_boot="may_pass",
     explained_by=(
         "kubelet.node_reset",
         *SHARED_KEYS_UNUSABLE,
@@ -200,6 +203,7 @@ def _why(each: Controller, facts: ControllersFacts) -> str:
     "controllers.crash_loop_backoff",
     on="masters",
     needs=("controllers",),
+    at_boot="stays",
     explained_by=(
         *CONTAINER_UNUSABLE,
         *SHARED_KEYS_UNUSABLE,
@@ -253,6 +257,7 @@ def _lease_holder(cluster: Cluster) -> Node | None:
     "controllers.lease_stale",
     on="masters",
     needs=("controllers",),
+    at_boot="may_pass",
     reported_by=_lease_holder,
     vital=(
         "it is unknown whether kube-controller-manager and kube-scheduler have a leader; without one, "

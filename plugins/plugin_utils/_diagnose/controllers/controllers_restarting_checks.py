@@ -33,6 +33,7 @@ def _steady(node: Node) -> bool:
     "controllers.restarting",
     on="masters",
     needs=("controllers",),
+    at_boot="stays",
     explained_by=("controllers.leader_unstable@any", "etcd.leader_unstable@any", "etcd.disk_slow@any"),
 )
 def restarting(node: Node, cluster: Cluster) -> Verdict:
@@ -70,6 +71,7 @@ def _minutes(seconds: int) -> int:
     "controllers.leader_unstable",
     on="masters",
     needs=("controllers",),
+    at_boot="stays",
     reported_by=lease_reporter,
     explained_by=("etcd.leader_unstable@any", "etcd.disk_slow@any"),
 )

@@ -25,7 +25,7 @@ __all__: list[str] = []
 _SHOWN = 10
 
 
-@check("apiserver.encryption_config_missing", on="masters", needs=("apiserver",))
+@check("apiserver.encryption_config_missing", on="masters", needs=("apiserver",), at_boot="stays")
 def missing(node: Node, cluster: Cluster) -> Verdict:
     """The file that `--encryption-provider-config` names is missing.
 
@@ -42,7 +42,7 @@ def missing(node: Node, cluster: Cluster) -> Verdict:
     return Found("critical", summary, (f"--encryption-provider-config={facts.path}",))
 
 
-@check("apiserver.encryption_config_invalid", on="masters", needs=("apiserver",))
+@check("apiserver.encryption_config_invalid", on="masters", needs=("apiserver",), at_boot="fails")
 def invalid(node: Node, cluster: Cluster) -> Verdict | list[Verdict]:
     """kube-apiserver rejects the encryption configuration, or it has two keys of one name, or a resource that etcd
     lacks.
@@ -107,7 +107,7 @@ def _two_of_one_name(node: Node, cluster: Cluster) -> Verdict:
     return Ok()
 
 
-@check("apiserver.encryption_config_exposed", on="masters", needs=("apiserver",))
+@check("apiserver.encryption_config_exposed", on="masters", needs=("apiserver",), at_boot="stays")
 def exposed(node: Node, cluster: Cluster) -> Verdict:
     """Others than root, or Kubespray's group `kube-cert`, can read the encryption keys.
 
@@ -126,7 +126,7 @@ def exposed(node: Node, cluster: Cluster) -> Verdict:
     )
 
 
-@check("apiserver.encryption_key_differs", on="masters", needs=("apiserver",))
+@check("apiserver.encryption_key_differs", on="masters", needs=("apiserver",), at_boot="stays")
 def differs(node: Node, cluster: Cluster) -> Verdict:
     """A node's encryption configuration does not decrypt etcd's records, or its API server has lost
     `--encryption-provider-config`.
@@ -178,6 +178,7 @@ def _lost_flag(node: Node, cluster: Cluster) -> Found | None:
     "apiserver.encryption_config_not_loaded",
     on="masters",
     needs=("apiserver",),
+    at_boot="risk",
     explained_by=("apiserver.encryption_key_differs",),
 )
 def not_loaded(node: Node, cluster: Cluster) -> Verdict:
@@ -219,6 +220,7 @@ def _first(cluster: Cluster) -> Node | None:
     "apiserver.encryption_mixed_keys",
     on="masters",
     needs=("apiserver",),
+    at_boot="stays",
     reported_by=_first,
     explained_by=("apiserver.encryption_key_differs@master",),
 )
@@ -238,7 +240,9 @@ def mixed(node: Node, cluster: Cluster) -> Verdict:
     return Found("critical", found.why, _counted(proof))
 
 
-@check("apiserver.encryption_records_unreadable", on="masters", needs=("apiserver",), reported_by=_first)
+@check(
+    "apiserver.encryption_records_unreadable", on="masters", needs=("apiserver",), at_boot="stays", reported_by=_first
+)
 def unreadable(node: Node, cluster: Cluster) -> Verdict:
     """No key on any control plane node decrypts some records in etcd.
 

@@ -36,7 +36,9 @@ def _was_kubeadms(node: Node) -> bool:
     return is_local and node.pki is not None and (cert := node.pki.cert("etcd-peer")) is not None and cert.state == "ok"
 
 
-@check("etcd.manifest_broken", on="control_plane", needs=("etcd",), explained_by=("kubelet.node_reset",))
+@check(
+    "etcd.manifest_broken", on="control_plane", needs=("etcd",), at_boot="fails", explained_by=("kubelet.node_reset",)
+)
 def manifest_broken(node: Node, cluster: Cluster) -> Verdict:
     """The manifest of etcd is missing, empty or not a Pod.
 
@@ -73,7 +75,7 @@ def manifest_broken(node: Node, cluster: Cluster) -> Verdict:
     return Ok()
 
 
-@check("etcd.unit_damaged", on="control_plane", needs=("etcd",))
+@check("etcd.unit_damaged", on="control_plane", needs=("etcd",), at_boot="stays")
 def _unit_damaged(node: Node, cluster: Cluster) -> Verdict:
     """The settings file of etcd's unit, such as `/etc/etcd.env`, is empty.
 
@@ -93,6 +95,7 @@ def _unit_damaged(node: Node, cluster: Cluster) -> Verdict:
     "etcd.member_data_lost",
     on="control_plane",
     needs=("etcd",),
+    at_boot="stays",
     vital="it is unknown whether the etcd data on this node is usable",
     explained_by=("kubelet.node_reset", "host.mount_missing@mount", "etcd.data_corrupt@any"),
     also={"etcd.data_dir_empty": ("kubelet.node_reset", "host.mount_missing@mount"), "etcd.member_removed": ()},
@@ -166,6 +169,7 @@ def _found(code: str, summary: str, seen: view.Condition, first: bool) -> Found:
     "etcd.start_unsafe",
     on="control_plane",
     needs=("etcd",),
+    at_boot="fails",
     explained_by=("kubelet.node_reset", "etcd.member_data_lost", "etcd.data_dir_empty", "etcd.member_removed"),
 )
 def start_unsafe(node: Node, cluster: Cluster) -> Verdict:
@@ -195,6 +199,7 @@ def start_unsafe(node: Node, cluster: Cluster) -> Verdict:
     "etcd.replacement_unfinished",
     on="control_plane",
     needs=("etcd",),
+    at_boot="stays",
     explained_by=("etcd.member_data_lost", "etcd.data_dir_empty", "etcd.member_removed"),
 )
 def replacement_unfinished(node: Node, cluster: Cluster) -> Verdict:
@@ -217,7 +222,9 @@ def replacement_unfinished(node: Node, cluster: Cluster) -> Verdict:
     return Found("critical", summary, evidence)
 
 
-@check("etcd.data_owner_wrong", on="control_plane", needs=("etcd",), explained_by=("kubelet.node_reset",))
+@check(
+    "etcd.data_owner_wrong", on="control_plane", needs=("etcd",), at_boot="stays", explained_by=("kubelet.node_reset",)
+)
 def data_owner(node: Node, cluster: Cluster) -> Verdict:
     """etcd does not start, because another user owns its data.
 
@@ -240,6 +247,7 @@ def data_owner(node: Node, cluster: Cluster) -> Verdict:
     "etcd.member_unreachable",
     on="control_plane",
     needs=("etcd",),
+    at_boot="may_pass",
     vital="it is unknown whether this etcd member answers; if it does not, it is missing from the quorum",
     explained_by=(
         "kubelet.node_reset",
@@ -324,7 +332,7 @@ def _not_asked(node: Node, cluster: Cluster, facts: EtcdFacts) -> Verdict:
     return CouldNotTell("there is no curl on this node to query the member with", lacks=("curl",))
 
 
-@check("etcd.start_overdue", on="control_plane", needs=("etcd",))
+@check("etcd.start_overdue", on="control_plane", needs=("etcd",), at_boot="stays")
 def start_overdue(node: Node, cluster: Cluster) -> Verdict:
     """The kubelet has not started etcd, because it waits for a kube-apiserver that hangs without etcd.
 
@@ -352,7 +360,7 @@ def start_overdue(node: Node, cluster: Cluster) -> Verdict:
     )
 
 
-@check("etcd.disk_slow", on="control_plane", needs=("etcd",))
+@check("etcd.disk_slow", on="control_plane", needs=("etcd",), at_boot="stays")
 def disk_slow(node: Node, cluster: Cluster) -> Verdict:
     """More than 1 % of a member's writes to its log or database took over half a second.
 
@@ -396,6 +404,7 @@ def _changes_an_hour(node: Node, cluster: Cluster) -> float | None:
     "etcd.leader_unstable",
     on="control_plane",
     needs=("etcd",),
+    at_boot="stays",
     reported_by=_least_stable,
     explained_by=("etcd.disk_slow@any",),
 )

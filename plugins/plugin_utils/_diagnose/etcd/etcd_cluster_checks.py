@@ -49,6 +49,7 @@ def _unasked(node: Node) -> Verdict:
     "etcd.no_space",
     on="control_plane",
     needs=("etcd",),
+    at_boot="stays",
     reported_by=partial(_witness, alarm="NOSPACE"),
     breaks=("write",),
 )
@@ -81,7 +82,13 @@ def no_space(node: Node, cluster: Cluster) -> Verdict:
     return Found("critical" if is_alarmed else "warning", summary, evidence)
 
 
-@check("etcd.data_corrupt", on="control_plane", needs=("etcd",), reported_by=partial(_witness, alarm="CORRUPT"))
+@check(
+    "etcd.data_corrupt",
+    on="control_plane",
+    needs=("etcd",),
+    at_boot="stays",
+    reported_by=partial(_witness, alarm="CORRUPT"),
+)
 def data_corrupt(node: Node, cluster: Cluster) -> Verdict:
     """The members' data differs, as the CORRUPT alarm or a
     [comparison](runbooks/etcdserver-corrupt-cluster.md#when-members-are-compared) shows.
@@ -128,6 +135,7 @@ def _most_advanced(cluster: Cluster) -> Node | None:
     "etcd.quorum_lost",
     on="control_plane",
     needs=("etcd",),
+    at_boot="stays",
     reported_by=_most_advanced,
     vital="it is unknown whether etcd has a quorum; without one, nothing can be written",
     explained_by=("etcd.member_data_lost@master", "etcd.data_dir_empty@master", "host.unreachable@master"),
@@ -167,7 +175,13 @@ def quorum_lost(node: Node, cluster: Cluster) -> Verdict:
     return Found("critical", summary, evidence)
 
 
-@check("etcd.data_inconsistent", on="control_plane", needs=("etcd",), explained_by=("etcd.data_corrupt@any",))
+@check(
+    "etcd.data_inconsistent",
+    on="control_plane",
+    needs=("etcd",),
+    at_boot="stays",
+    explained_by=("etcd.data_corrupt@any",),
+)
 def data_inconsistent(node: Node, cluster: Cluster) -> Verdict:
     """A member exits, because its data differs from a peer's. Either can be wrong.
 
@@ -191,6 +205,7 @@ def _named_backup(cluster: Cluster) -> Node | None:
     "etcd.cluster_empty",
     on="control_plane",
     needs=("etcd",),
+    at_boot="stays",
     reported_by=_named_backup,
     explained_by=("etcd.data_not_kept@master", "host.mount_missing@mount"),
 )
@@ -221,7 +236,7 @@ def cluster_empty(node: Node, cluster: Cluster) -> Verdict:
     )
 
 
-@check("etcd.restore_asked", on="control_plane", needs=("etcd",), reported_by=_named_backup)
+@check("etcd.restore_asked", on="control_plane", needs=("etcd",), at_boot="stays", reported_by=_named_backup)
 def restore_asked(node: Node, cluster: Cluster) -> Verdict:
     """`restore-etcd.yml` asks for a restore, although etcd has its data.
 
@@ -280,6 +295,7 @@ def _to_continue_with(cluster: Cluster) -> Node | None:
     "etcd.members_disagree",
     on="control_plane",
     needs=("etcd",),
+    at_boot="stays",
     reported_by=_to_continue_with,
     explained_by=("etcd.data_not_kept@master",),
 )
@@ -305,7 +321,7 @@ def members_disagree(node: Node, cluster: Cluster) -> Verdict:
     )
 
 
-@check("etcd.data_not_kept", on="control_plane", needs=("etcd",))
+@check("etcd.data_not_kept", on="control_plane", needs=("etcd",), at_boot="stays")
 def data_not_kept(node: Node, cluster: Cluster) -> Verdict:
     """etcd would have other data after its next start: it started before its disk was mounted, `--data-dir` is in no
     volume, or its files were moved or deleted.
@@ -358,6 +374,7 @@ def _both_copies(facts: EtcdFacts, save: str) -> tuple[str, ...]:
     "etcd.member_stale_entry",
     on="control_plane",
     needs=("etcd",),
+    at_boot="stays",
     reported_by=view.reference,  # whose member list is used
     explained_by=("kubelet.node_reset@master",),
 )
@@ -386,7 +403,13 @@ def member_stale_entry(node: Node, cluster: Cluster) -> Iterator[Verdict]:
         yield Found("warning", summary, evidence)
 
 
-@check("etcd.learner_stuck", on="control_plane", needs=("etcd",), explained_by=("etcd.replacement_unfinished",))
+@check(
+    "etcd.learner_stuck",
+    on="control_plane",
+    needs=("etcd",),
+    at_boot="stays",
+    explained_by=("etcd.replacement_unfinished",),
+)
 def learner_stuck(node: Node, cluster: Cluster) -> Verdict:
     """An etcd learner was not promoted to a voting member.
 

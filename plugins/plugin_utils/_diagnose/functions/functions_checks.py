@@ -46,7 +46,7 @@ _NO_LOGS = (
 )
 
 
-@check("node.canary_failed", layer="controllers", needs=(), explained_by=_NO_START)
+@check("node.canary_failed", layer="controllers", needs=(), at_boot="may_pass", explained_by=_NO_START)
 def _canary(node: Node, cluster: Cluster) -> Verdict:
     """A [canary pod](safety.md#canaries) did not start on a Ready node, or got an address outside the pod network.
     Unknown if the node is full.
@@ -74,7 +74,7 @@ def _has_started_anywhere(cluster: Cluster) -> bool:
     return any(not each.untried and not each.not_started for each in cluster.pod_canaries.values())
 
 
-@check("node.pod_network_broken", layer="controllers", needs=(), explained_by=_NO_NETWORK)
+@check("node.pod_network_broken", layer="controllers", needs=(), at_boot="may_pass", explained_by=_NO_NETWORK)
 def _network(node: Node, cluster: Cluster) -> Verdict:
     """The pods of a node [do not reach](report.md#healthy) another node's pod, the Service kubernetes, or DNS.
 
@@ -116,7 +116,7 @@ def _answered_anywhere(cluster: Cluster) -> frozenset[str]:
     return frozenset(q.function for each in cluster.asked.values() for q in each.questions if not q.has_failed)
 
 
-@check("node.logs_unavailable", layer="controllers", needs=(), explained_by=_NO_LOGS)
+@check("node.logs_unavailable", layer="controllers", needs=(), at_boot="may_pass", explained_by=_NO_LOGS)
 def _logs(node: Node, cluster: Cluster) -> Verdict:
     """The API server cannot read a pod's log on a Ready node.
 
@@ -130,7 +130,7 @@ def _logs(node: Node, cluster: Cluster) -> Verdict:
     return Found("critical", f"the API server cannot read logs on {node.name}", (log,), settling=True)
 
 
-@check("controllers.garbage_not_collected", needs=(), explained_by=_NO_LEADER)
+@check("controllers.garbage_not_collected", needs=(), at_boot="stays", explained_by=_NO_LEADER)
 def _garbage(node: Node, cluster: Cluster) -> Verdict:
     """A canary ConfigMap without its owner was not deleted.
 
@@ -147,7 +147,13 @@ def _unless_failed(node: Node, proofs: Iterable[Proof], why: str) -> Verdict:
     return Ok() if any((each.host, each.state) == (node.name, "works") for each in proofs) else NotApplicable(why)
 
 
-@check("node.large_packets_lost", layer="controllers", needs=(), explained_by=("network.config_wrong@any",))
+@check(
+    "node.large_packets_lost",
+    layer="controllers",
+    needs=(),
+    at_boot="may_pass",
+    explained_by=("network.config_wrong@any",),
+)
 def _large(node: Node, cluster: Cluster) -> Verdict:
     """Packets of the pods' full MTU are silently lost on their way to this node: large answers hang. The finding names
     the size that passes.
@@ -162,7 +168,11 @@ def _large(node: Node, cluster: Cluster) -> Verdict:
 
 
 @check(
-    "node.node_port_closed", layer="controllers", needs=(), explained_by=("addon.proxy_broken@any", "node.not_ready")
+    "node.node_port_closed",
+    layer="controllers",
+    needs=(),
+    at_boot="may_pass",
+    explained_by=("addon.proxy_broken@any", "node.not_ready"),
 )
 def _node_port(node: Node, cluster: Cluster) -> Verdict:
     """A NodePort answers on other nodes, but not on this one.
@@ -176,7 +186,13 @@ def _node_port(node: Node, cluster: Cluster) -> Verdict:
     return Found("warning", unreached(closed[0]), evidence)
 
 
-@check("addon.dns_forwarders_failing", layer="controllers", needs=(), explained_by=("host.ip_forward_off",))
+@check(
+    "addon.dns_forwarders_failing",
+    layer="controllers",
+    needs=(),
+    at_boot="stays",
+    explained_by=("host.ip_forward_off",),
+)
 def _forwarders(node: Node, cluster: Cluster) -> Verdict:
     """No forwarder of a zone answers CoreDNS on this node, so pods cannot resolve outside names.
 

@@ -52,6 +52,7 @@ def _merge_verdicts(verdicts: Iterable[Verdict]) -> Verdict:
     "host.disk_full",
     on="machines",
     needs=("host",),
+    at_boot="risk",
     vital="it is unknown whether a disk is full; a full disk stops the kubelet, etcd and all repairs",
 )
 def _disk_full(node: Node, cluster: Cluster) -> Verdict:
@@ -87,6 +88,7 @@ def _full(node: Node, host: HostFacts) -> Iterator[Verdict]:
     "host.inodes_exhausted",
     on="machines",
     needs=("host",),
+    at_boot="stays",
     vital="it is unknown whether a disk has free inodes; without them, no file can be created",
 )
 def _inodes(node: Node, cluster: Cluster) -> Verdict:
@@ -114,7 +116,7 @@ def _first_inspected_master(cluster: Cluster) -> Node | None:
     return next((n for n in cluster.masters if n.host is not None), None)
 
 
-@check("host.run_in_progress", needs=("host",), reported_by=_first_inspected_master)
+@check("host.run_in_progress", needs=("host",), at_boot="risk", reported_by=_first_inspected_master)
 def _other_run(node: Node, cluster: Cluster) -> Verdict:
     """Another run is repairing the cluster, and holds [the lock](safety.md#the-lock).
 
@@ -127,7 +129,7 @@ def _other_run(node: Node, cluster: Cluster) -> Verdict:
     return Found("warning", other.sentence, (how,))
 
 
-@check("host.clock_wrong", on="machines", needs=("host",))
+@check("host.clock_wrong", on="machines", needs=("host",), at_boot="stays")
 def _clock(node: Node, cluster: Cluster) -> Verdict:
     """The node's clock differs from the Ansible controller's, which [stops
     signing](safety.md#certificates-and-identities).
@@ -153,7 +155,7 @@ def _clock(node: Node, cluster: Cluster) -> Verdict:
     )
 
 
-@check("host.swap_on", on="kubelets", needs=("host",))
+@check("host.swap_on", on="kubelets", needs=("host",), at_boot="stays")
 def _swap(node: Node, cluster: Cluster) -> Verdict:
     """Swap is on, or will be after the next boot, and the kubelet does not start with it.
 
@@ -208,7 +210,7 @@ def _none_takes_swap(cluster: Cluster) -> bool:
     return bool(peers) and all(peer.fail_swap_on for peer in peers)
 
 
-@check("host.ip_forward_off", needs=("host",))
+@check("host.ip_forward_off", needs=("host",), at_boot="stays")
 def _forwarding(node: Node, cluster: Cluster) -> Verdict:
     """IPv4 forwarding is off: pods cannot reach other nodes or Services.
 
@@ -223,7 +225,7 @@ def _forwarding(node: Node, cluster: Cluster) -> Verdict:
     return Found("critical", summary, ("net.ipv4.ip_forward = 0",))
 
 
-@check("host.ipv6_forward_off", needs=("host",))
+@check("host.ipv6_forward_off", needs=("host",), at_boot="stays")
 def _ipv6_forwarding(node: Node, cluster: Cluster) -> Verdict:
     """IPv6 forwarding is off, although Services have IPv6 addresses.
 
@@ -246,7 +248,7 @@ def _has_ipv6_services(cluster: Cluster) -> bool:
     return any(":" in each.get("service-cluster-ip-range", "") for each in flags)
 
 
-@check("host.bridge_unfiltered", needs=("host",))
+@check("host.bridge_unfiltered", needs=("host",), at_boot="stays")
 def _bridge(node: Node, cluster: Cluster) -> Verdict:
     """The pods' bridge bypasses iptables (no br_netfilter), so Services fail within a node. Critical if the CNI file
     uses a bridge and kube-proxy runs.
@@ -281,6 +283,7 @@ def _uses_ipv4(cluster: Cluster) -> bool:
     "host.readonly_root",
     on="machines",
     needs=("host",),
+    at_boot="stays",
     vital="it is unknown whether a disk is mounted read-only; if it is, nothing can be written to it",
 )
 def _read_only(node: Node, cluster: Cluster) -> Verdict:
@@ -304,7 +307,9 @@ def _read_only_disks(host: HostFacts) -> Iterator[Verdict]:
         )
 
 
-@check("host.filesystem_corrupted", on="machines", needs=("host",), explained_by=("host.readonly_root",))
+@check(
+    "host.filesystem_corrupted", on="machines", needs=("host",), at_boot="risk", explained_by=("host.readonly_root",)
+)
 def _corrupted(node: Node, cluster: Cluster) -> Verdict:
     """A file system is corrupted. Critical if a component or the start of pods fails at it; a warning if ext4 has only
     recorded errors.
@@ -327,7 +332,7 @@ def _corrupted(node: Node, cluster: Cluster) -> Verdict:
     return Found("critical" if stopped else "warning", f"{what} is corrupted: {FSCK}", evidence)
 
 
-@check("host.mount_missing", on="machines", needs=("host",))
+@check("host.mount_missing", on="machines", needs=("host",), at_boot="stays")
 def _mounts(node: Node, cluster: Cluster) -> Verdict:
     """A file system of /etc/fstab is not mounted, or a mount unit, dataset or earlier mount with data of Kubernetes.
 
@@ -360,6 +365,7 @@ def _unmounted(mount: MissingMount) -> str:
     "host.service_disabled",
     on="machines",
     needs=("host",),
+    at_boot="stays",
     explained_by=(
         *("kubelet.node_reset", "host.unit_damaged", "kubelet.down@own"),
         *("etcd.member_unreachable@own", "apiserver.down@own", "controllers.down@own"),

@@ -21,7 +21,7 @@ def _verdict(code: str, node: Node, cluster: Cluster, mildest: Severity = "criti
     )
 
 
-@check("host.kernel_limit", on="machines", needs=("host",))
+@check("host.kernel_limit", on="machines", needs=("host",), at_boot="may_pass")
 def _kernel_limit(node: Node, cluster: Cluster) -> Verdict:
     """The node has run out of PIDs, threads, open files, keys, or inotify instances or watches. For inotify, a warning
     while nothing fails.
@@ -31,7 +31,13 @@ def _kernel_limit(node: Node, cluster: Cluster) -> Verdict:
     return _verdict("host.kernel_limit", node, cluster, "warning")
 
 
-@check("host.table_full", on="machines", needs=("host",), breaks=("pod_to_pod", "service", "dns", "logs"))
+@check(
+    "host.table_full",
+    on="machines",
+    needs=("host",),
+    at_boot="may_pass",
+    breaks=("pod_to_pod", "service", "dns", "logs"),
+)
 def _table_full(node: Node, cluster: Cluster) -> Verdict:
     """The kernel drops packets, because its conntrack or neighbour table is full.
 
@@ -40,7 +46,7 @@ def _table_full(node: Node, cluster: Cluster) -> Verdict:
     return _verdict("host.table_full", node, cluster)
 
 
-@check("host.kernel_value", on="kubelets", needs=("host",))
+@check("host.kernel_value", on="kubelets", needs=("host",), at_boot="fails")
 def _kernel_value(node: Node, cluster: Cluster) -> Verdict:
     """The kernel lacks a value that `protectKernelDefaults` demands. A warning while the kubelet runs.
 
@@ -49,7 +55,7 @@ def _kernel_value(node: Node, cluster: Cluster) -> Verdict:
     return _verdict("host.kernel_value", node, cluster, "warning")
 
 
-@check("host.unit_limit", on="machines", needs=("host",))
+@check("host.unit_limit", on="machines", needs=("host",), at_boot="stays")
 def _unit_limit(node: Node, cluster: Cluster) -> Verdict:
     """A component's unit fails at its limit of memory or tasks.
 
@@ -58,7 +64,7 @@ def _unit_limit(node: Node, cluster: Cluster) -> Verdict:
     return _verdict("host.unit_limit", node, cluster)
 
 
-@check("host.run_full", on="machines", needs=("host",))
+@check("host.run_full", on="machines", needs=("host",), at_boot="may_pass")
 def _run_full(node: Node, cluster: Cluster) -> Verdict:
     """/run has no space or inodes left.
 
@@ -67,7 +73,7 @@ def _run_full(node: Node, cluster: Cluster) -> Verdict:
     return _verdict("host.run_full", node, cluster)
 
 
-@check("host.out_of_memory", on="machines", needs=("host",))
+@check("host.out_of_memory", on="machines", needs=("host",), at_boot="may_pass")
 def _out_of_memory(node: Node, cluster: Cluster) -> Verdict:
     """A component fails, and the node or a slice is out of memory.
 
@@ -76,7 +82,7 @@ def _out_of_memory(node: Node, cluster: Cluster) -> Verdict:
     return _verdict("host.out_of_memory", node, cluster)
 
 
-@check("host.module_missing", on="machines", needs=("host",))
+@check("host.module_missing", on="machines", needs=("host",), at_boot="stays")
 def _module_missing(node: Node, cluster: Cluster) -> Verdict:
     """The runtime or the pod network needs a kernel module that is forbidden or missing.
 
@@ -85,7 +91,7 @@ def _module_missing(node: Node, cluster: Cluster) -> Verdict:
     return _verdict("host.module_missing", node, cluster, "warning")
 
 
-@check("host.access_denied", on="machines", needs=("host",))
+@check("host.access_denied", on="machines", needs=("host",), at_boot="stays")
 def _access_denied(node: Node, cluster: Cluster) -> Verdict:
     """AppArmor or SELinux makes a component or the start of pods fail.
 
@@ -94,7 +100,7 @@ def _access_denied(node: Node, cluster: Cluster) -> Verdict:
     return _verdict("host.access_denied", node, cluster)
 
 
-@check("host.disk_failing", on="machines", needs=("host",))
+@check("host.disk_failing", on="machines", needs=("host",), at_boot="risk")
 def _disk_failing(node: Node, cluster: Cluster) -> Verdict:
     """A disk of Kubernetes had I/O errors in the last ten minutes, or has blocked a component for minutes.
 
@@ -103,7 +109,7 @@ def _disk_failing(node: Node, cluster: Cluster) -> Verdict:
     return _verdict("host.disk_failing", node, cluster, "warning")
 
 
-@check("host.mount_hangs", on="machines", needs=("host",))
+@check("host.mount_hangs", on="machines", needs=("host",), at_boot="may_pass")
 def _mount_hangs(node: Node, cluster: Cluster) -> Verdict:
     """A network or FUSE mount hangs, or XFS was shut down. Critical if it has files of Kubernetes.
 

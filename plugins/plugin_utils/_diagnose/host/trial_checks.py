@@ -9,7 +9,7 @@ from ..unfinished import kind_on_trial, open_trials
 __all__: list[str] = []
 
 
-@check("host.trial_open", layer="controllers", needs=("host",))
+@check("host.trial_open", layer="controllers", needs=("host",), at_boot="stays")
 def _trial_open(node: Node, cluster: Cluster) -> Verdict:
     """A run was interrupted during a [trial](safety.md#trials), so an untested change may be in force.
 

@@ -23,7 +23,7 @@ def _evidence(wrong: Sequence[Misplaced]) -> tuple[str, ...]:
     return tuple(f"{', '.join(one.volume.pods)}: {one.volume.name} needs {' or '.join(one.mounts)}" for one in wrong)
 
 
-@check("host.volume_unmounted", needs=("host",))
+@check("host.volume_unmounted", needs=("host",), at_boot="stays")
 def _unmounted(node: Node, cluster: Cluster) -> Verdict:
     """The mount of a pod's local volume or writable hostPath is missing, so the pod would start without its data.
 
@@ -35,7 +35,7 @@ def _unmounted(node: Node, cluster: Cluster) -> Verdict:
     return CouldNotTell(f"{unknown[0].sentence}: no record has the path of that volume") if unknown else Ok()
 
 
-@check("host.volume_on_wrong_disk", needs=("host",))
+@check("host.volume_on_wrong_disk", needs=("host",), at_boot="stays")
 def _on_wrong_disk(node: Node, cluster: Cluster) -> Verdict:
     """A pod runs on another directory than its volume's mount has: the mount is missing, or came after the pod.
 
@@ -45,7 +45,7 @@ def _on_wrong_disk(node: Node, cluster: Cluster) -> Verdict:
     return _found(wrong, "there may be two copies of the data, and neither is changed") if wrong else Ok()
 
 
-@check("kubelet.start_unsafe", layer="host", needs=("host",))
+@check("kubelet.start_unsafe", layer="host", needs=("host",), at_boot="stays")
 def _start_unsafe(node: Node, cluster: Cluster) -> Verdict:
     """A worker runs no pod yet, and its kubelet would start one whose volume is not mounted.
 

@@ -32,7 +32,7 @@ def _file(fact: FileFact) -> str:
     return f"{fact.path}{link}: {FILE_PROBLEMS.get(fact.state, fact.state)}"
 
 
-@check("kubelet.node_reset", needs=("kubelet",))
+@check("kubelet.node_reset", needs=("kubelet",), at_boot="stays")
 def node_reset(node: Node, cluster: Cluster) -> Verdict:
     """The node has no Kubernetes files: it was reset, or never joined.
 
@@ -52,6 +52,7 @@ def node_reset(node: Node, cluster: Cluster) -> Verdict:
 @check(
     "kubelet.kubeconfig_missing",
     needs=("kubelet",),
+    at_boot="stays",
     explained_by=("kubelet.node_reset", "host.mount_missing@mount", "host.unit_damaged"),
 )
 def kubeconfig_missing(node: Node, cluster: Cluster) -> Verdict:
@@ -77,6 +78,7 @@ def kubeconfig_missing(node: Node, cluster: Cluster) -> Verdict:
 @check(
     "kubelet.config_missing",
     needs=("kubelet",),
+    at_boot="stays",
     explained_by=("kubelet.node_reset", "host.mount_missing@mount", "host.unit_damaged"),
 )
 def config_missing(node: Node, cluster: Cluster) -> Iterator[Verdict]:
@@ -111,7 +113,7 @@ def config_missing(node: Node, cluster: Cluster) -> Iterator[Verdict]:
         yield Found("warning", summary, (_file(kubelet.flags_env),))
 
 
-@check("kubelet.embedded_admin_credential", needs=("kubelet",))
+@check("kubelet.embedded_admin_credential", needs=("kubelet",), at_boot="cured")
 def embedded_admin_credential(node: Node, cluster: Cluster) -> Verdict:
     """The kubelet's files contain a credential with cluster-admin rights.
 
@@ -136,7 +138,7 @@ def _with_own_checks(node: Node) -> set[str]:
     return {file.path for file in of if file is not None} if node.is_master else set()
 
 
-@check("kubelet.manifest_broken", on="kubelets", needs=("kubelet",))
+@check("kubelet.manifest_broken", on="kubelets", needs=("kubelet",), at_boot="risk")
 def manifest_broken(node: Node, cluster: Cluster) -> Iterator[Verdict]:
     """The kubelet cannot read a static pod manifest, or loads an unexpected file beside it (warning).
 
@@ -170,7 +172,7 @@ def manifest_broken(node: Node, cluster: Cluster) -> Iterator[Verdict]:
         yield Ok()
 
 
-@check("kubelet.checkpoint_broken", on="kubelets", needs=("kubelet",))
+@check("kubelet.checkpoint_broken", on="kubelets", needs=("kubelet",), at_boot="stays")
 def checkpoint_broken(node: Node, cluster: Cluster) -> Iterator[Verdict]:
     """The kubelet does not start with a damaged state file.
 
@@ -190,6 +192,7 @@ def checkpoint_broken(node: Node, cluster: Cluster) -> Iterator[Verdict]:
 @check(
     "kubelet.bootstrap_kubeconfig_missing",
     needs=("kubelet",),
+    at_boot="stays",
     explained_by=(
         "kubelet.node_reset",
         "kubelet.client_cert_expired",
@@ -220,6 +223,7 @@ def bootstrap_kubeconfig_missing(node: Node, cluster: Cluster) -> Verdict:
     "kubelet.down",
     on="kubelets",
     needs=("kubelet",),
+    at_boot="may_pass",
     vital="it is unknown whether the kubelet is healthy; without it, no pod is started on this node",
     covered_by="node.not_ready",
     explained_by=(

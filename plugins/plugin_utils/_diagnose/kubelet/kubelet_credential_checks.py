@@ -25,6 +25,7 @@ def _client(kubelet: KubeletFacts) -> Cert | NotApplicable | CouldNotTell:
 @check(
     "kubelet.client_cert_expired",
     needs=("kubelet",),
+    at_boot="stays",
     vital="it is unknown when the kubelet's client certificate expires; the API server rejects an expired one",
 )
 def client_cert_expired(node: Node, cluster: Cluster) -> Verdict:
@@ -45,7 +46,7 @@ def client_cert_expired(node: Node, cluster: Cluster) -> Verdict:
     )
 
 
-@check("kubelet.client_cert_not_yet_valid", needs=("kubelet",), explained_by=("host.clock_wrong@any",))
+@check("kubelet.client_cert_not_yet_valid", needs=("kubelet",), at_boot="stays", explained_by=("host.clock_wrong@any",))
 def client_cert_not_yet_valid(node: Node, cluster: Cluster) -> Verdict:
     """The kubelet's client certificate was signed while a clock was ahead.
 
@@ -63,6 +64,7 @@ def client_cert_not_yet_valid(node: Node, cluster: Cluster) -> Verdict:
 @check(
     "kubelet.client_cert_empty",
     needs=("kubelet",),
+    at_boot="stays",
     vital="it is unknown whether the kubelet's client certificate is usable;"
     " without one, the kubelet does not start again",
     explained_by=("kubelet.node_reset", "host.mount_missing@mount"),
@@ -90,7 +92,7 @@ def client_cert_empty(node: Node, cluster: Cluster) -> Verdict:
     )
 
 
-@check("kubelet.client_cert_untrusted", needs=("kubelet",), explained_by=("pki.ca_differs",))
+@check("kubelet.client_cert_untrusted", needs=("kubelet",), at_boot="stays", explained_by=("pki.ca_differs",))
 def client_cert_untrusted(node: Node, cluster: Cluster) -> Verdict:
     """The cluster's CA has not signed the kubelet's client certificate.
 
@@ -126,7 +128,7 @@ def _rotated(kubelet: KubeletFacts, cluster: Cluster) -> Cert | None:
     return max(valid, key=lambda each: str(each.not_before), default=None)
 
 
-@check("kubelet.client_cert_near_expiry", needs=("kubelet",))
+@check("kubelet.client_cert_near_expiry", needs=("kubelet",), at_boot="stays")
 def client_cert_near_expiry(node: Node, cluster: Cluster) -> Verdict:
     """The kubelet's client certificate expires soon: its rotation is late or off.
 

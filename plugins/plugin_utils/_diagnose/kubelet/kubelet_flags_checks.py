@@ -13,7 +13,7 @@ from .kubelet_exit import rejected_flag, rejects_cgroup
 __all__: list[str] = []
 
 
-@check("kubelet.cgroup_outdated", needs=("kubelet",), explained_by=("kubelet.drop_in_missing",))
+@check("kubelet.cgroup_outdated", needs=("kubelet",), at_boot="stays", explained_by=("kubelet.drop_in_missing",))
 def _cgroup(node: Node, cluster: Cluster) -> Verdict:
     """The kubelet exits on cgroup v1, which 1.35 and newer only accept if configured to.
 
@@ -27,7 +27,7 @@ def _cgroup(node: Node, cluster: Cluster) -> Verdict:
     return Found("critical", summary, (kubelet.log_tail[-1],))
 
 
-@check("kubelet.flag_rejected", needs=("kubelet",), explained_by=("kubelet.node_reset",))
+@check("kubelet.flag_rejected", needs=("kubelet",), at_boot="stays", explained_by=("kubelet.node_reset",))
 def _flag_rejected(node: Node, cluster: Cluster) -> Verdict:
     """The kubelet exits, because its version no longer has one of its flags.
 
@@ -43,7 +43,7 @@ def _flag_rejected(node: Node, cluster: Cluster) -> Verdict:
     return Found("critical", summary, (kubelet.log_tail[-1],))
 
 
-@check("kubelet.version_too_new", needs=("kubelet",))
+@check("kubelet.version_too_new", needs=("kubelet",), at_boot="risk")
 def _too_new(node: Node, cluster: Cluster) -> Verdict:
     """The kubelet has a higher minor version than kube-apiserver, which is unsupported.
 
@@ -70,6 +70,7 @@ def _too_new(node: Node, cluster: Cluster) -> Verdict:
 @check(
     "kubelet.drop_in_missing",
     needs=("kubelet",),
+    at_boot={"kubelet.drop_in_missing": "stays", "kubelet.restart_unsafe": "fails"},
     explained_by=("host.unit_damaged",),
     also={"kubelet.restart_unsafe": ("host.unit_damaged",)},
 )

@@ -32,7 +32,7 @@ def _self_signed(kubelet: KubeletFacts) -> Cert | NotApplicable:
     return kubelet.serving or NotApplicable("the kubelet creates one at its next start")
 
 
-@check("kubelet.serving_cert_near_expiry", needs=("kubelet",))
+@check("kubelet.serving_cert_near_expiry", needs=("kubelet",), at_boot="stays")
 def serving_cert_near_expiry(node: Node, cluster: Cluster) -> Verdict:
     """The kubelet's self-signed serving certificate, which no client verifies, has expired or expires soon.
 
@@ -54,7 +54,7 @@ def serving_cert_near_expiry(node: Node, cluster: Cluster) -> Verdict:
     )
 
 
-@check("kubelet.serving_cert_unusable", needs=("kubelet",))
+@check("kubelet.serving_cert_unusable", needs=("kubelet",), at_boot="fails")
 def serving_cert_unusable(node: Node, cluster: Cluster) -> Verdict:
     """The kubelet's self-signed serving certificate or its key is missing or empty, or they do not match.
 
@@ -74,7 +74,7 @@ def serving_cert_unusable(node: Node, cluster: Cluster) -> Verdict:
     )
 
 
-@check("kubelet.serving_csr_pending", needs=("kubelet",))
+@check("kubelet.serving_csr_pending", needs=("kubelet",), at_boot="stays")
 def serving_csr_pending(node: Node, cluster: Cluster) -> Verdict:
     """The kubelet's CSR for a serving certificate is not approved. Critical without a valid one: logs, exec and metrics
     fail.
@@ -139,7 +139,7 @@ def _pending(own: tuple[ServingRequest, ...], readable: bool) -> str:
     return f"pending requests, newest first: {', '.join(r.name for r in own)}"
 
 
-@check("kubelet.serving_csr_unexpected", needs=("kubelet",))
+@check("kubelet.serving_csr_unexpected", needs=("kubelet",), at_boot="stays")
 def serving_csr_unexpected(node: Node, cluster: Cluster) -> Iterator[Verdict]:
     """A kubelet's serving CSR has more than the names, addresses and usages of its node. The report gives the reason.
 
@@ -168,7 +168,7 @@ def _first_master(cluster: Cluster) -> Node | None:
     return next((m for m in cluster.masters if m.reachable and m.kubelet is not None), None)
 
 
-@check("kubelet.serving_csr_unknown_node", on="masters", needs=("kubelet",), reported_by=_first_master)
+@check("kubelet.serving_csr_unknown_node", on="masters", needs=("kubelet",), at_boot="stays", reported_by=_first_master)
 def serving_csr_unknown_node(node: Node, cluster: Cluster) -> Iterator[Verdict]:
     """A kubelet's serving CSR comes from no node of the inventory.
 

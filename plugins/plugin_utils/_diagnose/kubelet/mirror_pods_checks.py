@@ -14,7 +14,9 @@ __all__: list[str] = []
 _NOT_RUNNING = ("missing", "Pending", "Terminating", "Unknown")  # any other status may be that of a second container
 
 
-@check("node.mirror_pod_outdated", layer="controllers", on="masters", needs=("controllers", "kubelet"))
+@check(
+    "node.mirror_pod_outdated", layer="controllers", on="masters", needs=("controllers", "kubelet"), at_boot="may_pass"
+)
 def _mirror_pods(node: Node, cluster: Cluster) -> Verdict:
     """The mirror pod of a control plane component is missing, Pending or Terminating after five minutes, so `kubeadm
     upgrade` fails.

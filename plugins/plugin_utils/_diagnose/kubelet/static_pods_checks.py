@@ -10,7 +10,7 @@ from .static_pods import not_started, own_manifests, shadows, tag_of, upgraded, 
 __all__: list[str] = []
 
 
-@check("kubelet.manifest_shadowed", on="masters", needs=("kubelet",))
+@check("kubelet.manifest_shadowed", on="masters", needs=("kubelet",), at_boot="stays")
 def manifest_shadowed(node: Node, cluster: Cluster) -> Verdict:
     """The kubelet runs a component from a copy of its manifest, such as `kube-apiserver.yaml.bak`.
 
@@ -28,7 +28,7 @@ def manifest_shadowed(node: Node, cluster: Cluster) -> Verdict:
     return Found("critical", f"the kubelet runs {names}, and ignores the manifest", evidence)
 
 
-@check("kubelet.upgrade_unfinished", on="masters", needs=("kubelet",))
+@check("kubelet.upgrade_unfinished", on="masters", needs=("kubelet",), at_boot="risk")
 def upgrade_unfinished(node: Node, cluster: Cluster) -> Verdict:
     """An interrupted `kubeadm upgrade` has left manifests of different versions. Critical if the new image is missing;
     only then is an upgrade of etcd alone found.
@@ -54,7 +54,7 @@ def upgrade_unfinished(node: Node, cluster: Cluster) -> Verdict:
     )
 
 
-@check("kubelet.manifests_outdated", on="masters", needs=("kubelet",))
+@check("kubelet.manifests_outdated", on="masters", needs=("kubelet",), at_boot="stays")
 def manifests_outdated(node: Node, cluster: Cluster) -> Verdict:
     """The control plane of this node is older than that of another one.
 

@@ -23,7 +23,7 @@ from .lost_addresses import (
 __all__: list[str] = []
 
 
-@check("host.address_changed", layer="kubelet", needs=("kubelet",))
+@check("host.address_changed", layer="kubelet", needs=("kubelet",), at_boot="stays")
 def _address(node: Node, cluster: Cluster) -> Verdict:
     """The node has lost an IP address that etcd, kube-apiserver or the kubelet use, or somebody has replaced it only in
     part.
@@ -67,7 +67,7 @@ def _way_back(old: str, node: Node) -> str:
     return f"give it back until the next boot: {command}; to keep it, {lasting}"
 
 
-@check("kubelet.address_outdated", needs=("kubelet",), explained_by=("host.address_changed",))
+@check("kubelet.address_outdated", needs=("kubelet",), at_boot="stays", explained_by=("host.address_changed",))
 def _outdated(node: Node, cluster: Cluster) -> Verdict:
     """A kubeconfig, `/etc/hosts` or kube-apiserver still has the old address of a moved control plane node.
 
@@ -80,7 +80,7 @@ def _outdated(node: Node, cluster: Cluster) -> Verdict:
     return Found("critical", f"{node.name} still connects to {briefly(list(found))}, which has moved", evidence)
 
 
-@check("etcd.address_outdated", on="masters", needs=("etcd",))
+@check("etcd.address_outdated", on="masters", needs=("etcd",), at_boot="stays")
 def _listed(node: Node, cluster: Cluster) -> Verdict:
     """The other etcd members still call the old address of a moved node.
 

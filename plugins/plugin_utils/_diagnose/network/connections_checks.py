@@ -10,7 +10,7 @@ from .connections import FIREWALL_UNITS, blocked, dead_endpoints, kubelets_tried
 __all__: list[str] = []
 
 
-@check("network.blocked", layer="host", on="control_plane", needs=("host",))
+@check("network.blocked", layer="host", on="control_plane", needs=("host",), at_boot="may_pass")
 def _port_blocked(node: Node, cluster: Cluster) -> Verdict:
     """Other nodes cannot connect to etcd or kube-apiserver on this node, usually because of a firewall.
 
@@ -55,7 +55,7 @@ def _untried(cluster: Cluster) -> str:
     return next((name for name, etcd in facts if any(not to.how for to in etcd.unreached)), "")
 
 
-@check("network.kubelet_blocked", layer="host", needs=("host",), explained_by=("network.blocked",))
+@check("network.kubelet_blocked", layer="host", needs=("host",), at_boot="may_pass", explained_by=("network.blocked",))
 def _kubelet_port_blocked(node: Node, cluster: Cluster) -> Verdict:
     """The control plane cannot connect to the kubelet of this Ready node, so logs, exec and metrics fail. At most 50
     nodes are tried.
@@ -77,7 +77,7 @@ def _kubelet_port_blocked(node: Node, cluster: Cluster) -> Verdict:
     return Found("warning", summary, (failed.line, *_tools(node)))
 
 
-@check("host.balancer_stopped", needs=("host",))
+@check("host.balancer_stopped", needs=("host",), at_boot="stays")
 def _balancer_stopped(node: Node, cluster: Cluster) -> Verdict:
     """The unit of keepalived, haproxy, kube-lb or kube-vip is down, and the API server's address does not answer.
 

@@ -16,7 +16,7 @@ from .connections import BALANCER_UNITS, balancer_pods, dead_endpoints
 __all__: list[str] = []
 
 
-@check("kubelet.endpoint_unresolved", needs=("kubelet",))
+@check("kubelet.endpoint_unresolved", needs=("kubelet",), at_boot="stays")
 def _unresolved(node: Node, cluster: Cluster) -> Verdict:
     """The node cannot resolve the API server's name in the kubelet's kubeconfig.
 
@@ -41,6 +41,7 @@ def _unresolved(node: Node, cluster: Cluster) -> Verdict:
 @check(
     "kubelet.endpoint_unreachable",
     needs=("kubelet",),
+    at_boot="stays",
     explained_by=(
         "host.address_changed",
         "kubelet.address_outdated",

@@ -20,7 +20,7 @@ from .taken import TAKEN, diverted, taken_hop
 __all__: list[str] = []
 
 
-@check(PROXY, layer="kubelet", on="machines", needs=())
+@check(PROXY, layer="kubelet", on="machines", needs=(), at_boot="may_pass")
 def _proxy(node: Node, cluster: Cluster) -> Verdict:
     """A component sends requests within the cluster to a proxy that does not pass them on. The finding names the
     variable, its file and its line.
@@ -30,7 +30,7 @@ def _proxy(node: Node, cluster: Cluster) -> Verdict:
     return hop_verdict(node, cluster, PROXY)
 
 
-@check(HOSTS_LINE, layer="kubelet", needs=())
+@check(HOSTS_LINE, layer="kubelet", needs=(), at_boot="may_pass")
 def _hosts_line(node: Node, cluster: Cluster) -> Verdict:
     """`/etc/hosts` gives a server an address that does not answer; a node that reaches it has another.
 
@@ -39,7 +39,7 @@ def _hosts_line(node: Node, cluster: Cluster) -> Verdict:
     return hop_verdict(node, cluster, HOSTS_LINE)
 
 
-@check(BALANCER, layer="kubelet", needs=(), explained_by=("host.address_changed@master",))
+@check(BALANCER, layer="kubelet", needs=(), at_boot="may_pass", explained_by=("host.address_changed@master",))
 def _balancer(node: Node, cluster: Cluster) -> Verdict:
     """haproxy or nginx on this node has no working API server among its backends, although one exists.
 
@@ -48,7 +48,7 @@ def _balancer(node: Node, cluster: Cluster) -> Verdict:
     return hop_verdict(node, cluster, BALANCER)
 
 
-@check(TAKEN, layer="controllers", on="masters", needs=())
+@check(TAKEN, layer="controllers", on="masters", needs=(), at_boot="may_pass")
 def _taken(node: Node, cluster: Cluster) -> Verdict:
     """A Service has taken the address and port of the API server, etcd, a kubelet or DNS.
 
@@ -68,7 +68,7 @@ def _taken(node: Node, cluster: Cluster) -> Verdict:
     return Found("critical", hops[0].says, tuple(filter(None, evidence)))
 
 
-@check(CLUSTER_DNS, needs=(), breaks=("dns@here",))
+@check(CLUSTER_DNS, needs=(), at_boot="stays", breaks=("dns@here",))
 def _cluster_dns(node: Node, cluster: Cluster) -> Verdict:
     """The kubelet's `clusterDNS` or `clusterDomain` is not the cluster's.
 
@@ -84,6 +84,7 @@ def _cluster_dns(node: Node, cluster: Cluster) -> Verdict:
     NO_CACHE,
     layer="controllers",
     needs=(),
+    at_boot="may_pass",
     explained_by=("node.essential_pod_down", "kubelet.pods_stuck", "addon.dns_broken@any", "node.not_ready"),
     breaks=("dns@here",),
 )
@@ -96,7 +97,7 @@ def _no_cache(node: Node, cluster: Cluster) -> Verdict:
     return replace(verdict, settling=True) if isinstance(verdict, Found) else verdict
 
 
-@check(OLD_PODS, layer="controllers", needs=(), breaks=("dns@here",))
+@check(OLD_PODS, layer="controllers", needs=(), at_boot="may_pass", breaks=("dns@here",))
 def _old_pods(node: Node, cluster: Cluster) -> Verdict:
     """Running pods keep an earlier DNS address or domain of the kubelet.
 

@@ -27,7 +27,7 @@ from .node_names import (
 __all__ = ["host_name_changed"]
 
 
-@check("host.named_twice", needs=("host",))
+@check("host.named_twice", needs=("host",), at_boot="stays")
 def twice(node: Node, cluster: Cluster) -> Verdict:
     """Two hosts of the inventory are the same machine.
 
@@ -43,7 +43,7 @@ def twice(node: Node, cluster: Cluster) -> Verdict:
     )
 
 
-@check("kubelet.node_name_taken", needs=("kubelet",))
+@check("kubelet.node_name_taken", needs=("kubelet",), at_boot="stays")
 def node_name_taken(node: Node, cluster: Cluster) -> Verdict:
     """The host uses [another node's name](safety.md#certificates-and-identities), as a clone does. If the owner is
     unknown, all hosts with that name are reported.
@@ -73,7 +73,7 @@ def node_name_taken(node: Node, cluster: Cluster) -> Verdict:
     )
 
 
-@check("kubelet.host_name_changed", needs=("kubelet",), explained_by=("kubelet.node_name_taken",))
+@check("kubelet.host_name_changed", needs=("kubelet",), at_boot="stays", explained_by=("kubelet.node_name_taken",))
 def host_name_changed(node: Node, cluster: Cluster) -> Verdict:
     """The host name is no longer the one in the kubelet's certificate.
 
@@ -98,7 +98,13 @@ def host_name_changed(node: Node, cluster: Cluster) -> Verdict:
     )
 
 
-@check("node.missing", layer="controllers", needs=("kubelet",), explained_by=("kubelet.node_name_taken",))
+@check(
+    "node.missing",
+    layer="controllers",
+    needs=("kubelet",),
+    at_boot="may_pass",
+    explained_by=("kubelet.node_name_taken",),
+)
 def node_missing(node: Node, cluster: Cluster) -> Iterator[Verdict]:
     """A Node object has this host's inventory name or address, but no host uses that node name. A warning if the host
     is healthy under another name.

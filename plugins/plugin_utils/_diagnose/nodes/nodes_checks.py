@@ -29,6 +29,7 @@ __all__ = ["node_not_ready"]
     "node.not_ready",
     layer="controllers",
     needs=(),
+    at_boot="may_pass",
     vital="it is unknown whether the kubelet of this node reports; if it does not, its pods are lost",
     unseen=True,
     explained_by=NODE_NOT_READY,
@@ -168,7 +169,7 @@ def _no_lease(node: Node, beats: Heartbeats) -> Verdict:
     )
 
 
-@check("node.role_lost", layer="controllers", on="masters", needs=("apiserver", "kubelet"))
+@check("node.role_lost", layer="controllers", on="masters", needs=("apiserver", "kubelet"), at_boot="may_pass")
 def role_lost(node: Node, cluster: Cluster) -> Verdict:
     """A control plane node has registered anew, and lacks kubeadm's label and taint.
 
@@ -198,6 +199,7 @@ def role_lost(node: Node, cluster: Cluster) -> Verdict:
     layer="controllers",
     on="masters",
     needs=("controllers",),
+    at_boot="may_pass",
     reported_by=lease_reporter,
     explained_by=("etcd.no_space@any", "etcd.data_corrupt@any", "apiserver.not_ready@any"),
 )
@@ -222,7 +224,14 @@ def unlisted_not_ready(node: Node, cluster: Cluster) -> Verdict:
     )
 
 
-@check("node.gone", layer="controllers", on="masters", needs=("controllers",), reported_by=lease_reporter)
+@check(
+    "node.gone",
+    layer="controllers",
+    on="masters",
+    needs=("controllers",),
+    at_boot="may_pass",
+    reported_by=lease_reporter,
+)
 def node_gone(node: Node, cluster: Cluster) -> Iterator[Verdict]:
     """The Node object of a host that `host.gone=HOST` names still holds its volumes and pods of StatefulSets.
 
@@ -256,6 +265,7 @@ def node_gone(node: Node, cluster: Cluster) -> Iterator[Verdict]:
     layer="controllers",
     on="masters",
     needs=("controllers",),
+    at_boot="may_pass",
     reported_by=lease_reporter,
 )
 def pods_terminating(node: Node, cluster: Cluster) -> Iterator[Verdict]:
@@ -320,7 +330,7 @@ def _restored_at(cluster: Cluster) -> float:
     )
 
 
-@check("node.cache_outdated", layer="controllers", needs=("kubelet",))
+@check("node.cache_outdated", layer="controllers", needs=("kubelet",), at_boot="may_pass")
 def cache_outdated(node: Node, cluster: Cluster) -> Verdict:
     """A kubelet has been running since before a restore of etcd, and sees no new pods.
 

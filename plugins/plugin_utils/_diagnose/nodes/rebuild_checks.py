@@ -12,7 +12,7 @@ from .lost_directory import ca_key_holders, has_lost_directory
 __all__: list[str] = []
 
 
-@check("host.rebuild_unfinished", on="hosts", needs=("host",))
+@check("host.rebuild_unfinished", on="hosts", needs=("host",), at_boot="stays")
 def _rebuild_unfinished(node: Node, cluster: Cluster) -> Verdict:
     """The rebuild of this node was interrupted.
 
@@ -23,7 +23,7 @@ def _rebuild_unfinished(node: Node, cluster: Cluster) -> Verdict:
     return Found("critical", f"the rebuild of {node.name} was interrupted", ("some of its files may be missing",))
 
 
-@check("etcd.host_reset", on="control_plane", needs=("etcd",))
+@check("etcd.host_reset", on="control_plane", needs=("etcd",), at_boot="stays")
 def _host_reset(node: Node, cluster: Cluster) -> Verdict:
     """A machine that only runs etcd has lost its settings, certificates and data.
 
@@ -45,6 +45,7 @@ def _host_reset(node: Node, cluster: Cluster) -> Verdict:
     on="masters",
     layer="kubelet",
     needs=("kubelet", "pki", "apiserver"),
+    at_boot="stays",
     explained_by=("host.mount_missing",),
 )
 def _directory_lost(node: Node, cluster: Cluster) -> Verdict:

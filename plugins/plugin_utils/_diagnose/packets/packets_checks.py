@@ -17,6 +17,7 @@ __all__: list[str] = []
     layer="host",
     on="machines",
     needs=("host",),
+    at_boot="may_pass",
     explained_by=(
         "host.address_changed@any",
         "addon.network_broken@any",
@@ -41,6 +42,7 @@ def _packets_lost(node: Node, cluster: Cluster) -> Verdict:
     "network.service_rules_missing",
     layer="host",
     needs=("host",),
+    at_boot="may_pass",
     explained_by=(
         "addon.proxy_broken@any",
         "addon.proxy_server_unreachable@any",

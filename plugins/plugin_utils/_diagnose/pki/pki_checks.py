@@ -53,6 +53,7 @@ _STALE = ("copy of admin.conf is unusable or expires soon", "copies of admin.con
     "pki.cert_expired",
     on="control_plane",
     needs=("pki",),
+    at_boot="stays",
     vital="it is unknown when the control plane certificates expire; connections with an expired one fail",
 )
 def cert_expired(node: Node, cluster: Cluster) -> Verdict:
@@ -75,6 +76,7 @@ def cert_expired(node: Node, cluster: Cluster) -> Verdict:
     "pki.kubeconfig_expired",
     on="masters",
     needs=("pki",),
+    at_boot="stays",
     vital=(
         "it is unknown when the kubeconfigs of components and administrators expire; "
         "the API server rejects expired ones"
@@ -96,7 +98,7 @@ def kubeconfig_expired(node: Node, cluster: Cluster) -> Verdict:
     )
 
 
-@check("pki.admin_kubeconfig_stale", on="masters", needs=("pki",))
+@check("pki.admin_kubeconfig_stale", on="masters", needs=("pki",), at_boot="stays")
 def admin_kubeconfig_stale(node: Node, cluster: Cluster) -> Verdict:
     """A copy of admin.conf that only root can write has expired or expires soon.
 
@@ -112,7 +114,7 @@ def admin_kubeconfig_stale(node: Node, cluster: Cluster) -> Verdict:
     )
 
 
-@check("pki.user_kubeconfig_stale", on="masters", needs=("pki",))
+@check("pki.user_kubeconfig_stale", on="masters", needs=("pki",), at_boot="stays")
 def user_kubeconfig_stale(node: Node, cluster: Cluster) -> Verdict:
     """A copy of admin.conf that another user than root can write has expired or expires soon.
 
@@ -164,7 +166,7 @@ def _expiry_verdict(node: Node, cluster: Cluster, within: timedelta, severity: S
     )
 
 
-@check("pki.cert_near_expiry", on="control_plane", needs=("pki",))
+@check("pki.cert_near_expiry", on="control_plane", needs=("pki",), at_boot="stays")
 def cert_near_expiry(node: Node, cluster: Cluster) -> Verdict:
     """A control plane certificate is [due for renewal](certificate-report.md#renewal).
 
@@ -174,7 +176,7 @@ def cert_near_expiry(node: Node, cluster: Cluster) -> Verdict:
     return _expiry_verdict(node, cluster, within, "warning", f"will expire within {within.days} days")
 
 
-@check("pki.renewal_asked", on="control_plane", needs=("pki",))
+@check("pki.renewal_asked", on="control_plane", needs=("pki",), at_boot="stays")
 def renewal_asked(node: Node, cluster: Cluster) -> Verdict:
     """`kuberevive_renew_all=true`: certificates that expire later are renewed, too.
 
@@ -186,7 +188,9 @@ def renewal_asked(node: Node, cluster: Cluster) -> Verdict:
     return _expiry_verdict(node, cluster, renew_within_on(node, cluster), "info", what)
 
 
-@check("pki.cert_not_yet_valid", on="control_plane", needs=("pki",), explained_by=("host.clock_wrong",))
+@check(
+    "pki.cert_not_yet_valid", on="control_plane", needs=("pki",), at_boot="stays", explained_by=("host.clock_wrong",)
+)
 def cert_not_yet_valid(node: Node, cluster: Cluster) -> Verdict:
     """A certificate was signed while a clock was ahead.
 
@@ -207,6 +211,7 @@ def cert_not_yet_valid(node: Node, cluster: Cluster) -> Verdict:
     "pki.cert_unreadable",
     on="control_plane",
     needs=("pki",),
+    at_boot="stays",
     vital="it is unknown whether certificates and keys match; with a wrong key, a component does not start",
     explained_by=("kubelet.node_reset",),
 )
@@ -234,6 +239,7 @@ def cert_unreadable(node: Node, cluster: Cluster) -> Verdict:
     "pki.ca_expired",
     on="control_plane",
     needs=("pki",),
+    at_boot="stays",
     explained_by=("pki.ca_copy_outdated",),
     vital="it is unknown when the CAs expire; with an expired CA, all connections in the cluster fail",
 )
@@ -253,7 +259,7 @@ def ca_expired(node: Node, cluster: Cluster) -> Verdict:
     )
 
 
-@check("pki.ca_near_expiry", on="masters", needs=("pki",), explained_by=("pki.ca_copy_outdated",))
+@check("pki.ca_near_expiry", on="masters", needs=("pki",), at_boot="stays", explained_by=("pki.ca_copy_outdated",))
 def ca_near_expiry(node: Node, cluster: Cluster) -> Verdict:
     """A CA expires within a year, or a tenth of its lifetime if that is shorter.
 
@@ -270,7 +276,13 @@ def ca_near_expiry(node: Node, cluster: Cluster) -> Verdict:
     )
 
 
-@check("pki.ca_missing", on="control_plane", needs=("pki",), explained_by=("kubelet.node_reset", "pki.ca_differs"))
+@check(
+    "pki.ca_missing",
+    on="control_plane",
+    needs=("pki",),
+    at_boot="stays",
+    explained_by=("kubelet.node_reset", "pki.ca_differs"),
+)
 def ca_missing(node: Node, cluster: Cluster) -> Iterable[Verdict]:
     """A CA certificate in use is missing or unusable, or certificates expired and the CA key is missing.
 
@@ -304,6 +316,7 @@ def ca_missing(node: Node, cluster: Cluster) -> Iterable[Verdict]:
     "pki.served_cert_stale",
     on="masters",
     needs=("pki",),
+    at_boot="cured",
     vital="it is unknown which certificates kube-apiserver and etcd serve; they may have expired",
     covered_by="apiserver.not_ready",
 )

@@ -15,7 +15,7 @@ from .pki_checks import ok_if_inspected
 __all__: list[str] = []
 
 
-@check("pki.key_readable", on="control_plane", needs=("pki",))
+@check("pki.key_readable", on="control_plane", needs=("pki",), at_boot="stays")
 def key_readable(node: Node, cluster: Cluster) -> Verdict:
     """Every user of a control plane node can read a private key.
 
@@ -32,7 +32,7 @@ def key_readable(node: Node, cluster: Cluster) -> Verdict:
     )
 
 
-@check("pki.admin_conf_missing", on="masters", needs=("pki",), explained_by=("kubelet.node_reset",))
+@check("pki.admin_conf_missing", on="masters", needs=("pki",), at_boot="stays", explained_by=("kubelet.node_reset",))
 def admin_conf_missing(node: Node, cluster: Cluster) -> Verdict:
     """A control plane node lacks admin.conf, which `kubeadm upgrade` needs.
 
@@ -45,7 +45,7 @@ def admin_conf_missing(node: Node, cluster: Cluster) -> Verdict:
     return Found("warning", f"{node.name} has no admin.conf", evidence)
 
 
-@check("pki.kubeconfig_is_directory", on="masters", needs=("pki",))
+@check("pki.kubeconfig_is_directory", on="masters", needs=("pki",), at_boot="risk")
 def kubeconfig_is_directory(node: Node, cluster: Cluster) -> Verdict:
     """super-admin.conf is a directory, because kube-vip mounts it on a node that never had it: kube-vip has no
     credential.
@@ -62,7 +62,7 @@ def kubeconfig_is_directory(node: Node, cluster: Cluster) -> Verdict:
     return Found("warning", summary, (why, f"{remedy}remove the directory"))
 
 
-@check("pki.kubeconfig_server_silent", on="masters", needs=("pki",))
+@check("pki.kubeconfig_server_silent", on="masters", needs=("pki",), at_boot="risk")
 def kubeconfig_server_silent(node: Node, cluster: Cluster) -> Verdict:
     """admin.conf or a controller's kubeconfig names a silent IPv4 address or port, which no API server or kubelet uses.
 

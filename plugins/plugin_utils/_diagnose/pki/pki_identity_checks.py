@@ -37,7 +37,7 @@ def _evidence(node: Node, cluster: Cluster, name: str, proof: Proof) -> Iterator
         yield f"{name}: the right one could not be determined: {proof.why}"
 
 
-@check("pki.ca_differs", on="masters", needs=("pki",))
+@check("pki.ca_differs", on="masters", needs=("pki",), at_boot="stays")
 def ca_differs(node: Node, cluster: Cluster) -> Verdict:
     """The CA, front-proxy CA or etcd CA of a control plane node is not the cluster's.
 
@@ -58,7 +58,7 @@ def ca_differs(node: Node, cluster: Cluster) -> Verdict:
     return Found("critical", f"{summary}: {names}", evidence)
 
 
-@check("pki.account_key_differs", on="masters", needs=("pki",))
+@check("pki.account_key_differs", on="masters", needs=("pki",), at_boot="stays")
 def account_key_differs(node: Node, cluster: Cluster) -> Verdict:
     """The service account keys of a control plane node are not the cluster's: API servers reject each other's tokens.
 
@@ -81,7 +81,7 @@ def account_key_differs(node: Node, cluster: Cluster) -> Verdict:
     return Ok() if is_known else CouldNotTell("it is unknown which service account keys the API servers accept")
 
 
-@check("pki.shared_key_damaged", on="masters", needs=("pki",), explained_by=("kubelet.node_reset",))
+@check("pki.shared_key_damaged", on="masters", needs=("pki",), at_boot="stays", explained_by=("kubelet.node_reset",))
 def shared_key_damaged(node: Node, cluster: Cluster) -> Verdict:
     """A CA key or service account key is missing, empty or cut off. Critical if a component reads it.
 
@@ -101,7 +101,7 @@ def shared_key_damaged(node: Node, cluster: Cluster) -> Verdict:
     return Found("critical" if is_read else "warning", summary, tuple(file.problem for file in files))
 
 
-@check("pki.signer_untrusted", on="masters", needs=("pki",), explained_by=("pki.ca_differs",))
+@check("pki.signer_untrusted", on="masters", needs=("pki",), at_boot="stays", explained_by=("pki.ca_differs",))
 def signer_untrusted(node: Node, cluster: Cluster) -> Verdict:
     """kube-apiserver does not trust the CA in `--cluster-signing-cert-file`, so it rejects each kubelet that rotates
     its certificate.
@@ -116,7 +116,7 @@ def signer_untrusted(node: Node, cluster: Cluster) -> Verdict:
     return Found("warning", summary, (f"{wrong[0].name}: this CA is not in --client-ca-file",))
 
 
-@check("pki.ca_copy_differs", needs=("pki",))
+@check("pki.ca_copy_differs", needs=("pki",), at_boot="stays")
 def ca_copy_differs(node: Node, cluster: Cluster) -> Verdict:
     """A kubeconfig or a worker's ca.crt has another CA of the same name as the cluster's.
 
@@ -129,7 +129,7 @@ def ca_copy_differs(node: Node, cluster: Cluster) -> Verdict:
     return Found("critical", f"the CA of another cluster is in {briefly([c.path for c in copies])}", evidence)
 
 
-@check("pki.ca_copy_outdated", needs=("pki",))
+@check("pki.ca_copy_outdated", needs=("pki",), at_boot="stays")
 def ca_copy_outdated(node: Node, cluster: Cluster) -> Verdict:
     """A file of this node still has the old certificate of a renewed CA.
 
@@ -142,7 +142,7 @@ def ca_copy_outdated(node: Node, cluster: Cluster) -> Verdict:
     return Found("warning", summary, tuple(f"{c.path}: expires {c.held.not_after:%Y-%m-%d}" for c in copies))
 
 
-@check("pki.tokens_rejected", needs=("pki",), explained_by=("pki.account_key_differs@master",))
+@check("pki.tokens_rejected", needs=("pki",), at_boot="stays", explained_by=("pki.account_key_differs@master",))
 def tokens_rejected(node: Node, cluster: Cluster) -> Verdict:
     """Pods have tokens that a wrong service account key has signed.
 
@@ -158,7 +158,7 @@ def tokens_rejected(node: Node, cluster: Cluster) -> Verdict:
     return Found("warning", summary, evidence)
 
 
-@check("pki.account_key_lost", needs=("pki",), explained_by=("pki.ca_differs@master",))
+@check("pki.account_key_lost", needs=("pki",), at_boot="stays", explained_by=("pki.ca_differs@master",))
 def account_key_lost(node: Node, cluster: Cluster) -> Verdict:
     """sa.key was replaced: pods of kube-system have tokens that API servers reject once they restart.
 
@@ -176,7 +176,7 @@ def account_key_lost(node: Node, cluster: Cluster) -> Verdict:
     return Found("warning", summary, (f"public key {tokens[0].key[:12]}", advice))
 
 
-@check("pki.other_cert_damaged", on="control_plane", needs=("pki",))
+@check("pki.other_cert_damaged", on="control_plane", needs=("pki",), at_boot="stays")
 def other_cert_damaged(node: Node, cluster: Cluster) -> Verdict:
     """A certificate or kubeconfig of the control plane that kubeadm has not made, as for `--tls-sni-cert-key`, is empty
     or damaged.

@@ -16,7 +16,7 @@ from .loading_pods import idle_holders, mounted, outdated_pods, renewed_under, r
 __all__: list[str] = []
 
 
-@check("pki.keys_not_loaded", needs=("pki",))
+@check("pki.keys_not_loaded", needs=("pki",), at_boot="stays")
 def keys_not_loaded(node: Node, cluster: Cluster) -> Iterator[Verdict]:
     """A component still runs with a CA or service account key that a repair has replaced.
 
@@ -30,7 +30,7 @@ def keys_not_loaded(node: Node, cluster: Cluster) -> Iterator[Verdict]:
         yield Ok()
 
 
-@check("pki.loaded_before_renewal", on="masters", needs=("pki", "kubelet"))
+@check("pki.loaded_before_renewal", on="masters", needs=("pki", "kubelet"), at_boot="stays")
 def loaded_before_renewal(node: Node, cluster: Cluster) -> Verdict:
     """An additional static pod, such as kube-vip, started before its kubeconfig or certificate was renewed.
 
@@ -47,6 +47,7 @@ def loaded_before_renewal(node: Node, cluster: Cluster) -> Verdict:
     "pki.virtual_ip_lost",
     on="masters",
     needs=("pki", "kubelet"),
+    at_boot="stays",
     explained_by=("pki.kubeconfig_expired", "pki.cert_expired"),
 )
 def virtual_ip_lost(node: Node, cluster: Cluster) -> Verdict:

@@ -12,7 +12,13 @@ from .pki_checks import ok_if_inspected
 __all__: list[str] = []
 
 
-@check("pki.cert_untrusted", on="masters", needs=("pki",), explained_by=("pki.ca_differs", "pki.ca_missing"))
+@check(
+    "pki.cert_untrusted",
+    on="masters",
+    needs=("pki",),
+    at_boot="stays",
+    explained_by=("pki.ca_differs", "pki.ca_missing"),
+)
 def untrusted(node: Node, cluster: Cluster) -> Verdict:
     """A certificate was signed by another CA of the same name as the cluster's.
 
@@ -30,7 +36,7 @@ def untrusted(node: Node, cluster: Cluster) -> Verdict:
     )
 
 
-@check("pki.certs_copied", on="masters", needs=("pki",), explained_by=("pki.ca_differs",))
+@check("pki.certs_copied", on="masters", needs=("pki",), at_boot="stays", explained_by=("pki.ca_differs",))
 def certs_copied(node: Node, cluster: Cluster) -> Verdict:
     """A control plane node has the certificates of another one, so etcd members and clients refuse it.
 
@@ -49,7 +55,13 @@ def certs_copied(node: Node, cluster: Cluster) -> Verdict:
     )
 
 
-@check("pki.names_missing", on="masters", needs=("pki",), explained_by=("pki.certs_copied", "host.address_changed"))
+@check(
+    "pki.names_missing",
+    on="masters",
+    needs=("pki",),
+    at_boot="stays",
+    explained_by=("pki.certs_copied", "host.address_changed"),
+)
 def names_missing(node: Node, cluster: Cluster) -> Verdict:
     """A serving certificate of kube-apiserver or etcd lacks a name or address that clients use.
 

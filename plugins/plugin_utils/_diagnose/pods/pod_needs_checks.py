@@ -36,6 +36,7 @@ _FEW = 3  # free addresses; a pod that is replaced needs a second one for a mome
     "runtime.image_missing",
     on="kubelets",
     needs=("kubelet",),
+    at_boot="stays",
     explained_by=("kubelet.node_reset", "runtime.down", "kubelet.upgrade_unfinished"),
 )
 def _images(node: Node, cluster: Cluster) -> Verdict:
@@ -63,7 +64,7 @@ def _images(node: Node, cluster: Cluster) -> Verdict:
     return Found(severity, summary, evidence, cause=cause, quoted=tuple(images))
 
 
-@check("runtime.copy_unfinished", needs=("host",))
+@check("runtime.copy_unfinished", needs=("host",), at_boot="stays")
 def _copy_unfinished(node: Node, cluster: Cluster) -> Verdict:
     """A run was interrupted while it copied images to this node.
 
@@ -76,7 +77,7 @@ def _copy_unfinished(node: Node, cluster: Cluster) -> Verdict:
     return Found("warning", summary, tuple(f"if they are all there, remove {each.path}" for each in found))
 
 
-@check("kubelet.network_differs", needs=("kubelet",), explained_by=_OF_FILE)
+@check("kubelet.network_differs", needs=("kubelet",), at_boot="stays", explained_by=_OF_FILE)
 def _network_differs(node: Node, cluster: Cluster) -> Verdict:
     """The first CNI file differs from that of the other nodes: new pods cannot reach them.
 
@@ -97,7 +98,7 @@ def _network_differs(node: Node, cluster: Cluster) -> Verdict:
     return Found("critical", summary, (f"{needs.network_config} is the first file of its directory",), settling=True)
 
 
-@check("kubelet.resolver_missing", needs=("kubelet",), explained_by=("kubelet.node_reset",))
+@check("kubelet.resolver_missing", needs=("kubelet",), at_boot="stays", explained_by=("kubelet.node_reset",))
 def _resolver(node: Node, cluster: Cluster) -> Verdict:
     """The kubelet's `resolvConf` does not exist, usually because systemd-resolved is off: no pod starts.
 
@@ -121,7 +122,12 @@ def _with_network(cluster: Cluster) -> Node | None:
     return next((n for n in cluster.nodes if n.kubelet is not None and n.kubelet.needs.network), None)
 
 
-@check("kubelet.network_config_missing", needs=("kubelet",), explained_by=("kubelet.node_reset", *_OF_FILE))
+@check(
+    "kubelet.network_config_missing",
+    needs=("kubelet",),
+    at_boot="stays",
+    explained_by=("kubelet.node_reset", *_OF_FILE),
+)
 def _network_config(node: Node, cluster: Cluster) -> Verdict:
     """The CNI file is missing, empty or damaged, so the node is not Ready.
 
@@ -157,7 +163,7 @@ def _network_config(node: Node, cluster: Cluster) -> Verdict:
     )
 
 
-@check("kubelet.network_plugin_missing", needs=("kubelet",), explained_by=_OF_FILE)
+@check("kubelet.network_plugin_missing", needs=("kubelet",), at_boot="stays", explained_by=_OF_FILE)
 def _network(node: Node, cluster: Cluster) -> Verdict:
     """Programs that the CNI file names are missing.
 
@@ -183,7 +189,7 @@ def _network(node: Node, cluster: Cluster) -> Verdict:
     )
 
 
-@check("kubelet.pod_addresses_exhausted", needs=("kubelet",))
+@check("kubelet.pod_addresses_exhausted", needs=("kubelet",), at_boot="cured")
 def _leases(node: Node, cluster: Cluster) -> Verdict:
     """All pod addresses of this node are reserved, often by pods that a power loss killed.
 
@@ -200,7 +206,12 @@ def _leases(node: Node, cluster: Cluster) -> Verdict:
     return Ok()
 
 
-@check("kubelet.named_file_missing", needs=("kubelet",), explained_by=("kubelet.node_reset", "host.mount_missing"))
+@check(
+    "kubelet.named_file_missing",
+    needs=("kubelet",),
+    at_boot="stays",
+    explained_by=("kubelet.node_reset", "host.mount_missing"),
+)
 def _files(node: Node, cluster: Cluster) -> Iterator[Verdict]:
     """A file that a component's settings name, such as the audit policy, is missing, empty or cut off.
 
@@ -221,7 +232,7 @@ def _files(node: Node, cluster: Cluster) -> Iterator[Verdict]:
         yield Found("critical", summary, evidence)
 
 
-@check("host.unit_damaged", layer="kubelet", needs=("kubelet",))
+@check("host.unit_damaged", layer="kubelet", needs=("kubelet",), at_boot="stays")
 def _units(node: Node, cluster: Cluster) -> Verdict:
     """A unit file of the kubelet or the container runtime is empty, which systemd takes for masked, or cut off.
 

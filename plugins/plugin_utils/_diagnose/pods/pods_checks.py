@@ -55,6 +55,7 @@ _CONDITIONS = {
 @check(
     "kubelet.pods_stuck",
     needs=("kubelet",),
+    at_boot="may_pass",
     explained_by=("network.config_wrong", "network.plugin_removed", *_NO_SANDBOX, *_NO_PLUGIN),
     breaks=("start_pod@here",),
 )
@@ -108,7 +109,13 @@ def _verdict_without_fault(node: Node, cluster: Cluster) -> Verdict:
     return NotApplicable("the node could not ask an API server for its pods")
 
 
-@check("node.essential_pod_down", layer="kubelet", needs=("kubelet",), explained_by=(*_NO_SANDBOX, "node.pods_killed"))
+@check(
+    "node.essential_pod_down",
+    layer="kubelet",
+    needs=("kubelet",),
+    at_boot="may_pass",
+    explained_by=(*_NO_SANDBOX, "node.pods_killed"),
+)
 def _essential(node: Node, cluster: Cluster) -> Iterator[Verdict]:
     """kube-proxy, the network plugin or the DNS cache does not run on a node. A warning if it is only not ready.
 
@@ -137,6 +144,7 @@ def _essential(node: Node, cluster: Cluster) -> Iterator[Verdict]:
     "node.takes_no_pods",
     layer="kubelet",
     needs=("kubelet",),
+    at_boot="may_pass",
     explained_by=("host.disk_full", "host.inodes_exhausted", "node.essential_pod_down"),
     breaks=("start_pod@here",),
 )

@@ -51,7 +51,7 @@ def _seen(cluster: Cluster) -> RbacView | Verdict:
     return seen if seen.facts.enforced else NotApplicable("RBAC is not enabled (--authorization-mode)")
 
 
-@check("rbac.bootstrap_object_missing", on="masters", needs=("rbac",), reported_by=_to_restart)
+@check("rbac.bootstrap_object_missing", on="masters", needs=("rbac",), at_boot="stays", reported_by=_to_restart)
 def bootstrap_object_missing(node: Node, cluster: Cluster) -> Verdict:
     """Default roles or bindings of kube-apiserver are missing, so controllers stop working.
 
@@ -100,7 +100,7 @@ def _of(kind: str, keys: tuple[str, ...]) -> tuple[str, ...]:
     return tuple(key.partition(" ")[2] for key in keys if key.startswith(f"{kind} "))
 
 
-@check("rbac.bootstrap_rules_missing", on="masters", needs=("rbac",), reported_by=_to_restart)
+@check("rbac.bootstrap_rules_missing", on="masters", needs=("rbac",), at_boot="stays", reported_by=_to_restart)
 def bootstrap_rules_missing(node: Node, cluster: Cluster) -> Verdict:
     """Default roles or bindings lack permissions or subjects, or refer to another role.
 
@@ -122,7 +122,7 @@ def bootstrap_rules_missing(node: Node, cluster: Cluster) -> Verdict:
     )
 
 
-@check("rbac.autoupdate_off", on="masters", needs=("rbac",), reported_by=_to_restart)
+@check("rbac.autoupdate_off", on="masters", needs=("rbac",), at_boot="stays", reported_by=_to_restart)
 def autoupdate_off(node: Node, cluster: Cluster) -> Iterator[Verdict]:
     """A default role or binding has `autoupdate: "false"`. Critical if it is incomplete.
 
@@ -160,7 +160,7 @@ def autoupdate_off(node: Node, cluster: Cluster) -> Iterator[Verdict]:
         yield Ok()
 
 
-@check("rbac.kubeadm_object_missing", on="masters", needs=("rbac",), reported_by=_asked)
+@check("rbac.kubeadm_object_missing", on="masters", needs=("rbac",), at_boot="stays", reported_by=_asked)
 def kubeadm_object_missing(node: Node, cluster: Cluster) -> Verdict:
     """Roles, bindings or ConfigMaps of kubeadm are missing, other than those that hardening deletes.
 
@@ -186,7 +186,7 @@ def kubeadm_object_missing(node: Node, cluster: Cluster) -> Verdict:
     )
 
 
-@check("rbac.kubeadm_config_missing", on="masters", needs=("rbac",), reported_by=_asked)
+@check("rbac.kubeadm_config_missing", on="masters", needs=("rbac",), at_boot="stays", reported_by=_asked)
 def kubeadm_config_missing(node: Node, cluster: Cluster) -> Verdict:
     """The ConfigMap `kubeadm-config` is missing.
 
@@ -208,6 +208,7 @@ def kubeadm_config_missing(node: Node, cluster: Cluster) -> Verdict:
     "apiserver.extension_auth_config",
     on="masters",
     needs=("rbac",),
+    at_boot="stays",
     reported_by=_asked,
     layer="rbac",
     explained_by=("pki.ca_differs@master",),
@@ -260,6 +261,7 @@ def extension_auth_config(node: Node, cluster: Cluster) -> Verdict:
     "apiserver.aggregated_api_down",
     on="masters",
     needs=("rbac",),
+    at_boot="stays",
     reported_by=_asked,
     layer="rbac",
     explained_by=("node.pod_network_broken@any", "addon.network_broken@any"),

@@ -24,7 +24,12 @@ _OF_ITS_PODS = ("start_pod@here", "pod_to_pod@here", "service@here", "dns@here")
 _IMPORTS = re.compile(r"""^\s*imports\s*=\s*\[\s*["']""", re.MULTILINE)
 
 
-@check("kubelet.cgroup_driver", needs=("kubelet",), explained_by=("kubelet.node_reset", "runtime.config_empty"))
+@check(
+    "kubelet.cgroup_driver",
+    needs=("kubelet",),
+    at_boot="stays",
+    explained_by=("kubelet.node_reset", "runtime.config_empty"),
+)
 def _kubelet(node: Node, cluster: Cluster) -> Verdict:
     """The kubelet's cgroup driver differs from the runtime's, so the kubelet exits (Docker) or no container starts.
 
@@ -65,7 +70,7 @@ def _remedy(node: Node, cluster: Cluster, of_kubelet: str) -> tuple[str, str]:
     return f"containerd needs {setting} below [{runc_table(text)}.options] in {path}{imports}", by_hand
 
 
-@check("runtime.cgroup_driver", needs=("kubelet", "runtime"), breaks=_OF_ITS_PODS)
+@check("runtime.cgroup_driver", needs=("kubelet", "runtime"), at_boot="stays", breaks=_OF_ITS_PODS)
 def _runtime(node: Node, cluster: Cluster) -> Verdict:
     """On cgroup v2, containerd uses the driver cgroupfs and the kubelet systemd: pods have no limits, and are killed
     repeatedly.

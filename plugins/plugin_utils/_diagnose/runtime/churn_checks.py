@@ -27,6 +27,7 @@ _AFTER_A_START = 60  # seconds in which the kubelet replaces the sandboxes that 
     "node.pods_killed",
     layer="kubelet",
     needs=("kubelet",),
+    at_boot="may_pass",
     explained_by=_CAUSES,
     breaks=("start_pod@here", "pod_to_pod@here", "service@here", "dns@here"),
 )

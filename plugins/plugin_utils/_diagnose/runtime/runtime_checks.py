@@ -23,6 +23,7 @@ __all__: list[str] = []
     "runtime.down",
     on="kubelets",
     needs=("runtime",),
+    at_boot="may_pass",
     vital="it is unknown whether the container runtime answers; without it, no container starts on this node",
     covered_by="node.not_ready",
     explained_by=(
@@ -83,6 +84,7 @@ def _down(node: Node, cluster: Cluster) -> Verdict:
     "runtime.database_corrupted",
     on="kubelets",
     needs=("runtime",),
+    at_boot="stays",
     explained_by=("host.disk_full", "host.readonly_root"),
 )
 def _database(node: Node, cluster: Cluster) -> Verdict:
@@ -110,7 +112,13 @@ def _database(node: Node, cluster: Cluster) -> Verdict:
     return Found("critical", f"{found.crash.unit} {does}, because {found.what} is corrupted", evidence)
 
 
-@check("runtime.image_damaged", on="kubelets", needs=("runtime",), explained_by=("runtime.down", "host.disk_full"))
+@check(
+    "runtime.image_damaged",
+    on="kubelets",
+    needs=("runtime",),
+    at_boot="stays",
+    explained_by=("runtime.down", "host.disk_full"),
+)
 def _image(node: Node, cluster: Cluster) -> Verdict:
     """The pause image or that of a control plane component has an empty program, or has lost a layer.
 
@@ -123,7 +131,9 @@ def _image(node: Node, cluster: Cluster) -> Verdict:
     return Found("critical", summary, tuple(excerpt(line) for line in damaged.values()))
 
 
-@check("runtime.container_orphaned", layer="kubelet", needs=("kubelet",), explained_by=("runtime.down",))
+@check(
+    "runtime.container_orphaned", layer="kubelet", needs=("kubelet",), at_boot="stays", explained_by=("runtime.down",)
+)
 def _orphaned(node: Node, cluster: Cluster) -> Verdict:
     """A container has lost its sandbox, so the kubelet exits, or its layer, so its pod does not start.
 
@@ -178,7 +188,7 @@ def _shim(facts: RuntimeFacts) -> Verdict | None:
     return None
 
 
-@check("runtime.config_empty", needs=("runtime",))
+@check("runtime.config_empty", needs=("runtime",), at_boot="stays")
 def _config(node: Node, cluster: Cluster) -> Verdict:
     """The runtime's configuration is empty or damaged, or CRI does not start with it, as with some of version 1 in
     containerd 2.
@@ -213,7 +223,7 @@ def _config(node: Node, cluster: Cluster) -> Verdict:
     return with_reason(found, node, cluster, RUNTIME, only_own=True)
 
 
-@check("runtime.crictl_config_damaged", needs=("runtime",))
+@check("runtime.crictl_config_damaged", needs=("runtime",), at_boot="stays")
 def _client(node: Node, cluster: Cluster) -> Verdict:
     """`/etc/crictl.yaml` is damaged, so crictl fails, and kubeadm before 1.32.
 
@@ -225,7 +235,7 @@ def _client(node: Node, cluster: Cluster) -> Verdict:
     return Found("warning", f"{CRICTL} {problem}, so crictl fails", (f"mv {CRICTL} {CRICTL}.damaged",))
 
 
-@check("runtime.cri_not_loaded", needs=("runtime",), explained_by=("host.disk_full",))
+@check("runtime.cri_not_loaded", needs=("runtime",), at_boot="may_pass", explained_by=("host.disk_full",))
 def _interface(node: Node, cluster: Cluster) -> Verdict:
     """containerd runs without CRI, although its configuration is right: for example, inotify instances or its
     snapshotter's file system are missing.

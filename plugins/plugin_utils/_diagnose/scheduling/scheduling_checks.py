@@ -35,6 +35,7 @@ _CANNOT_DELETE = ("", "NamespaceDeletionContentFailure", "NamespaceDeletionGroup
     layer="controllers",
     on="masters",
     needs=("controllers",),
+    at_boot="may_pass",
     reported_by=lease_reporter,
     breaks=("start_pod",),
 )
@@ -89,7 +90,7 @@ def _pending_lines(cluster: Cluster) -> tuple[str, ...]:
     )
 
 
-@check("node.pressure_lingers", layer="controllers", needs=("kubelet",), breaks=("start_pod",))
+@check("node.pressure_lingers", layer="controllers", needs=("kubelet",), at_boot="may_pass", breaks=("start_pod",))
 def _lingers(node: Node, cluster: Cluster) -> Verdict:
     """A kubelet keeps DiskPressure for five minutes after its disks have room, and no other node takes pods.
 
@@ -110,6 +111,7 @@ def _lingers(node: Node, cluster: Cluster) -> Verdict:
     layer="rbac",
     on="masters",
     needs=("rbac",),
+    at_boot="may_pass",
     reported_by=reporting_master,
     explained_by=("rbac.bootstrap_object_missing@any", "rbac.bootstrap_rules_missing@any", "node.not_ready@any"),
     breaks=("start_pod",),
@@ -169,6 +171,7 @@ def _has_led(cluster: Cluster, component: str, seconds: float) -> bool:
     layer="rbac",
     on="masters",
     needs=("rbac",),
+    at_boot="stays",
     reported_by=reporting_master,
     breaks=("start_pod",),
 )
@@ -198,6 +201,7 @@ def _denied(node: Node, cluster: Cluster) -> Verdict:
     layer="rbac",
     on="masters",
     needs=("rbac",),
+    at_boot="stays",
     reported_by=reporting_master,
     explained_by=(
         *("apiserver.conversion_failing@any", "apiserver.webhook_unavailable@any"),

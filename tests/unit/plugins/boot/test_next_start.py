@@ -14,6 +14,7 @@ from builders.captured import captured, changed
 from builders.next_boot import answer, changes, lab, with_boot, with_text
 from builders.sh_files import sh_text
 
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._diagnose import engine
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._diagnose.boot.derivation import after_boot
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._diagnose.boot.runtime import full_name
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._inspect import probe_script
@@ -293,6 +294,24 @@ def test_a_harmful_change_is_named_with_its_cause_and_has_a_repair(name):
     cluster = make()
     assert re.search(said, "\n".join(answer(cluster))), answer(cluster)
     assert re.search(done, changes(cluster)), changes(cluster)
+
+
+@pytest.mark.parametrize(
+    ("declared", "severity", "said"),
+    [
+        ("stays", "critical", ["critical host.new: new"]),
+        ("stays", "warning", []),
+        ("risk", "warning", ["warning host.new: new"]),
+        ("fails", "warning", ["critical host.new: new"]),
+        ("may_pass", "critical", ["unknown: a reboot may not cure this: new"]),
+        ("cured", "critical", []),
+    ],
+)
+def test_a_new_check_says_itself_what_a_boot_does_to_its_finding(monkeypatch, declared, severity, said):
+    engine.load()
+    monkeypatch.setattr(engine, "CHECKS", [*engine.CHECKS])
+    engine.check("host.new", on="workers", needs=(), at_boot=declared)(lambda *about: engine.Found(severity, "new"))
+    assert answer(replace(lab())) == said
 
 
 def test_a_node_whose_section_is_unread_is_unknown():

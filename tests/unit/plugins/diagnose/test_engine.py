@@ -53,11 +53,11 @@ HOST = parsed_host(NOW.timestamp())
 
 
 def test_a_check_that_crashes_hides_no_other(checks: list[engine.Check]) -> None:
-    @engine.check("host.crash", needs=("host",))
+    @engine.check("host.crash", needs=("host",), at_boot="stays")
     def crash(node: Node, cluster: Cluster) -> engine.Verdict:
         raise ZeroDivisionError("by mistake")
 
-    @engine.check("host.fine", needs=("host",))
+    @engine.check("host.fine", needs=("host",), at_boot="stays")
     def fine(node: Node, cluster: Cluster) -> engine.Verdict:
         return engine.Found("warning", "seen")
 
@@ -68,7 +68,7 @@ def test_a_check_that_crashes_hides_no_other(checks: list[engine.Check]) -> None
 
 
 def test_what_was_not_read_is_could_not_tell_and_never_ok(checks: list[engine.Check]) -> None:
-    @engine.check("etcd.x", on="masters", needs=("etcd",))
+    @engine.check("etcd.x", on="masters", needs=("etcd",), at_boot="stays")
     def never(node: Node, cluster: Cluster) -> engine.Verdict:
         return engine.Ok()
 
@@ -85,7 +85,7 @@ def test_what_concerns_the_whole_cluster_is_reported_by_one_node(checks: list[en
     def one(cluster: Cluster) -> Node | None:
         return cluster.node(reporter) if reporter else None
 
-    @engine.check("host.x", needs=("host",), reported_by=one)
+    @engine.check("host.x", needs=("host",), at_boot="stays", reported_by=one)
     def found(node: Node, cluster: Cluster) -> engine.Verdict:
         return engine.Found("warning", "seen")
 
@@ -101,7 +101,7 @@ def test_what_concerns_the_whole_cluster_is_reported_by_one_node(checks: list[en
 
 
 def test_an_unreachable_node_is_one_finding_and_nothing_else(checks: list[engine.Check]) -> None:
-    @engine.check("host.x", needs=("host",))
+    @engine.check("host.x", needs=("host",), at_boot="stays")
     def never(node: Node, cluster: Cluster) -> engine.Verdict:
         return engine.Ok()
 
