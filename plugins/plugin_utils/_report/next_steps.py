@@ -186,7 +186,8 @@ def _root_causes(
 ) -> list[list[tuple[Finding, ...]]]:
     """Return the root causes that need the operator, each with its consequences, grouped by code.
 
-    Critical groups come first, and among them those that a consent would repair.
+    Critical groups come first, and among them those that a consent would repair. Before all of these comes a volume that
+    is not on its disk: the consent to start its pod anyway is the last resort.
     """
     trees = [(root, *more) for root, more in with_consequences(expected(judgement.findings, cluster))]
     groups: dict[tuple[bool, bool, str, str], list[tuple[Finding, ...]]] = {}
@@ -196,7 +197,7 @@ def _root_causes(
         is_harmless = tree[0].severity == "info" or tree[0].settling
         if consent or not ((tree[0].code, tree[0].host) in covered or (is_harmless and not is_critical)):
             groups.setdefault((not is_critical, not consent, tree[0].code, consent), []).append(tree)
-    return [groups[key] for key in sorted(groups, key=lambda key: key[:2])]
+    return [groups[key] for key in sorted(groups, key=lambda key: (not key[2].startswith("host.volume_"), *key[:2]))]
 
 
 def _consent(tree: Sequence[Finding], stopped: Stopped) -> str:
