@@ -69,7 +69,7 @@ class Site:
     def pod(self, name="store/db-0", *, path="", local="", subpath="", runs=None, container="db", **how) -> Site:
         """Add a pod with a hostPath, a local volume or a subPath. runs: the (device, root) that its container has.
 
-        how: read_only; static; deleted, for a record that has outlived its pod; unrecorded, for the reverse.
+        how: read_only; propagation; static; deleted, for a record that has outlived its pod; unrecorded, for the reverse.
         """
         self.pods += 1
         uid = f"{self.pods:032x}" if how.get("static") else f"{self.pods:08x}-aaaa-4bbb-8ccc-dddddddddddd"
@@ -83,11 +83,12 @@ class Site:
                 directory.mkdir(parents=True)
         binds = {"/dev/termination-log": f"{own}/containers/{container}/1f", "/data": source}
         if not how.get("unrecorded"):
-            self._record(f"{self.pods:064x}", binds, bool(how.get("read_only")), runs)
+            self._record(f"{self.pods:064x}", binds, how, runs)
         return self
 
-    def _record(self, name: str, binds: dict[str, str], is_read_only: bool, runs: tuple[str, str] | None) -> None:
-        options = ["rbind", "rprivate", "ro" if is_read_only else "rw"]
+    def _record(self, name: str, binds: dict[str, str], how: dict, runs: tuple[str, str] | None) -> None:
+        is_read_only = bool(how.get("read_only"))
+        options = ["rbind", how.get("propagation", "rprivate"), "ro" if is_read_only else "rw"]
         mounts = [{"destination": "/proc", "type": "proc", "source": "proc"}]
         mounts += [{"destination": to, "type": "bind", "source": at, "options": options} for to, at in binds.items()]
         fake = json.dumps({"destination": "/x", "source": f"/mnt/pgdata/{SECRET}"})

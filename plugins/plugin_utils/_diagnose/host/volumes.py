@@ -36,7 +36,7 @@ _PLUMBING = (
     *("/dev", "/proc", "/sys", "/run", "/tmp", "/var/tmp", "/var/log", "/boot", "/efi", "/lib", "/usr/lib"),
     *("/usr/libexec", "/opt/cni", "/etc/cni", "/etc/kubernetes", "/var/lib/cni", "/var/lib/calico", "/var/lib/cilium"),
     *("/var/lib/kubelet", "/var/lib/containerd", "/var/lib/docker", "/var/lib/containers"),
-    *("/var/lib/machines", "/var/lib/nfs"),
+    *("/var/lib/machines", "/var/lib/nfs", "/snap", "/sysroot"),
 )
 # A pod that mounts one of these looks at the machine. The mounts below are not its data.
 _MACHINE = ("/", "/etc", "/home", "/opt", "/usr", "/usr/local", "/var", "/var/lib")

@@ -8,6 +8,7 @@
 #   seen UID                                  for each pod; and pods_run, if any but a static one runs
 #   place ID PARENT MAJOR:MINOR ROOT POINT TYPE   for each mount of the machine
 #   listed POINT, noauto POINT                for the lines of fstab
+# RUNS is yes, no, or watches: the container does not run, and would follow the mounts below, as a provisioner does.
 # The records have the pods' variables, so only paths leave the node.
 # guard:            { echo database; cat FILE; } | awk "$KR_VOLUMES"
 # leaves the node:  [{"source":"/k/pods/1/containers/db/2"},{"destination":"/data","source":"/mnt/pgdata"}]
@@ -49,7 +50,8 @@ KR_VOLUMES=$KR_FSTAB'
       if (to ~ /.\/$/) sub(/\/+$/, "", to)
       if (is_docker) line = part[n] ~ /^"[^"]*","Destination":"[^"]*","RW":true/ ? "" : "\"ro\""
       else line = match(part[n], /"options": *\[[^]]*/) ? substr(part[n], RSTART, RLENGTH) : ""
-      if (line !~ /"r?ro"/ || source ~ /\/pods\//) use(source, name, runs, inside[to])
+      if (line ~ /"r?ro"/ && source !~ /\/pods\//) continue
+      use(source, name, runs == "no" && part[n] ~ /^[^{}]*"r(slave|shared)"/ ? "watches" : runs, inside[to])
     }
   }
   function whole(file,   line, record) {
@@ -203,7 +205,7 @@ kr_volumes() {
   printf '%s\n' "$KR_USES" | while IFS=$TAB read -r kr_k kr_a _ kr_b _ kr_w; do
     case $kr_k:$kr_w in
       use:*/pods/*) ;;
-      use:*) kr_volumes_real "$kr_w"; [ "$kr_b" = yes ] || kr_volumes_bare ;;
+      use:*) kr_volumes_real "$kr_w"; [ "$kr_b" != no ] || kr_volumes_bare ;;
       noauto:*) ! kr_volumes_idle "$kr_a" || kr_val idle_mount "$kr_a" ;;
       listed:*) case $KR_USES in *"$TAB$kr_a$TAB"*) ;; *) kr_volumes_real "$kr_a" ;; esac ;;
     esac

@@ -198,6 +198,7 @@ def test_only_bound_directories_of_nodes_leave_the_master(shell):
         ({"path": "/base/db"}, False, True),
         ({"path": "/base/db"}, True, False),  # somebody has cleaned up
         ({"path": ""}, False, False),
+        ({"path": "/base/db", "propagation": "rslave"}, False, False),  # a provisioner on a node without disks
     ],
 )
 def test_a_disk_that_is_in_no_file_leaves_an_empty_directory(site, tmp_path, pod, has_data, is_found):
