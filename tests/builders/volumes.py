@@ -69,7 +69,7 @@ class Site:
     def pod(self, name="store/db-0", *, path="", local="", subpath="", runs=None, container="db", **how) -> Site:
         """Add a pod with a hostPath, a local volume or a subPath. runs: the (device, root) that its container has.
 
-        how: read_only; propagation; static; deleted, for a record that has outlived its pod; unrecorded, for the reverse.
+        how: read_only; propagation; static; deleted (the record has outlived its pod); unrecorded.
         """
         self.pods += 1
         uid = f"{self.pods:032x}" if how.get("static") else f"{self.pods:08x}-aaaa-4bbb-8ccc-dddddddddddd"

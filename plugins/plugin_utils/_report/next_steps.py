@@ -186,8 +186,8 @@ def _root_causes(
 ) -> list[list[tuple[Finding, ...]]]:
     """Return the root causes that need the operator, each with its consequences, grouped by code.
 
-    Critical groups come first, and among them those that a consent would repair. Before all of these comes a volume that
-    is not on its disk: the consent to start its pod anyway is the last resort.
+    Critical groups come first, and among them those that a consent would repair. Before all of these comes a volume
+    that is not on its disk: the consent to start its pod anyway is the last resort.
     """
     trees = [(root, *more) for root, more in with_consequences(expected(judgement.findings, cluster))]
     groups: dict[tuple[bool, bool, str, str], list[tuple[Finding, ...]]] = {}
