@@ -11,7 +11,7 @@ steps:
   - power: "on"
   - sh: |
       for _ in $(seq 90); do
-        ! kubectl --kubeconfig /etc/kubernetes/super-admin.conf --request-timeout=5s get namespace kube-system || break
+        ! kubectl --kubeconfig /etc/kubernetes/super-admin.conf --server "https://$2:6443" --request-timeout=5s get namespace kube-system || break
         sleep 2
       done
       [ -d /var/lib/etcd/member/wal ]

@@ -152,8 +152,8 @@ class CallbackModule(AnsiblesOwn):  # type: ignore[misc]  # Ansible has no type 
         self._say(
             "",
             "",
-            "The nodes complete or revert it by themselves. Run the same command again to continue: it first "
-            "inspects every node.",
+            "The nodes end the running script by themselves. Run the same command again to continue: it first "
+            "inspects every node, and it tests a change that was on trial.",
         )
 
     def _end(self, host: str, task: Any) -> float:

@@ -131,10 +131,11 @@ def test_an_interrupted_run_says_what_was_half_done_and_how_to_go_on(tmp_path: P
     rc, lines = play(tmp_path, "free-disk-space", "--limit", "m2", repair=repair, stop_at="begun")
     (tmp_path / "begun").unlink()
     assert rc not in (0, 2)
-    assert lines[-3:] == [
+    assert lines[-4:] == [
         "Interrupted during a repair of m2 (Run step disk_space).",
-        "The nodes complete or revert it by themselves. Run the same command again to",
-        "  continue: it first inspects every node.",
+        "The nodes end the running script by themselves. Run the same command again to",
+        "  continue: it first inspects every node, and it tests a change that was on",
+        "  trial.",
     ]
 
 

@@ -60,6 +60,8 @@ def log_verdict(facts: EtcdFacts) -> LogVerdict | None:
         if search(line, "etcd_removed"):
             return LogVerdict("removed", shown(line))
         if ahead := search(line, "etcd_leader_ahead"):
+            if int(ahead["last"]) <= _FRESH_LOG < (facts.wal_end.commit if facts.wal_end else 0):
+                continue  # that process had other files, as before its disk was mounted
             fresh = int(ahead["last"]) <= _FRESH_LOG and is_blank(facts)
             return LogVerdict("empty" if fresh else "unusable", shown(line), fresh)
         if search(line, "etcd_data_differs"):

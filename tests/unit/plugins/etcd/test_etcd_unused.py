@@ -11,6 +11,7 @@ from builders.judged import judge
 from builders.probe_functions import probe_section
 
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._diagnose.start_needs import lacks
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._inspect.etcd.etcd_content import Position
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._inspect.etcd.etcd_snapshots import Snapshot
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._inspect.etcd.etcd_unseen import (
     Below,
@@ -110,6 +111,13 @@ def test_an_etcd_that_runs_on_the_real_data_keeps_running(count, member, words):
     assert (codes(findings), steps) == (["etcd.data_not_kept@m1"], ())
     assert words in refusal.reason
     assert lacks(subject.node("m1"), subject, "etcd"), "no other repair restarts it"
+
+
+@pytest.mark.parametrize(("commit", "is_replaced"), [(1600, False), (1, True)])
+def test_the_panic_of_a_start_before_the_mount_says_nothing_about_the_data_on_the_disk(commit, is_replaced):
+    panic = "panic: tocommit(1617) is out of range [lastIndex(1)]. Was the raft log corrupted, truncated, or lost?"
+    crashed = facts(1, **SILENT, log_tail=(panic,), wal_end=Position(2, commit, commit), db_revision=1439)
+    assert ("etcd_member_replace@m1" in kinds(decide(cluster(crashed, facts(2), facts(3)))[1])) == is_replaced
 
 
 def probed(shell, top, after_start, unit="", url=URL):
