@@ -325,7 +325,7 @@ def once(function: Callable[Concatenate[Cluster, P], T]) -> Callable[Concatenate
 
 @dataclass(frozen=True)
 class Finding:
-    """One thing that is wrong on one node."""
+    """One thing that is wrong on one node, or with one object of the API."""
 
     # Stable: <layer>.<what>.
     code: str
@@ -360,6 +360,14 @@ class Finding:
     def observed(self) -> tuple[str, ...]:
         """Return the texts in which a path, a value or another program's error may be looked up."""
         return (*self.quoted, *self.evidence)
+
+    # KIND/NAMESPACE/NAME or KIND/NAME, if the finding is about an object. `host` is then the node that has read it.
+    object: str = ""
+
+    @property
+    def place(self) -> str:
+        """Return what the finding is about: its object, or else its node."""
+        return self.object or self.host
 
     @property
     def id(self) -> str:

@@ -87,6 +87,7 @@ class Found:
     cause: str = ""
     about: str = ""
     quoted: tuple[str, ...] = ()
+    object: str = ""
 
 
 Verdict = Ok | NotApplicable | CouldNotTell | Found
@@ -305,6 +306,7 @@ def _finding(each: Check, node: Node, found: Found) -> Finding:
         settling=found.settling,
         about=found.about,
         quoted=found.quoted,
+        object=found.object,
     )
 
 

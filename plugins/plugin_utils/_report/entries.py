@@ -94,7 +94,7 @@ class Writer:
 
     def codes(self, findings: Iterable[Finding]) -> str:
         """List the findings' codes with their nodes, the most severe first."""
-        return self.listed((f.code, f.host) for f in sorted(findings, key=lambda f: _SEVERITIES.index(f.severity)))
+        return self.listed((f.code, f.place) for f in sorted(findings, key=lambda f: _SEVERITIES.index(f.severity)))
 
     def problems(self, judgement: Judgement) -> Section:
         """Return the section of problems, with one entry per root cause however many nodes have it."""
@@ -114,7 +114,7 @@ class Writer:
 
     def accepted(self, judgement: Judgement) -> Section | None:
         """Return the section of accepted findings, with one entry for each code and reason, or None."""
-        alike = grouped(((f.code, f.accepted), (f.host, f.summary)) for f in judgement.accepted)
+        alike = grouped(((f.code, f.accepted), (f.place, f.summary)) for f in judgement.accepted)
         entries = [self._entry(f"{code} (reason: {reason}) on ", said, " -") for (code, reason), said in alike.items()]
         return Section("Accepted, and not repaired:", entries) if entries else None
 
@@ -127,7 +127,7 @@ class Writer:
         severity = "" if one.severity == "critical" else f" ({one.severity})"
         explained = self.codes(each for __, consequences in roots for each in consequences)
         is_by_hand = any(not f.repair or (f.code, f.host) in stuck for f in findings) and one.severity != "info"
-        said = ((each.host, each.summary) for each in findings)
+        said = ((finding.place, finding.summary) for finding in findings)
         return self._entry(f"{one.code}{severity} on ", said, f"{number:2}", one.severity)._replace(
             details=self._evidence(findings, is_by_hand),
             follows=f"explains: {explained}" if explained else "",

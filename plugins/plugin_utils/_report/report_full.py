@@ -69,7 +69,7 @@ def _findings(judgement: Judgement, again: Collection[str]) -> Iterator[Line]:
     for depth, finding in walk(judgement.findings):
         indent = "  " + "    " * depth
         arrow = "-> " if depth else ""
-        title = f"{indent}{arrow}{finding.severity.upper():8} {finding.host}  {finding.code}: {finding.summary}"
+        title = f"{indent}{arrow}{finding.severity.upper():8} {finding.place}  {finding.code}: {finding.summary}"
         yield Line(title, finding.severity)
         yield from (Line(f"{indent}         {line}") for line in finding.evidence)
         if playbook := rerun.playbook_for(finding.repair):

@@ -113,6 +113,7 @@ def _addons(node: Node, cluster: Cluster) -> Iterator[Verdict]:
             ),
             cause=cause_of(cluster, f"kube-system/{each.name}"),
             about=each.name,
+            object=f"{each.kind.lower()}/kube-system/{each.name}",
         )
 
 

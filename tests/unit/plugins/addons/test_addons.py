@@ -21,6 +21,8 @@ from ansible_collections.kuberevive.cluster.plugins.plugin_utils._inspect.contro
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._inspect.pods.pod_needs import PodNeeds
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._inspect.rbac.rbac import RbacFacts
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._report.report import cannot_settle
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._report.report_text import as_text
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._run.judgement import judged
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._run.settling import stuck, wait_args
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils.model import Cluster, Judgement, Node, facts_of
 
@@ -70,6 +72,14 @@ def found(subject: Cluster) -> list[tuple[str, str, str]]:
 )
 def test_what_all_pods_need(workloads: tuple[Workload, ...], codes: list[tuple[str, str]]) -> None:
     assert [each[:2] for each in found(cluster(*workloads))] == codes
+
+
+def test_a_finding_about_a_workload_names_it_instead_of_the_node_that_has_read_it() -> None:
+    broken = cluster(PROXY, Workload("Deployment", "coredns", 0, 2))
+    judgement = judged(broken)
+    (finding,) = (finding for finding in judgement.findings if finding.code == "addon.not_ready")
+    assert (finding.host, finding.object) == ("m1", "deployment/kube-system/coredns")
+    assert "addon.not_ready on deployment/kube-system/coredns:" in as_text(judgement, broken, show="diagnosis")
 
 
 def test_while_pods_may_be_starting_nothing_is_said() -> None:
