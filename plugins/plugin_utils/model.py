@@ -461,6 +461,8 @@ class Refusal:
     repeats: tuple[str, ...] = field(default=(), metadata=INTERNAL)
     # The form of the consent that allows this repair on this host, and only what is shown here.
     bound_consent: str = ""
+    # Each thing that a yes allows; bound_consent has their digests.
+    covers: tuple[str, ...] = field(default=(), metadata=INTERNAL)
 
 
 @dataclass(frozen=True)

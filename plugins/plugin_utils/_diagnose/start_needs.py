@@ -1,4 +1,8 @@
-"""Find what a running component would lack at its next start: it works only until it is restarted. Pure."""
+"""Find what a running component would lack at its next start: it works only until it is restarted. Pure.
+
+This is the one list of the files, keys and settings that a start needs. The guard of restarts and check-reboot both ask
+it. check-reboot adds units and programs, which only it reads.
+"""
 
 from __future__ import annotations
 

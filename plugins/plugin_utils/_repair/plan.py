@@ -103,8 +103,7 @@ def _decide_bound(
             if not (more := _covered(_forms(first, kind.kind, node, cluster), allowed)):
                 no, then = _with_consent(_bound(first, kind.kind, node), kind, node, allowed, findings)
                 no = replace(no, reason=pod_counts.added(no.reason, _effects(no, then, allowed)))
-                told = {name: value for name, value in asdict(no).items() if name != "covers"}
-                return Refusal(kind.kind, node.name, _codes(findings), **told)
+                return Refusal(kind.kind, node.name, _codes(findings), **asdict(no))
         else:
             # An earlier try of this step may have stopped on the node for a consent that no plan asks for.
             names = sorted(for_host(cluster.bound, node.name))

@@ -5,11 +5,14 @@ Each check declares with `at_boot` what a boot does to its finding.
 
 from __future__ import annotations
 
+from collections.abc import Iterator
 from dataclasses import replace
 
-from ...model import Cluster, Finding, Outcome
+from ...model import Cluster, Finding, Node, Outcome
+from ..edits.components import COMPONENTS
 from ..engine import AtBoot, at_boot, judge
 from ..runbooks import refs_of
+from ..start_needs import is_running, lacks
 from .derivation import after_boot, differences_of
 from .differences import Difference, unchanged
 
@@ -33,6 +36,8 @@ def judge_next_boot(cluster: Cluster) -> tuple[tuple[Finding, ...], tuple[Outcom
     passing = {found.id: found for found in doubtful if found.severity == "critical"}
     kept = [found for found in kept if declared[found.code] != "may_pass" or _causes(found, after)]
     failing = {found.host for found in kept if found.severity == "critical"}
+    kept += (found for node in after.hosts if node.name not in failing for found in _unmet_needs(node, after))
+    failing |= {found.host for found in kept if found.severity == "critical"}
     unknown = [
         Outcome(found.code, found.host, "could_not_tell", f"a reboot may not cure this: {found.summary}", _VITAL)
         for found in passing.values()
@@ -47,6 +52,16 @@ def judge_next_boot(cluster: Cluster) -> tuple[tuple[Finding, ...], tuple[Outcom
     ids = {found.id for found in kept}
     linked = tuple(found if found.cause in ids else replace(found, cause="") for found in kept)
     return linked, (*outcomes, *unknown)
+
+
+def _unmet_needs(node: Node, cluster: Cluster) -> Iterator[Finding]:
+    """Yield what keeps a repair from restarting a running component: a boot restarts each of them."""
+    for component in (component for component in COMPONENTS if is_running(node, component)):
+        for lack in lacks(node, cluster, component):
+            summary = f"{component} would not start again: {lack.problem}"
+            yield Finding(
+                "boot.unit_fails", node.name, "critical", summary, refs=refs_of("boot.unit_fails"), about=component
+            )
 
 
 def _unseen(findings: tuple[Finding, ...], cluster: Cluster) -> tuple[Finding, ...]:

@@ -14,7 +14,7 @@ from builders.captured import captured, changed
 from builders.next_boot import answer, changes, lab, with_boot, with_text
 from builders.sh_files import sh_text
 
-from ansible_collections.kuberevive.cluster.plugins.plugin_utils._diagnose import engine
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._diagnose import engine, start_needs
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._diagnose.boot.derivation import after_boot
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._diagnose.boot.runtime import full_name
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._inspect import probe_script
@@ -312,6 +312,12 @@ def test_a_new_check_says_itself_what_a_boot_does_to_its_finding(monkeypatch, de
     monkeypatch.setattr(engine, "CHECKS", [*engine.CHECKS])
     engine.check("host.new", on="workers", needs=(), at_boot=declared)(lambda *about: engine.Found(severity, "new"))
     assert answer(replace(lab())) == said
+
+
+def test_what_forbids_a_restart_also_keeps_the_node_from_coming_back(monkeypatch):
+    lack = start_needs.Lack("a new need is not met", ())
+    monkeypatch.setattr(start_needs, "_of_runtime", lambda node: [lack] if node.name == "w1" else [])
+    assert answer(replace(lab())) == ["critical boot.unit_fails: runtime would not start again: a new need is not met"]
 
 
 def test_a_node_whose_section_is_unread_is_unknown():

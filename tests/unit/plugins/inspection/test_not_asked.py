@@ -24,6 +24,9 @@ _EXAMINED = "of files that were read to their end; otherwise the field why is se
 _TABLE = "known of each runtime, and asked of no node"
 # Facts that are yes or no and nothing else, and why the default is not "nobody asked". Another one is `bool | None`.
 YES_OR_NO = {
+    "OtherData.is_deleted": "only there if the open database was compared with that at its path",
+    "Receipt.is_damaged": "from the listing of the location, which has the size of each archive",
+    "VolumeFacts.has_running_pods": "from the same listing as the volumes, without which no kubelet is held",
     "Abilities.handles_images": _TABLE,
     "Abilities.keeps_containers": _TABLE,
     "Abilities.takes_empty_config": _TABLE,
