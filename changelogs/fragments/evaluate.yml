@@ -8,6 +8,7 @@ bugfixes:
   - modules - a repair that is called as a module judges with the same facts as a recovery. It asks the pods, examines the
     files of etcd, searches for lost keys, proves the encryption keys, and opens the backup of ``kuberevive_backup_key``.
     ``boot_edit``, ``boot_restore`` and the ``encryption_*`` repairs work as their examples show.
+    A module inspects every host of its play, and its option ``allow`` also counts for a second correction in its trial.
 removed_features:
   - 'judge - ``show: findings`` and the results ``blind`` and ``hopeless`` are removed. Use ``show: diagnosis``, ``unknown`` and
     ``cannot_settle``.'

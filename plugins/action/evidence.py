@@ -94,9 +94,8 @@ def _packed(folder: Path) -> dict[str, Any]:
     rows = [f"{path.stat().st_size:>10}  {path.relative_to(folder)}" for path in files]
     _put(folder, "INDEX", "\n".join(["     bytes  file", *rows, ""]).encode())
     archive = folder.with_suffix(".tar.gz")
-    files = sorted(path for path in folder.iterdir())
     with private_file(archive) as file, tarfile.open(archive, "w:gz", file) as packed:
-        for path in files:
+        for path in sorted(folder.iterdir()):
             packed.add(path, arcname=f"{folder.name}/{path.name}")
     size = archive.stat().st_size / 1024 / 1024
     return {"changed": True, "path": str(archive), "msg": f"wrote {archive} with {len(files)} files ({size:.1f} MiB)"}

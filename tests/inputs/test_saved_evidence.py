@@ -21,7 +21,7 @@ def test_the_archive_of_a_diagnosis_gives_its_report(tmp_path):
     judge_archive(archive).save(tmp_path / "again")
     live, again = (json.loads((place / "report.json").read_text("utf-8")) for place in (tmp_path, tmp_path / "again"))
     assert "site.raid" in {outcome["code"] for outcome in live["could_not_tell"]}
-    again.pop("verdict")
+    assert "from an archive" in again.pop("verdict")
     assert again == {name: value for name, value in live.items() if name != "verdict"}
 
 

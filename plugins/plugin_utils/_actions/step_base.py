@@ -73,6 +73,8 @@ class StepBase(ActionBase):
     LIMIT: int = 600
     # The trials of which this step is a partner.
     open_trials: tuple[OpenTrial, ...] = ()
+    # The variables with the options of a repair that is called as a module. Its trial needs their consents.
+    module_settings: dict[str, Any] | None = None
     # Hosts on which a script is running.
     _busy: tuple[str, ...] = ()
     _meter: Meter | None = None
@@ -208,7 +210,7 @@ class StepBase(ActionBase):
 
     def cluster_known(self) -> Cluster:
         """Return the cluster as it was last inspected."""
-        return cluster_of(self.store, groups_of(self._vars), settings_of(self._templar, self._vars), False)
+        return cluster_of(self.store, groups_of(self._vars), self._settings(), False)
 
     def look_again(self, hosts: Iterable[str]) -> None:
         """Inspect this host, the control plane and the first few of these hosts again."""
@@ -217,8 +219,10 @@ class StepBase(ActionBase):
 
     def scope(self, purpose: Purpose) -> Scope:
         """Return the scope of an evaluation with this task's variables."""
-        settings = settings_of(self._templar, self._vars)
-        return Scope(purpose, groups_of(self._vars), settings, bool(self._task.check_mode))
+        return Scope(purpose, groups_of(self._vars), self._settings(), bool(self._task.check_mode))
+
+    def _settings(self) -> dict[str, Any]:
+        return self.module_settings or settings_of(self._templar, self._vars)
 
     def evaluate(self, purpose: Purpose) -> tuple[Judgement, Cluster]:
         """Make the follow-up reads that are due, and judge."""

@@ -35,7 +35,7 @@ def repair(work: StepBase, task_vars: dict[str, Any]) -> dict[str, Any]:
     The result is unchanged if there is nothing to do, and failed if the repair is refused.
     """
     kind = KINDS[work.KIND]
-    settings = settings_of_task(work, task_vars)
+    work.module_settings = settings = settings_of_task(work, task_vars)
     host = str(task_vars["inventory_hostname"])
     groups = groups_of(task_vars)
     core = str(task_vars["ansible_version"]["full"])

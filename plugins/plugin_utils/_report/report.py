@@ -305,6 +305,8 @@ def _seen(cluster: Cluster) -> str:
     if count.more:
         some = f"{count.more} of " if count.nameless else ""
         parts.append(f"{some}{briefly(count.unlisted)} not in the groups masters and workers")
+    if cluster.is_from_archive:
+        parts.append(f"from an archive of {cluster.now:%Y-%m-%d %H:%M %Z}")
     return ", ".join(parts)
 
 

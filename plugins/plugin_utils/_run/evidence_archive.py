@@ -32,7 +32,8 @@ _MOST_MEMBERS = 100_000
 _FOLDER = re.compile(r"evidence-([0-9]{8}T[0-9]{6}Z-[0-9a-f]{8})")
 # The fields of Cluster that cluster.json lacks: the nodes have files of their own, and the others are derived.
 _APART = ("nodes", "etcd_only", "before_boot", "is_from_archive")
-_PRIVATE = "kuberevive_backup"  # these variables may have credentials in a URL, and no check reads them
+# The beginnings of variables with the operator's own paths and URLs, which may have credentials. No check reads them.
+_PRIVATE = tuple(f"kuberevive_{name}" for name in ("backup", "inventory", "known_hosts", "kubeconfig", "report_dir"))
 
 
 class ArchiveError(Exception):

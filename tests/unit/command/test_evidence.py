@@ -82,6 +82,8 @@ def test_the_command_gives_the_findings_the_files_and_the_exit_code(tmp_path, di
     assert "kuberevive recover -i INVENTORY" in said
     written = sorted(path.name for path in Path().iterdir())
     assert written == ["certificates.json", "report.html", "report.json", "report.md"]
+    for name in written[1:]:
+        assert f"from an archive of {BROKEN.now:%Y-%m-%d %H:%M}" in Path(name).read_text(encoding="utf-8")
 
 
 def test_a_healthy_cluster_gives_exit_code_0_and_the_directory_can_be_chosen(tmp_path, diagnose):
@@ -92,6 +94,7 @@ def test_a_healthy_cluster_gives_exit_code_0_and_the_directory_can_be_chosen(tmp
 
 def test_no_secret_of_the_operator_is_saved():
     settings = {"kuberevive_backup_endpoint": "https://me:hunter2@s3", "kuberevive_token": "hunter2"}
+    settings["kuberevive_report_dir"] = "/home/hunter2"
     cluster = replace(
         HEALTHY,
         settings={**settings, "kuberevive_renew_within": "45"},

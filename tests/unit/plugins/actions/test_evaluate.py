@@ -77,7 +77,7 @@ class Replay:
 
     def module(self, kind, options, host):
         """Return the result of the task in check mode, and the steps that it would apply."""
-        action = step.ActionModule.__new__(step.ActionModule)
+        self.action = action = step.ActionModule.__new__(step.ActionModule)
         action._task = SimpleNamespace(action=f"kuberevive.cluster.{kind}", args=options, check_mode=True, diff=False)
         action._templar = SimpleNamespace(template=lambda value: value)
         variables = {"inventory_hostname": host, "groups": self.groups, "ansible_version": {"full": "2.19.0"}}
@@ -118,7 +118,7 @@ def cases():
     for cluster in (
         *(damaged_snapshot(), encrypted("aab", a=40), encrypted("aab", a=40, b=3), encrypted((None, "a", "a"), a=40)),
         *(*archives, captured("current", "power-loss"), captured("current", "units"), refusing(), lab("thirteen")),
-        with_boot(lab(), hardware_skew=-(10**8)),
+        with_boot(lab(), paths={"/usr/bin/kubelet": "missing"}, stamps={"/usr/bin/kubelet": (0, 0)}),
     ):
         planned = judgement.judged(judgement.after_boot(cluster) if cluster.asks_next_boot else cluster)
         for repair in (*planned.steps, *planned.refusals):
@@ -158,6 +158,12 @@ def test_a_restore_as_a_module_asks_about_the_damage_of_its_snapshot(monkeypatch
     run = Replay(damaged_snapshot(), monkeypatch, tmp_path)
     result, applied = run.module("etcd_quorum_restore", {"allow": ["etcd.snapshot_restore=m1:/x.db"]}, "m1")
     assert (applied, "etcd.snapshot_damaged" in result["msg"]) == ([], True)
+
+
+def test_the_trial_of_a_module_has_its_consents(monkeypatch, tmp_path):
+    run = Replay(HEALTHY, monkeypatch, tmp_path)
+    run.module("packet_path", {"allow": ["network.open_path"]}, "w1")
+    assert run.action.evaluate("trial")[1].allow == run.action.cluster_known().allow == {"network.open_path"}
 
 
 def test_the_next_boot_ends_with_the_module_that_asked_about_it(monkeypatch, tmp_path):
