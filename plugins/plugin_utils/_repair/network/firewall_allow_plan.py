@@ -8,6 +8,7 @@ from dataclasses import dataclass
 from functools import partial
 from typing import TypedDict
 
+from ..._diagnose.accepted import marked
 from ..._diagnose.network.connections import blocked, failed_ports, kubelets_tried
 from ..._diagnose.network.hops import Path
 from ..._diagnose.network.paths import broken_at
@@ -97,6 +98,17 @@ def _consent_for(cluster: Cluster, host: str, code: str) -> str:
     return _DEFAULTS if _stopped(cluster, host, code) and (_DEFAULTS in cluster.allow or not is_of_path) else ""
 
 
+def _open_codes(cluster: Cluster, host: str) -> Iterator[str]:
+    """Yield the codes of the node's findings that wait for a repair. A site may accept the closed port of a kubelet."""
+    of_kubelet = Finding("network.kubelet_blocked", host, "warning", "")
+    if host in blocked(cluster):
+        yield "network.blocked"
+    if kubelets_tried(cluster).get(host) and not marked([of_kubelet], cluster)[0].accepted:
+        yield of_kubelet.code
+    if _stopped(cluster, host, LOST):
+        yield LOST
+
+
 def _is_due(consent: str, finding: Finding, node: Node, cluster: Cluster) -> bool:
     """Tell whether this consent's rules repair the finding now.
 
@@ -105,10 +117,7 @@ def _is_due(consent: str, finding: Finding, node: Node, cluster: Cluster) -> boo
     host = node.name
     if _consent_for(cluster, host, finding.code) != consent:
         return False
-    present = zip(
-        (*_OF_PORTS, LOST), (blocked(cluster).get(host), kubelets_tried(cluster).get(host), True), strict=True
-    )
-    others = {_consent_for(cluster, host, code) for code, is_found in present if is_found} - {"", consent}
+    others = {_consent_for(cluster, host, code) for code in _open_codes(cluster, host)} - {"", consent}
     has_failed = cluster.attempts.get((_KIND, host)) in ("failed", "refused")
 
     def readiness(name: str) -> tuple[bool, bool]:

@@ -163,3 +163,10 @@ def test_a_port_of_an_add_on_is_only_opened_if_the_cluster_has_that_add_on(workl
     cluster = firewalled("firewalld")
     assert not is_opened(cluster)
     assert is_opened(changed(cluster, "m1", "controllers", workloads=(Workload("Deployment", workload, 1, 1),)))
+
+
+def test_the_rules_for_pods_do_not_wait_for_a_port_that_is_accepted_as_closed():
+    accept = [{"code": "network.kubelet_blocked", "hosts": ["w1"], "reason": "no exec", "until": ""}]
+    cluster = firewalled("ufw")
+    steps, (question,) = planned(replace(cluster, settings={**cluster.settings, "kuberevive_accept": accept}), PORTS)
+    assert (steps, question.consent) == ([], FIREWALL)
