@@ -10,6 +10,8 @@ finds:
   network.kubelet_blocked: [w1]
 steps:
   firewall_allow: [w1]
+dormant: # the API server keeps its connection to the kubelet, which the firewall lets pass
+  network.kubelet_blocked: ss -K dport = :10250 || true
 prove:
   - at: w1
     sh: iptables -S OUTSIDE | grep -q REJECT && iptables -S INPUT | sed -n 2p | grep -q 'dports 10250 -j ACCEPT'

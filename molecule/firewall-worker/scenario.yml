@@ -12,6 +12,8 @@ evidence:
   network.kubelet_blocked: nftables is active on w1
 steps:
   firewall_allow: [w1]
+dormant: # the API server keeps its connection to the kubelet, which the firewall lets pass
+  network.kubelet_blocked: ss -K dport = :10250 || true
 prove:
   - at: w1
     sh: |

@@ -17,6 +17,8 @@ also:
   kubelet_backoff_reset: [m1, m2, m3]
   controller_backoff_reset: [m1, m2, m3]
 shows: ['/etc/iptables/rules\.v4:\d']
+dormant:
+  network.blocked: sleep 30 # then every connection is known to be lost
 prove:
   - at: m2
     sh: |
