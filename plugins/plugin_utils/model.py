@@ -353,6 +353,8 @@ class Finding:
     own_summary: str = field(default="", metadata=INTERNAL)
     # What the summary quotes from the node: paths, addresses, components, and the messages of other programs.
     quoted: tuple[str, ...] = field(default=(), metadata=INTERNAL)
+    # Of a finding boot.*: the positions of what it reports among the differences of its host's next boot.
+    differences: tuple[int, ...] = field(default=(), metadata=INTERNAL)
     # The recently edited file that the summary hints at, and the keys of the edited lines.
     edited: tuple[str, ...] = field(default=(), metadata=INTERNAL)
 

@@ -87,6 +87,7 @@ class Found:
     cause: str = ""
     about: str = ""
     quoted: tuple[str, ...] = ()
+    differences: tuple[int, ...] = ()
     object: str = ""
 
 
@@ -306,6 +307,7 @@ def _finding(each: Check, node: Node, found: Found) -> Finding:
         settling=found.settling,
         about=found.about,
         quoted=found.quoted,
+        differences=found.differences,
         object=found.object,
     )
 

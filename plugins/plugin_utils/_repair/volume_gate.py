@@ -9,7 +9,7 @@ from __future__ import annotations
 from collections.abc import Iterable, Iterator, Mapping
 from typing import Any, NamedTuple
 
-from .._diagnose.boot.derivation import machine_of
+from .._diagnose.boot.derivation import machine_of, reported_by
 from .._diagnose.boot.volumes import LOST, lost_volumes
 from .._diagnose.controllers.leases import heartbeats, unelected
 from .._diagnose.edits.failure import RUNTIME
@@ -122,9 +122,9 @@ def _at_next_boot(step: _Step, cluster: Cluster) -> Iterator[_Danger]:
     The exception is the step that makes the boot mount them.
     """
     node, machine = step.node, machine_of(cluster, step.node.name)
-    mended = " ".join(finding.summary for finding in step.findings if finding.code == LOST)
+    mended = [own for finding in step.findings if finding.code == LOST for own in reported_by(finding, cluster)]
     for volume, difference in lost_volumes(machine) if machine else ():
-        if not (difference.mends and difference.summary in mended):
+        if not (difference.mends and difference in mended):
             yield _Danger(node, volume, difference.summary)
     yield from (_Danger(node, wrong.volume, wrong.sentence) for wrong in misplaced(cluster, node.name))
 

@@ -6,6 +6,7 @@ from collections.abc import Iterator
 
 from ...model import Cluster, Node
 from ..engine import CouldNotTell, Found, Ok, Verdict, check
+from ..sizes import grouped
 from .derivation import UNREAD, differences_of, machine_of
 
 __all__: list[str] = []
@@ -19,12 +20,15 @@ def _verdicts(code: str, node: Node, cluster: Cluster) -> Iterator[Verdict]:
         why = node.sections.get("boot" if node.boot is None else "host", "not requested")
         yield CouldNotTell(f"what the boot uses was not read: {why}", _VITAL if code == UNREAD else "")
         return
-    own = {
-        difference.summary: difference for difference in differences_of(cluster, node.name) if difference.code == code
-    }
-    for difference in own.values():
+    known = differences_of(cluster, node.name)
+    own = grouped((difference.summary, at) for at, difference in enumerate(known) if difference.code == code)
+    for positions in own.values():
+        difference = known[positions[-1]]
         yield Found(
-            "critical" if difference.effect == "fails" else "warning", difference.summary, about=difference.about
+            "critical" if difference.effect == "fails" else "warning",
+            difference.summary,
+            about=difference.about,
+            differences=tuple(positions),
         )
         if difference.effect == "unknown":
             yield CouldNotTell(difference.summary, _VITAL)

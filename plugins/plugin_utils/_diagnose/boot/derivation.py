@@ -6,7 +6,7 @@ from collections.abc import Callable, Iterator
 from dataclasses import replace
 from functools import partial
 
-from ...model import Cluster, Node, once
+from ...model import Cluster, Finding, Node, once
 from .differences import Difference
 from .firewall import firewall
 from .kernel import kernel
@@ -22,7 +22,7 @@ from .runtime import runtime
 from .services import services
 from .volumes import volumes
 
-__all__ = ["UNREAD", "after_boot", "differences_of", "machine_of"]
+__all__ = ["UNREAD", "after_boot", "differences_of", "machine_of", "reported_by"]
 
 UNREAD = "boot.unit_fails"  # the check that says if nothing can be told
 
@@ -35,6 +35,14 @@ def machine_of(cluster: Cluster, host: str) -> Machine | None:
 def differences_of(cluster: Cluster, host: str) -> tuple[Difference, ...]:
     """Return all that the next boot changes on the host. The cluster may be today's or the derived one."""
     return _differences(cluster.before_boot or cluster, host)
+
+
+def reported_by(finding: Finding, cluster: Cluster) -> list[Difference]:
+    """Return the differences that a finding reports. That of a usual check stands for all with its code."""
+    known = differences_of(cluster, finding.host)
+    if finding.differences:
+        return [known[position] for position in finding.differences]
+    return [difference for difference in known if difference.code == finding.code and difference.summary]
 
 
 @once

@@ -15,7 +15,7 @@ from ...model import Cluster, Node, facts_of
 from .systemd import Systemd, unit_of_path
 from .unit_faults import Fault, faults_of, not_started
 
-__all__ = ["FstabLine", "Machine", "is_below"]
+__all__ = ["FstabLine", "Machine"]
 
 
 class FstabLine(NamedTuple):
@@ -30,11 +30,6 @@ class FstabLine(NamedTuple):
     def has(self, name: str, opposite: str = "") -> bool:
         """Tell whether the option is in force: of two opposite ones, the last counts."""
         return next((option == name for option in reversed(self.options) if option in (name, opposite)), False)
-
-
-def is_below(path: str, top: str) -> bool:
-    """Tell whether the path is `top`, or inside of it."""
-    return f"{path}/".startswith(f"{top.rstrip('/')}/")
 
 
 class Machine:

@@ -10,11 +10,12 @@ from functools import partial
 
 from ..._inspect.boot.boot import Mount, NeededPath
 from ..._inspect.host.host import HostFacts
+from ..._inspect.text.paths import is_below
 from ...model import Node, facts_of
 from .devices import early_files, obstacle
 from .differences import Difference, Effect, Mend, comment_out, replace_in
 from .fstab_edits import FSTAB, REMOTE, bound, fits, listed, optional, with_source, without
-from .machine import FstabLine, Machine, is_below
+from .machine import FstabLine, Machine
 from .removals import is_deleted
 from .services import components
 from .systemd import unit_of_path

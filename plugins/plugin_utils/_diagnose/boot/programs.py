@@ -177,7 +177,8 @@ def _pinned(machine: Machine, unit: str) -> tuple[Mend, ...]:
     if lost := [
         path
         for path in boot.loaded.get(service, ())
-        if path.startswith(("/usr/", "/lib/")) and not boot.stamps.get(path, (0, 0))[1]
+        if path.startswith(("/usr/", "/lib/"))
+        and not any(boot.stamps.get(name, (0, 0))[1] for name in (path, f"/usr{path}"))  # /lib may be a link
     ]:
         return tuple(Mend("copy", path) for path in lost)
     starts = [row for row in _new_lines(machine, unit) if row.text.startswith("ExecStart=")]

@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 from ...model import Cluster, Finding
-from ..boot.derivation import differences_of
+from ..boot.derivation import reported_by
 from .waits import waits
 
 __all__ = ["is_survived"]
@@ -16,6 +16,5 @@ def is_survived(finding: Finding, cluster: Cluster) -> bool:
         booted = min(node.boot.booted if node.boot is not None else 0 for node in nodes)
         proofs = [0 < wait.since < booted for wait in waits(cluster).found if wait.text in finding.quoted]
     else:
-        own = (cause for cause in differences_of(cluster, finding.host) if cause.code == finding.code and cause.summary)
-        proofs = [cause.effect == "survived" for cause in own if cause.summary in finding.summary]
+        proofs = [cause.effect == "survived" for cause in reported_by(finding, cluster)]
     return bool(proofs) and all(proofs)

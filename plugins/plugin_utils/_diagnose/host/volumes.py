@@ -10,6 +10,7 @@ from typing import Literal
 from ..._inspect.controllers.node_volumes import NodeVolume
 from ..._inspect.host.host import HostFacts
 from ..._inspect.host.volumes import Directory, Place, Use, VolumeFacts, unescaped
+from ..._inspect.text.paths import is_below
 from ...model import Cluster, Node, once
 from ..boot.systemd import unit_of_path
 from ..controllers.leases import heartbeats, names_of
@@ -22,7 +23,6 @@ __all__ = [
     "consent_for",
     "is_kubelet_on",
     "is_reporting",
-    "is_within",
     "misplaced",
     "mounted_by_hand",
     "must_be_held",
@@ -102,9 +102,8 @@ def consent_for(host: str, volume: Volume) -> str:
     return _CONSENT.replace("HOST:VOLUME", f"{host}:{'?'.join(volume.name.replace(',', ' ').split())}")
 
 
-def is_within(path: str, *tops: str) -> bool:
-    """Tell whether the path is one of these directories, or inside of one."""
-    return any(f"{path}/".startswith(f"{top.rstrip('/')}/") for top in tops)
+def _is_in_any(path: str, tops: Iterable[str]) -> bool:
+    return any(is_below(path, top) for top in tops)
 
 
 def is_kubelet_on(node: Node) -> bool:
@@ -145,11 +144,7 @@ def volumes_of(cluster: Cluster, host: str) -> tuple[Volume, ...]:
     if pods := tuple(facts.pods[uid] for uid in facts.unrecorded if not facts.pods[uid].startswith("kube-system/")):
         found.append(Volume("unrecorded", "", pods))
     plumbing = (*_PLUMBING, node.host.images, node.kubelet.root if node.kubelet else "")
-    return tuple(
-        volume
-        for volume in found
-        if volume.path not in _MACHINE and not is_within(volume.path, *filter(None, plumbing))
-    )
+    return tuple(volume for volume in found if volume.path not in _MACHINE and not _is_in_any(volume.path, plumbing))
 
 
 @once
@@ -170,7 +165,7 @@ def misplaced(cluster: Cluster, host: str) -> tuple[Misplaced, ...]:
 def unlocated(cluster: Cluster, host: str) -> list[Misplaced]:
     """Return the volumes without a known path that may be on a missing mount."""
     facts = cluster.node(host).host
-    points = [point for point in _missing(facts) if not is_within(point, *_PLUMBING)] if facts else []
+    points = [point for point in _missing(facts) if not _is_in_any(point, _PLUMBING)] if facts else []
     volumes = (volume for volume in volumes_of(cluster, host) if not volume.path and not volume.is_running)
     return [Misplaced(volume, tuple(points), "unmounted") for volume in volumes if points]
 
@@ -194,9 +189,9 @@ def carriers(facts: VolumeFacts, path: str) -> list[Place]:
     if not own or any(place.fstype == "autofs" for place in own):
         return []
     whole = [place for place, __ in _ways(facts, own[-1].shows)][-1:]
-    inside = [place for place in facts.places if place.point != path and is_within(place.point, path)]
+    inside = [place for place in facts.places if place.point != path and is_below(place.point, path)]
     automatic = [place.point for place in inside if place.fstype == "autofs"]
-    inside = [place for place in inside if not is_within(place.point, *automatic, *_PLUMBING)]
+    inside = [place for place in inside if not _is_in_any(place.point, (*automatic, *_PLUMBING))]
     needed = dict.fromkeys((own[-1], *whole, *inside))
     return [place for place in needed if place.point != "/" and place.fstype not in _IN_MEMORY]
 
@@ -263,8 +258,8 @@ def _misplaced(host: HostFacts, volume: Volume) -> Iterator[Misplaced]:
     # A bind mount shows the directory below a mount that was missing when it was made.
     paths = [path, *(other for __, other in _ways(facts, shown))] if shown else [path]
     idle = () if volume.is_running else facts.idle
-    points = [point for point in (*_missing(host), *idle) if any(is_within(other, point) for other in paths)]
-    points += [point for point in _missing(host) if is_within(point, path) and not is_within(point, *_PLUMBING)]
+    points = [point for point in (*_missing(host), *idle) if any(is_below(other, point) for other in paths)]
+    points += [point for point in _missing(host) if is_below(point, path) and not _is_in_any(point, _PLUMBING)]
     if points and not volume.is_running:
         yield Misplaced(volume, (points[0],), "unmounted")
     elif points:
@@ -283,13 +278,13 @@ def _bare(facts: VolumeFacts, volume: Volume) -> Iterator[Misplaced]:
     if volume.is_running or not path or (mounts and mounts[-1].fstype in _IN_MEMORY):
         return
     is_disk = "/pvc-" not in path and (dirname(path) in ("/mnt", "/media") or volume.name in facts.logged)
-    for point in [point for point in facts.bare if is_within(path, point) and (is_disk or point != path)][:1]:
+    for point in [point for point in facts.bare if is_below(path, point) and (is_disk or point != path)][:1]:
         yield Misplaced(volume, (point,), "bare")
 
 
 def _is_covered(facts: VolumeFacts, directory: Directory, path: str) -> bool:
     """Tell whether the directory is at or below the path on a file system that another mount now hides."""
-    ways = [way for __, way in _ways(facts, directory) if is_within(way, path)]
+    ways = [way for __, way in _ways(facts, directory) if is_below(way, path)]
     shown = [_directory(mounts[-1], way) for way in ways if (mounts := _mounts_to(facts, way))]
     return bool(shown) and directory not in shown
 
@@ -307,7 +302,7 @@ def _missing(host: HostFacts) -> list[str]:
 def _real(facts: VolumeFacts, path: str) -> str:
     """Return the path without the symbolic links that the node has reported."""
     path = normpath(path) if path else ""
-    link = max((link for link in facts.links if is_within(path, link)), key=len, default="")
+    link = max((link for link in facts.links if is_below(path, link)), key=len, default="")
     return _moved(path, link, facts.links[link]) if link else path
 
 
@@ -319,7 +314,7 @@ def _moved(path: str, old: str, new: str) -> str:
 def _mounts_to(facts: VolumeFacts, path: str) -> list[Place]:
     """Return the mounts that a lookup of the path passes. The last one has what the path shows."""
     ids = {place.id for place in facts.places}
-    above = [place for place in facts.places if is_within(path, place.point)]
+    above = [place for place in facts.places if is_below(path, place.point)]
     found: list[Place] = []
     step = [place for place in above if place.point == "/" and (place.parent not in ids or place.parent == place.id)]
     while step:
@@ -337,7 +332,7 @@ def _ways(facts: VolumeFacts, directory: Directory) -> Iterable[tuple[Place, str
     places = [
         place
         for place in facts.places
-        if place.shows.device == directory.device and is_within(directory.root, place.shows.root)
+        if place.shows.device == directory.device and is_below(directory.root, place.shows.root)
     ]
     places.sort(key=lambda place: -len(place.shows.root))
     return [(place, _moved(directory.root, place.shows.root, place.point)) for place in places]

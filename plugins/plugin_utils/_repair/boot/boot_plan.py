@@ -5,7 +5,7 @@ from __future__ import annotations
 from collections.abc import Iterable, Iterator
 from typing import TypedDict
 
-from ..._diagnose.boot.derivation import differences_of, machine_of
+from ..._diagnose.boot.derivation import machine_of, reported_by
 from ..._diagnose.boot.differences import Mend
 from ..._diagnose.boot.machine import Machine
 from ..._diagnose.edits.config_lines import Place
@@ -61,8 +61,7 @@ class BootArgs(TypedDict):
 
 def _mends(finding: Finding, cluster: Cluster) -> list[Mend]:
     """Return the changes for the differences that the finding reports."""
-    own = (difference for difference in differences_of(cluster, finding.host) if difference.code == finding.code)
-    return [mend for difference in own if difference.summary in finding.summary for mend in difference.mends]
+    return [mend for difference in reported_by(finding, cluster) for mend in difference.mends]
 
 
 def _restores(finding: Finding, node: Node, cluster: Cluster) -> bool:
@@ -205,7 +204,7 @@ def _plan(node: Node, cluster: Cluster, findings: tuple[Finding, ...]) -> Planne
 StepKind[BootArgs](
     "boot_edit",
     "host",
-    -2,
+    -1,  # after boot_restore: a copied unit needs its program
     _plan,
     answers=tuple(Case(code, when=_edits, consent=_CONSENT, asks=_edits) for code in _CODES),
     is_partial=True,
@@ -224,7 +223,7 @@ Only C(repair-reboot.yml) plans it.
 StepKind[BootArgs](
     "boot_restore",
     "host",
-    -1,
+    -2,
     _plan,
     answers=tuple(Case(code, when=_restores) for code in _CODES),
     free="only brings back what the kubelet, the runtime or the control plane has lost",

@@ -237,3 +237,13 @@ def test_the_socket_of_containerd_is_also_read_from_its_plugin(socket):
     settings = {"grpc.address": "", "plugins.io.containerd.server.v1.grpc.address": socket}
     said = answer(with_boot(cluster, runtime_settings=settings))
     assert ["where the kubelet connects" in line for line in said] == ([True] if "other" in socket else [])
+
+
+def test_a_lost_program_is_back_before_a_unit_that_names_it_is_copied():
+    drop_in = next(path for path in WORKER.loaded["kubelet.service"] if path.endswith("10-kubeadm.conf"))
+    lost = {"paths": {"/usr/bin/kubelet": "missing"}, "stamps": dict.fromkeys(("/usr/bin/kubelet", drop_in), (0, 0))}
+    lists = {"now.kubelet": WORKER.all("next.kubelet"), "next.kubelet": (), "same_flags": ()}
+    assert allowed(with_boot(lab(), lists=lists, **lost)) == [
+        "restore /usr/bin/kubelet from the running process",
+        f"copy {drop_in} from the other nodes",
+    ]
