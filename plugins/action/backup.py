@@ -159,7 +159,9 @@ class ActionModule(StepBase):
         result, cluster = self._open(), self._cluster()
         members = () if self._task.check_mode else quorum_members(cluster)
         hosts = next((stage_for(cluster, node) for node in members if not node.outside), None)
-        with unpacked(self) as unpacker:
+        needed = (hosts.member, hosts.master) if hosts and hosts.master else ()
+        # The place comes first: its processes would inherit the archive's pipe, which would then never end.
+        with kept_place(self, needed) as place, unpacked(self) as unpacker:
             index = unpacker.index
             contents = unpacker.files(machine.name for machine in index.machines)
             if hosts is None or not hosts.master:
@@ -170,16 +172,15 @@ class ActionModule(StepBase):
                     "Its trial was not repeated, because that needs a working etcd and API server, and no --check."
                 ]
             else:
-                with kept_place(self, (hosts.member, hosts.master)) as place:
-                    stage(self, unpacker, index.snapshot, f"{place}/snapshot.db", hosts.master)
-                    proof = proof_of(self, hosts, f"{place}/snapshot.db", index.machines, contents, index.prefix)
+                stage(self, unpacker, index.snapshot, f"{place}/snapshot.db", hosts.master)
+                proof = proof_of(self, hosts, f"{place}/snapshot.db", index.machines, contents, index.prefix)
                 problems = tuple(filter(None, (index.proof.disagreement, *proof.problems)))
                 lines = proof_lines(replace(proof, problems=problems, limits=()))
         limits = dict.fromkeys((*index.proof.limits, *lacks_of(index.machines)))
         _tell([*lines, *note_lines([limit for limit in limits if limit not in problems])])
         if problems:
             raise BackupError(f"the backup is not proven: {'; '.join(dict.fromkeys(problems))}")
-        return {**result, "tried": bool(hosts and hosts.master)}
+        return {**result, "tried": bool(needed)}
 
 
 def _tell(sentences: list[str]) -> None:
