@@ -4,12 +4,18 @@ from __future__ import annotations
 
 import multiprocessing
 import time
+from unittest.mock import Mock
 
 import pytest
 from builders.backup_node import BackupNode
+from builders.backups import INDEX, Key, stored
+from builders.captured import captured
 
+from ansible_collections.kuberevive.cluster.plugins.action import backup as action
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._actions.backup_place import kept_place
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._backup.directory import Directory
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._backup.errors import BackupError
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._backup.store import opened
 
 PLACE = "/var/lib/kuberevive/.backup-run1"
 FORK = multiprocessing.get_context("fork")
@@ -75,3 +81,19 @@ def test_a_node_without_room_says_so(tmp_path):
     node = BackupNode(tmp_path, edits={"kr_wait 3 ": "kr_wait 0 "})
     with pytest.raises(BackupError, match=r"m1: .* free some space first"), kept_place(node, ["m1"]):
         pass
+
+
+def test_verify_reads_the_snapshot_to_its_end_while_the_place_is_kept(tmp_path, monkeypatch):
+    key, place, node = Key(tmp_path / "key"), Directory(str(tmp_path / "backups")), BackupNode(tmp_path)
+    name = stored(place, key)
+    node._open, node._cluster, node._task = dict, lambda: captured("current", "healthy"), Mock(check_mode=False)
+    monkeypatch.setattr(action, "unpacked", lambda _: opened(place, name, key.path))
+    monkeypatch.setattr(action, "stage", lambda _, unpacker, blob, *__: b"".join(unpacker.member(blob)))
+    monkeypatch.setattr(action, "proof_of", lambda *_: INDEX.proof)
+    monkeypatch.setattr(action, "_tell", list)
+    process = FORK.Process(target=action.ActionModule._verify, args=(node,))
+    process.start()
+    process.join(30)
+    code = process.exitcode
+    process.kill()
+    assert code == 0
