@@ -48,7 +48,7 @@ def errors(tmp_path):
         ("h.ini", "\ufeff" + INI, 1, "byte order mark"),
         ("h.ini", INI + "w1\xa0ansible_host=b\n", 3, "no-break space"),
         ("h.yml", (YAML + "      place: K\xf6ln\n").encode("latin-1"), 4, "save the file as UTF-8"),
-        ("h.ini", VaultLib(SECRETS).encrypt(INI + "[workers\n"), 3, "cannot parse this line"),
+        pytest.param("h.ini", VaultLib(SECRETS).encrypt(INI + "[workers\n"), 3, "cannot parse this line", id="vault"),
         ("h.yml", YAML + "workers:\n  hosts:\n    - w1\n", 5, "without a -"),
         ("h.yml", YAML + "workers:\n  hosts:\n    w1\n    w2\n", 5, "with a colon"),
         ("h.yml", YAML + "workers:\n  hosts:\n    w1: 192.0.2.1\n", 6, "indent its variables"),
