@@ -8,7 +8,7 @@ from unittest.mock import Mock
 
 import pytest
 from builders.backup_node import BackupNode
-from builders.backups import INDEX, Key, stored
+from builders.backups import DATA, INDEX, Key, stored
 from builders.captured import captured
 
 from ansible_collections.kuberevive.cluster.plugins.action import backup as action
@@ -85,7 +85,7 @@ def test_a_node_without_room_says_so(tmp_path):
 
 def test_verify_reads_the_snapshot_to_its_end_while_the_place_is_kept(tmp_path, monkeypatch):
     key, place, node = Key(tmp_path / "key"), Directory(str(tmp_path / "backups")), BackupNode(tmp_path)
-    name = stored(place, key)
+    name = stored(place, key, data=DATA * 8)  # more than the pipe holds
     node._open, node._cluster, node._task = dict, lambda: captured("current", "healthy"), Mock(check_mode=False)
     monkeypatch.setattr(action, "unpacked", lambda _: opened(place, name, key.path))
     monkeypatch.setattr(action, "stage", lambda _, unpacker, blob, *__: b"".join(unpacker.member(blob)))
