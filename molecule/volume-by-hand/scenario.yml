@@ -14,4 +14,5 @@ next_boot:
   - faults: [host.database_disk_in_fstab]
     rc: 0
     finds: []
+    says: ['^w1: would come back']
 rebooted: [w1]
