@@ -50,8 +50,13 @@ _WRITTEN_BY_PODS = re.compile("calico|canal|cilium|flannel|antrea|kuberouter|kin
 
 
 def donors(node: Node, nodes: Iterable[Node]) -> list[str]:
-    """Return the names of the nodes to copy a file of the kubelet from."""
-    return _nearest(node, (n for n in nodes if n.kubelet is not None))
+    """Return the names of the nodes to copy a file of the kubelet from, without those of another cluster."""
+    own = set(node.kubelet.ca_public if node.kubelet is not None else ())
+
+    def is_foreign(other: KubeletFacts) -> bool:
+        return bool(own and other.ca_public) and own.isdisjoint(other.ca_public)
+
+    return _nearest(node, (n for n in nodes if n.kubelet is not None and not is_foreign(n.kubelet)))
 
 
 def _nearest(node: Node, nodes: Iterable[Node]) -> list[str]:

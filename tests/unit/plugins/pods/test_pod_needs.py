@@ -6,10 +6,11 @@ from dataclasses import replace
 from typing import Any
 
 import pytest
-from builders.captured import captured
+from builders.captured import captured, changed
 from builders.judged import judge
 from builders.work import Work, planned
 
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._diagnose.pods.pod_needs import donors
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._inspect.controllers.controllers import (
     ControllersFacts,
     Workload,
@@ -62,6 +63,13 @@ def decided(subject: Cluster, code: str) -> tuple[tuple[Step, ...], tuple[Refusa
 def test_a_healthy_cluster_lacks_nothing() -> None:
     findings, _ = judge(captured("current", "healthy"))
     assert findings == ()
+
+
+def test_no_file_comes_from_a_node_whose_kubelet_trusts_another_cluster() -> None:
+    healthy = captured("current", "healthy")
+    foreign = changed(healthy, "m2", "kubelet", ca_public=("another",))
+    assert donors(healthy.node("w1"), healthy.nodes) == ["m1", "m2", "m3"]
+    assert donors(foreign.node("w1"), foreign.nodes) == ["m1", "m3"]
 
 
 def test_a_stopped_systemd_resolved_is_started() -> None:
