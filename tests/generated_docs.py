@@ -16,7 +16,7 @@ from builders.asking import needs_consent
 from builders.check_sources import modules
 
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._diagnose import engine
-from ansible_collections.kuberevive.cluster.plugins.plugin_utils._diagnose.runbooks import section_of
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._diagnose.common.runbooks import section_of
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._repair import registry
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._repair.consents import CONSENTS
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._repair.phases import PHASES

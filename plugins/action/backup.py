@@ -20,9 +20,9 @@ from ..plugin_utils._actions.step_base import StepBase
 from ..plugin_utils._backup import keys, store
 from ..plugin_utils._backup.errors import BackupError
 from ..plugin_utils._backup.retention import is_same_cluster, outdated
-from ..plugin_utils._diagnose.etcd.etcd_membership import quorum_members
+from ..plugin_utils._diagnose.common.sizes import counted, human
 from ..plugin_utils._diagnose.nodes.backup_lacks import lacks_of
-from ..plugin_utils._diagnose.sizes import counted, human
+from ..plugin_utils._diagnose.views.etcd_membership import quorum_members
 from ..plugin_utils._inspect.backup import Proof, Receipt
 from ..plugin_utils._repair.registry import Refuse
 from ..plugin_utils._repair.transfer.archived import stage, unpacked

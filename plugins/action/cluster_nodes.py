@@ -13,8 +13,8 @@ from ansible import constants, context
 from ansible.errors import AnsibleError
 
 from ..plugin_utils._actions.step_base import StepBase
-from ..plugin_utils._diagnose.node_gates import briefly
-from ..plugin_utils._diagnose.sizes import counted
+from ..plugin_utils._diagnose.common.node_gates import briefly
+from ..plugin_utils._diagnose.common.sizes import counted
 from ..plugin_utils._repair.etcd.restore.etcd_source import scanned
 from ..plugin_utils._repair.work import StepRefused
 from ..plugin_utils._run import call

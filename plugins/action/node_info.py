@@ -9,7 +9,7 @@ from ansible.module_utils.parsing.convert_bool import boolean
 from ansible.plugins.action import ActionBase
 
 from ..plugin_utils._actions.look import look
-from ..plugin_utils._diagnose.node_gates import EXPECTED_DOWN, expected_down
+from ..plugin_utils._diagnose.common.node_gates import EXPECTED_DOWN, expected_down
 from ..plugin_utils._inspect.boot.boot import BOOT
 from ..plugin_utils._run.groups import control_plane, groups_of
 from ..plugin_utils._run.loaded_files import refuse_misread

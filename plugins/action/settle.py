@@ -11,7 +11,7 @@ from ansible.errors import AnsibleConnectionFailure, AnsibleError
 
 from ..plugin_utils._actions.motion import has_changed, has_stalled
 from ..plugin_utils._actions.step_base import StepBase
-from ..plugin_utils._diagnose.controllers.leases import names_of
+from ..plugin_utils._diagnose.views.leases import names_of
 from ..plugin_utils._inspect.text.scalars import boolean
 from ..plugin_utils._repair.step_report import Wait
 from ..plugin_utils._run.groups import groups_of

@@ -22,7 +22,7 @@ from builders.replayed import of_today, replayed
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._backup import store
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._backup.directory import Directory
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._backup.errors import BackupError
-from ansible_collections.kuberevive.cluster.plugins.plugin_utils._diagnose.nodes.backups import authorities
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._diagnose.views.backups import authorities
 from kr_lab.build import ensure_program
 
 OURS = replace(INDEX, cluster=authorities(cluster_of(of_today("healthy"))).pop())

@@ -17,15 +17,15 @@ from .._backup.archive import Contents, packing
 from .._backup.errors import BackupError
 from .._backup.store import Store, put_backup
 from .._backup.streams import Writer
-from .._diagnose.controllers.leases import kubelet_version
-from .._diagnose.coverage import coverage
-from .._diagnose.etcd.etcd_access import no_reference
-from .._diagnose.etcd.etcd_corruption import agreement, why_not_compared
-from .._diagnose.etcd.etcd_membership import quorum_members
-from .._diagnose.nodes.backups import traits_of
 from .._diagnose.nodes.machines import unfit
 from .._diagnose.pki.identity import ca_of
-from .._diagnose.rbac.rbac import started_empty
+from .._diagnose.views.backups import traits_of
+from .._diagnose.views.coverage import coverage
+from .._diagnose.views.etcd_access import no_reference
+from .._diagnose.views.etcd_corruption import agreement, why_not_compared
+from .._diagnose.views.etcd_membership import quorum_members
+from .._diagnose.views.leases import kubelet_version
+from .._diagnose.views.rbac import started_empty
 from .._inspect.backup import SNAPSHOT, Blob, Index, Machine, Proof, Receipt
 from .._inspect.runtime.runtimes import abilities
 from .._inspect.text.flags import flag_values

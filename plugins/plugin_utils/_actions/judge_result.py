@@ -6,7 +6,7 @@ from collections.abc import Collection, Sequence
 from dataclasses import replace
 from typing import Any
 
-from .._diagnose.controllers.leases import leaders
+from .._diagnose.views.leases import leaders
 from .._repair import registry
 from .._repair.plan import rounds
 from .._repair.step_report import StepReport

@@ -12,8 +12,8 @@ from typing import Any, TypeVar
 
 from ansible.errors import AnsibleError
 
-from .._diagnose.etcd.etcd_corruption import is_asked_for
-from .._diagnose.node_gates import gone_consent
+from .._diagnose.common.node_gates import gone_consent
+from .._diagnose.views.etcd_corruption import is_asked_for
 from .._inspect.boot.boot import BOOT
 from .._inspect.etcd.etcd_earlier import known_already
 from .._inspect.probe_script import assemble

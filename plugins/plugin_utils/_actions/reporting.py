@@ -10,9 +10,9 @@ from ansible import constants as C
 from ansible.utils.color import stringc
 from ansible.utils.display import Display
 
-from .._diagnose.cold.outlook import with_outlook
 from .._diagnose.functions.census import Census
-from .._diagnose.site.site_findings import with_site_results
+from .._diagnose.outlook import with_outlook
+from .._diagnose.site_findings import with_site_results
 from .._repair.step_report import StepReport, Wait
 from .._report import report
 from .._report.colours import colour_of

@@ -8,8 +8,8 @@ from typing import Any
 from ansible.errors import AnsibleActionFail, AnsibleError
 
 from .._diagnose.accepted import ACCEPT
-from .._diagnose.node_gates import briefly
-from .._diagnose.site.site_findings import applies
+from .._diagnose.common.node_gates import briefly
+from .._diagnose.site_findings import applies
 from .._inspect.site.definitions import SiteCheck, is_checks_variable, read_checks, too_many
 from .._inspect.site.site import SiteResult, parse, site_probe
 from .._run.groups import groups_of, hosts_of

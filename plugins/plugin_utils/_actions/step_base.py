@@ -17,7 +17,7 @@ from ansible.errors import AnsibleConnectionFailure, AnsibleError
 from ansible.plugins.action import ActionBase
 from ansible.utils.display import Display
 
-from .._diagnose.functions.functions import Proof, broken_by
+from .._diagnose.common.functions import Proof, broken_by
 from .._diagnose.functions.table import proofs
 from .._inspect.edits.history import History
 from .._inspect.records import printable

@@ -8,7 +8,7 @@ from typing import Any
 
 from ansible.errors import AnsibleError
 
-from .._diagnose.node_gates import expected_down
+from .._diagnose.common.node_gates import expected_down
 from .._inspect.boot.boot import BOOT
 from .._repair.registry import KINDS, StepKind
 from .._repair.volume_gate import unseen_workers

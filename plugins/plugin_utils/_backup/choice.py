@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from collections.abc import Iterator, Sequence
 
-from .._diagnose.nodes.backups import Traits
+from .._diagnose.views.backups import Traits
 from .._inspect.backup import Proof, Receipt
 from .errors import BackupError
 from .retention import before_losses, is_same_cluster

@@ -9,7 +9,7 @@ from collections.abc import Iterator, Mapping, Sequence
 from dataclasses import dataclass, field
 from typing import Any
 
-from .._diagnose.edits.named import values_of
+from .._diagnose.common.named import values_of
 from .._inspect.backup import Machine
 from .._inspect.text.flags import flags_of
 from .._inspect.text.manifests import CONTROL_PLANE, command_line, component_of, pod_of

@@ -9,7 +9,7 @@ from datetime import datetime, timedelta, timezone
 from pathlib import Path
 from typing import Protocol
 
-from .._diagnose.sizes import counted
+from .._diagnose.common.sizes import counted
 from .._inspect.backup import Index, Receipt, parts_of
 from .archive import Unpacker, unpacking
 from .bucket import Bucket

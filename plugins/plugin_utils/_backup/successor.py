@@ -13,7 +13,7 @@ from contextlib import suppress
 from dataclasses import dataclass, field, replace
 from typing import Any
 
-from .._diagnose.nodes.node_values import swapped, without_own_values
+from .._diagnose.views.node_values import swapped, without_own_values
 from .._inspect.backup import Entry, Machine
 from .pems import EMBEDDED, certificates_in, fingerprint, has_private_key, keys_in
 

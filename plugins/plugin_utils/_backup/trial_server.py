@@ -9,7 +9,7 @@ from contextlib import suppress
 from dataclasses import dataclass, field
 from datetime import datetime, timezone
 
-from .._diagnose.edits.named import values_of
+from .._diagnose.common.named import values_of
 from .._inspect.text.flags import flag_value
 from .commands import Command
 from .index import is_plain_path

@@ -7,8 +7,9 @@ from dataclasses import replace
 from typing import TypedDict
 
 from ..model import Cluster, Finding, Judgement
-from .engine import CHECKS, load
-from .functions.functions import SYMPTOMS, broken_by
+from .common.checklist import CHECKS
+from .common.functions import SYMPTOMS, broken_by
+from .engine import load
 
 __all__ = ["ACCEPT", "Acceptance", "marked", "set_aside", "why_never"]
 

@@ -17,82 +17,18 @@ from collections.abc import Callable, Collection, Iterator, Mapping
 from dataclasses import replace
 
 from ..model import LAYERS, Cluster, Finding, Node, Severity, once
+from .common.functions import with_breakers
+from .common.node_gates import is_critical, lacks_inodes
 from .complaints.following import with_error_causes
-from .edits.failure import RUNTIME, Failure, failure_of
-from .etcd.etcd_unused import places, runs_elsewhere
-from .etcd.etcd_volume import unmounted
-from .functions.functions import with_breakers
+from .edits.components import COMPONENTS_OF
+from .edits.failure import Failure, failure_of
 from .host.clock_effects import wrong_clock_behind
 from .host.witness import cause_in_kernel
-from .node_gates import is_critical, lacks_inodes
-from .rbac.rbac import forbids_probes, started_empty
+from .views.etcd_unused import places, runs_elsewhere
+from .views.etcd_volume import unmounted
+from .views.rbac import forbids_probes, started_empty
 
-__all__ = [
-    "CERT_UNUSABLE",
-    "COMPONENTS_OF",
-    "CONTAINER_UNUSABLE",
-    "MEMBER_LOST",
-    "NODE_NOT_READY",
-    "NO_STATIC_PODS",
-    "SHARED_KEYS_UNUSABLE",
-    "causes_of",
-    "link",
-    "possible",
-    "with_worst_severity",
-    "without",
-]
-
-# Causes that several checks share.
-CONTAINER_UNUSABLE = ("runtime.image_missing", "runtime.image_damaged", "runtime.container_orphaned")
-SHARED_KEYS_UNUSABLE = ("pki.ca_differs", "pki.ca_missing", "pki.shared_key_damaged")
-CERT_UNUSABLE = ("pki.ca_expired", "pki.cert_expired", "pki.cert_unreadable", "pki.cert_not_yet_valid")
-MEMBER_LOST = ("etcd.member_data_lost", "etcd.data_inconsistent", "etcd.data_dir_empty", "etcd.member_removed")
-# What makes a node NotReady. The node still looks Ready until its lease has run out, but its functions fail already.
-NODE_NOT_READY = (
-    "kubelet.node_reset",
-    "pki.ca_differs",
-    "pki.ca_copy_differs",
-    "kubelet.client_cert_not_yet_valid",
-    "kubelet.node_name_taken",
-    "kubelet.drop_in_missing",
-    "kubelet.down",
-    "runtime.down",
-    "kubelet.client_cert_expired",
-    "kubelet.client_cert_empty",
-    "kubelet.endpoint_unresolved",
-    "kubelet.endpoint_unreachable",
-    "host.address_changed",
-    "kubelet.address_outdated",
-    "kubelet.host_name_changed",
-    "kubelet.network_config_missing",
-    "host.disk_full@critical",
-    "host.unreachable",
-    "etcd.no_space@any",
-    "etcd.data_corrupt@any",
-    "rbac.bootstrap_object_missing@any",
-    "network.blocked@any",
-    "apiserver.not_ready",
-    "apiserver.down",
-    "apiserver.down@any",
-    "apiserver.not_ready@any",
-    "pki.ca_differs@master",
-    "pki.ca_expired@master",
-    "runtime.cri_not_loaded",
-    "runtime.config_empty@critical",
-    "host.clock_wrong",
-)
-# What keeps the whole control plane of a node from starting.
-NO_STATIC_PODS = (
-    "kubelet.down",
-    "kubelet.drop_in_missing",
-    "runtime.down",
-    "runtime.database_corrupted",
-    "host.address_changed",
-    "kubelet.cgroup_driver",
-    "runtime.cgroup_driver",
-    "kubelet.resolver_missing",
-    "node.pods_killed",
-)
+__all__ = ["causes_of", "link", "possible", "with_worst_severity", "without"]
 
 
 def _kubelet_files(node: Node) -> tuple[str, ...]:
@@ -115,16 +51,6 @@ _BELOW_A_MOUNT: dict[str, Callable[[Node], tuple[str, ...]]] = {
     "etcd.cluster_empty": _etcd_places,
 }
 
-# Findings that say that a component does not work.
-COMPONENTS_OF = {
-    "runtime.down": (RUNTIME,),
-    "kubelet.down": ("kubelet",),
-    "kubelet.endpoint_unreachable": ("kubelet",),
-    "etcd.member_unreachable": ("etcd",),
-    "apiserver.down": ("kube-apiserver",),
-    "apiserver.not_ready": ("kube-apiserver",),
-    "controllers.down": ("kube-controller-manager", "kube-scheduler"),
-}
 # These findings can keep a component from working, but cannot make it reject its configuration. Nor can a finding on
 # another node.
 _CIRCUMSTANCES = frozenset(

@@ -10,26 +10,23 @@ from collections.abc import Iterator
 from typing import NamedTuple
 
 from ..model import Cluster, Node
+from .common.file_problems import FILE_PROBLEMS
 from .edits.failure import RUNTIME
-from .etcd.etcd_unused import runs_elsewhere
-from .file_problems import FILE_PROBLEMS
 from .host.limits import unmet_demands
 from .kubelet.kubelet_exit import needed_to_start
 from .kubelet.kubelet_flags_file import has_damaged_flags
-from .kubelet.static_pods import running
-from .nodes.node_names import is_renamed
 from .pki.certificates import broken, managed
 from .pki.identity import ACCOUNTS
 from .pki.shared_keys import damaged
-from .pods.pod_needs import damaged_units, missing_files
+from .views.etcd_unused import runs_elsewhere
+from .views.node_names import is_renamed
+from .workloads.pod_needs import damaged_units, missing_files
 
-__all__ = ["Lack", "is_running", "lacks"]
+__all__ = ["Lack", "lacks"]
 
 _API = "kube-apiserver"
 _KEYS = ("keys_restore", "keys_new")
 _EDIT = "config_revert"
-# Seconds after which a kubelet that is not healthy is at least not in a crash loop.
-_STEADY = 60
 # The certificates, kubeconfigs and shared keys that each component loads.
 _LOADS = {
     "etcd": ("etcd-server", "etcd-peer", "etcd-ca"),
@@ -68,15 +65,6 @@ _OF_KUBELET = {
         Lack("its drop-in 10-kubeadm.conf is lost", ("unit_restore", _EDIT)),
     )
 }
-
-
-def is_running(node: Node, component: str) -> bool:
-    """Return whether the component has a process that a restart would end."""
-    if component == RUNTIME:
-        return node.runtime is not None and node.runtime.active == "active"
-    if component == "kubelet" and (kubelet := node.kubelet) is not None:
-        return kubelet.healthy or (kubelet.running and (kubelet.active_for is None or kubelet.active_for >= _STEADY))
-    return component in running(node)
 
 
 def lacks(node: Node, cluster: Cluster, component: str) -> list[Lack]:

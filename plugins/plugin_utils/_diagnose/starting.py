@@ -8,15 +8,14 @@ from itertools import takewhile
 
 from .._inspect.host.units import Unit
 from ..model import Cluster, Finding, Node, once
-from .addons.addons import STARTING, unserved
-from .addons.roles import role_of, workload_of
 from .apiserver.webhooks import unanswered
-from .causes import COMPONENTS_OF
 from .complaints.complaints import complaint_behind
-from .edits.components import failed_component
+from .edits.components import COMPONENTS_OF, failed_component
 from .edits.failure import COMPONENTS, RUNTIME, Failure, broken, failure_of
-from .pods.pods import obstacles, pods_of
-from .runtime.runtime_programs import broken_program
+from .views.runtime_programs import broken_program
+from .workloads.addons import STARTING, unserved
+from .workloads.pods import obstacles, pods_of
+from .workloads.roles import role_of, workload_of
 
 __all__ = [
     "exits",

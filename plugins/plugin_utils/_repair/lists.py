@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from .._diagnose.lists import why_unlisted
+from .._diagnose.views.lists import why_unlisted
 from ..model import Cluster
 from .registry import Refuse
 

@@ -5,9 +5,9 @@ from __future__ import annotations
 from collections.abc import Iterable, Iterator, Sequence
 from dataclasses import asdict, replace
 
+from .._diagnose.common.node_gates import clock_problem, exclusion, is_blank
 from .._diagnose.etcd.etcd_split import wrong_cluster
-from .._diagnose.node_gates import clock_problem, exclusion, is_blank
-from .._diagnose.nodes.node_names import named_twice
+from .._diagnose.views.node_names import named_twice
 from .._inspect.distributions import foreign
 from ..model import Cluster, Finding, Node, Refusal, Step, once
 from . import edited_objects, pod_counts, registry

@@ -4,8 +4,8 @@ from __future__ import annotations
 
 from collections.abc import Collection, Iterable
 
+from .._diagnose.common.sizes import counted
 from .._diagnose.edits.components import unit_of
-from .._diagnose.sizes import counted
 from ..model import Cluster, Node, Step
 from . import registry
 from .consents import names_in

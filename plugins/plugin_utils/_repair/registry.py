@@ -9,7 +9,7 @@ from functools import cache
 from pathlib import Path
 from typing import Any, Generic, Literal, TypedDict, TypeVar, cast
 
-from .._diagnose.file_owners import named_by
+from .._diagnose.common.file_owners import named_by
 from .._inspect.edits.history import BLANKED
 from ..model import Args_co, Cluster, Finding, Node
 from .binding import for_host, hunks_of

@@ -17,7 +17,7 @@ from typing import NamedTuple
 
 from ansible.errors import AnsibleError
 
-from .._diagnose.unfinished import trial_name
+from .._diagnose.common.unfinished import trial_name
 from .._transport.waiting import wait
 from ..codec import to_plain
 from ..model import Step

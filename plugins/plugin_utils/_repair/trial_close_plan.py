@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from typing import TypedDict
 
-from .._diagnose.unfinished import open_trials
+from .._diagnose.common.unfinished import open_trials
 from ..model import Cluster, Finding, Node
 from .registry import Planned, StepKind, Undoing
 

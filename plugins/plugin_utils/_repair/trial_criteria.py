@@ -4,9 +4,9 @@ from __future__ import annotations
 
 from collections.abc import Callable, Collection, Mapping, Sequence
 
-from .._diagnose.addons.roles import CODES, OF_FILES
-from .._diagnose.functions.functions import BREAKS, FUNCTIONS, Proof, broken_by
-from .._diagnose.network.paths import paths
+from .._diagnose.common.functions import BREAKS, FUNCTIONS, Proof, broken_by
+from .._diagnose.paths.paths import paths
+from .._diagnose.workloads.roles import CODES, OF_FILES
 from .._transport.waiting import wait
 from ..model import Cluster, Finding
 from .trial_goal import Goal, of_functions

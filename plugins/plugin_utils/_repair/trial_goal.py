@@ -9,10 +9,10 @@ from collections.abc import Collection
 from dataclasses import dataclass
 from typing import NamedTuple
 
-from .._diagnose.functions.functions import FUNCTIONS, Proof
+from .._diagnose.common.functions import FUNCTIONS, Proof
 from .._diagnose.functions.table import proofs
-from .._diagnose.network.connections import failed_ports
 from .._diagnose.network.failed import doubted_connections
+from .._diagnose.views.connections import failed_ports
 from ..model import Cluster, Finding
 
 __all__ = ["Goal", "Standing", "of_functions", "standing"]

@@ -11,7 +11,7 @@ from typing import Any, NamedTuple
 
 from .._diagnose.boot.derivation import machine_of, reported_by
 from .._diagnose.boot.volumes import LOST, lost_volumes
-from .._diagnose.controllers.leases import heartbeats, unelected
+from .._diagnose.common.node_gates import expected_down
 from .._diagnose.edits.failure import RUNTIME
 from .._diagnose.host.volumes import (
     Misplaced,
@@ -23,7 +23,7 @@ from .._diagnose.host.volumes import (
     mounted_by_hand,
     must_be_held,
 )
-from .._diagnose.node_gates import expected_down
+from .._diagnose.views.leases import heartbeats, unelected
 from ..model import Cluster, Finding, Node, once
 from .registry import Refuse, StepKind
 

@@ -10,9 +10,9 @@ from .._diagnose.complaints.following import advice_on
 from .._diagnose.edits.components import unit_of
 from .._diagnose.edits.failure import RUNTIME, broken, failure_of
 from .._diagnose.host.witness import testimonies
-from .._diagnose.network.paths import broken_at
-from .._diagnose.pods.pod_needs import misplaced_plugins
-from .._diagnose.pods.pods import obstacles
+from .._diagnose.paths.paths import broken_at
+from .._diagnose.workloads.pod_needs import misplaced_plugins
+from .._diagnose.workloads.pods import obstacles
 from ..model import Cluster, Finding, Node
 
 __all__ = ["Advice", "advice_for"]

@@ -6,9 +6,8 @@ from collections.abc import Sequence
 from datetime import datetime
 
 from .._backup.retention import before_losses, is_same_cluster
-from .._diagnose.nodes.backups import last_backup
-from .._diagnose.pki.certificates import age
-from .._diagnose.sizes import human
+from .._diagnose.common.sizes import age, human
+from .._diagnose.views.backups import last_backup
 from .._inspect.backup import Proof, Receipt
 from ..model import Cluster
 

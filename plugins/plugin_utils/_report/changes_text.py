@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from collections.abc import Iterable, Iterator
 
-from .._diagnose.sizes import counted
+from .._diagnose.common.sizes import counted
 from .entries import Entry, Section
 from .node_ranges import NodeNames
 from .what_changed import ChangedFile, NodeChanges

@@ -7,8 +7,8 @@ from collections.abc import Collection, Iterable
 from typing import NamedTuple
 
 from .._diagnose.cold.answers import RebootJudgement
-from .._diagnose.log_lines import tidy
-from .._diagnose.sizes import counted, grouped
+from .._diagnose.common.log_lines import tidy
+from .._diagnose.common.sizes import counted, grouped
 from .._repair.consents import meaning, names_in
 from .._repair.step_report import StepReport
 from .._run import rerun

@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from dataclasses import dataclass
 
-from .._diagnose.sizes import human
+from .._diagnose.common.sizes import human
 
 __all__ = ["Meter"]
 

@@ -6,13 +6,12 @@ from collections.abc import Collection, Iterator, Sequence
 from typing import NamedTuple
 
 from .._diagnose.cold.answers import RebootJudgement
-from .._diagnose.log_lines import tidy
-from .._diagnose.node_gates import is_blank
-from .._diagnose.nodes.backups import last_backup
-from .._diagnose.pki.certificates import age
-from .._diagnose.site.site_findings import SiteFinding
-from .._diagnose.sizes import grouped
+from .._diagnose.common.log_lines import tidy
+from .._diagnose.common.node_gates import is_blank
+from .._diagnose.common.sizes import age, grouped
+from .._diagnose.site_findings import SiteFinding
 from .._diagnose.starting import makes_progress, sign_of_progress
+from .._diagnose.views.backups import last_backup
 from .._repair.consents import names_in
 from .._repair.step_report import StepReport
 from .._run import rerun

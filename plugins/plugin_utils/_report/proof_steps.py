@@ -4,8 +4,8 @@ from __future__ import annotations
 
 from collections.abc import Collection, Sequence
 
-from .._diagnose.functions.answers import answers_of
-from .._diagnose.log_lines import tidy
+from .._diagnose.common.log_lines import tidy
+from .._diagnose.workloads.answers import answers_of
 from .._run import rerun
 from ..model import Cluster, Outcome
 from .node_ranges import NodeNames

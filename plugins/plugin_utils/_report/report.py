@@ -8,12 +8,12 @@ from pathlib import Path
 from typing import Any
 
 from .._diagnose.cold.answers import RebootJudgement
-from .._diagnose.coverage import coverage
+from .._diagnose.common.node_gates import briefly, expected_down
+from .._diagnose.common.sizes import counted, grouped
 from .._diagnose.functions.census import Census
 from .._diagnose.functions.table import table
-from .._diagnose.node_gates import briefly, expected_down
-from .._diagnose.nodes.backups import last_backup
-from .._diagnose.sizes import counted, grouped
+from .._diagnose.views.backups import last_backup
+from .._diagnose.views.coverage import coverage
 from .._repair.consents import meaning, names_in
 from .._repair.step_report import StepReport
 from .._run.rerun import playbook_for

@@ -6,7 +6,7 @@ from collections.abc import Collection, Iterator
 from dataclasses import replace
 from pathlib import Path
 
-from .._diagnose.sizes import counted, grouped
+from .._diagnose.common.sizes import counted, grouped
 from .._repair.consents import meaning, names_in
 from .._repair.step_report import StepReport
 from .._run import rerun

@@ -6,9 +6,9 @@ from collections.abc import Collection, Iterator
 from dataclasses import replace
 
 from .._diagnose.cold.answers import RebootJudgement
+from .._diagnose.common.log_lines import tidy
 from .._diagnose.functions.census import Census
 from .._diagnose.functions.table import Row, table
-from .._diagnose.log_lines import tidy
 from .._repair.step_report import StepReport
 from .._run import rerun
 from ..model import Cluster, Judgement

@@ -6,7 +6,7 @@ import re
 from collections.abc import Iterator, Mapping, Sequence
 from typing import Any
 
-from .._diagnose.sizes import human
+from .._diagnose.common.sizes import human
 from .node_ranges import NodeNames
 from .terminal import Line, filled, plain
 

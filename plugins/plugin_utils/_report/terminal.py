@@ -9,7 +9,7 @@ import textwrap
 from collections.abc import Callable, Iterable, Sequence
 from typing import Literal, NamedTuple
 
-from .._diagnose.log_lines import tidy
+from .._diagnose.common.log_lines import tidy
 
 __all__ = [
     "WIDTH",

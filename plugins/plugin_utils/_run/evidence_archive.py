@@ -15,7 +15,7 @@ from dataclasses import dataclass, fields, replace
 from pathlib import Path, PurePosixPath
 from typing import IO, Any, NoReturn, cast
 
-from .._diagnose.coverage import coverage
+from .._diagnose.views.coverage import coverage
 from .._inspect.boot.boot import BOOT
 from ..codec import Misfit, from_untrusted, to_plain
 from ..model import LAYERS, Cluster, Node

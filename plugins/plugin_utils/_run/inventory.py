@@ -10,8 +10,8 @@ from urllib.parse import urlsplit
 
 import yaml
 
-from .._diagnose.controllers.leases import names_of
-from .._diagnose.etcd.etcd_servers import uses_others
+from .._diagnose.views.etcd_servers import uses_others
+from .._diagnose.views.leases import names_of
 from .._inspect.text.flags import initial_members
 from ..codec import for_yaml
 from ..model import Node

@@ -7,11 +7,11 @@ from collections.abc import Collection, Iterable, Iterator, Mapping
 from contextlib import suppress
 
 from .._diagnose.accepted import ACCEPT, Acceptance, why_never
+from .._diagnose.common.node_gates import EXPECTED_DOWN, briefly, gone_consent
+from .._diagnose.common.object_edits import CHANGE
+from .._diagnose.common.sizes import grouped
 from .._diagnose.engine import layers_of
-from .._diagnose.node_gates import EXPECTED_DOWN, briefly, gone_consent
-from .._diagnose.nodes.backups import RESTORE
-from .._diagnose.object_edits import CHANGE
-from .._diagnose.sizes import grouped
+from .._diagnose.views.backups import RESTORE
 from .._inspect.text.versions import numbers_of
 from .._repair.binding import name_of
 from .._repair.consents import APPLY, CONSENTS, removal_consent, removals

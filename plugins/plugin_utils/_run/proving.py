@@ -4,15 +4,15 @@ from __future__ import annotations
 
 from collections.abc import Collection
 
-from .._diagnose.addons.addons import unserved
 from .._diagnose.causes import causes_of
-from .._diagnose.controllers.leases import heartbeats
-from .._diagnose.functions.answers import failed_questions
-from .._diagnose.functions.functions import broken_by, shown_by
+from .._diagnose.common.functions import broken_by, shown_by
 from .._diagnose.functions.large_packets import losses
 from .._diagnose.functions.node_ports import closed_ports
 from .._diagnose.functions.ring import sample
 from .._diagnose.scheduling.closed_nodes import closed_hosts
+from .._diagnose.views.leases import heartbeats
+from .._diagnose.workloads.addons import unserved
+from .._diagnose.workloads.answers import failed_questions
 from .._repair.phases import PHASE
 from .._repair.registry import KINDS
 from ..model import Cluster, Finding, Judgement, Step

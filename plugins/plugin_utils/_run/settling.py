@@ -7,12 +7,13 @@ from dataclasses import replace
 from datetime import datetime
 from typing import Any
 
-from .._diagnose.addons.addons import awaited, unserved
-from .._diagnose.addons.roles import role_of, workload_of
-from .._diagnose.causes import COMPONENTS_OF, causes_of
-from .._diagnose.controllers.leases import names_of, unelected
+from .._diagnose.causes import causes_of
+from .._diagnose.edits.components import COMPONENTS_OF
 from .._diagnose.edits.failure import RUNTIME
 from .._diagnose.starting import exits, has_just_started, has_recurred_since, is_starting, makes_progress, repeats
+from .._diagnose.views.leases import names_of, unelected
+from .._diagnose.workloads.addons import awaited, unserved
+from .._diagnose.workloads.roles import role_of, workload_of
 from .._inspect.apiserver.apiserver import ApiserverFacts
 from .._inspect.text.manifests import ManifestUnreadable, component_of, pod_of
 from .._repair.apiserver.apiserver_plan import asking_args, peer_url

@@ -37,6 +37,12 @@ STAGES = (
     *("__init__", "_typed", "_sh", "codec", "_inspect", "model", "_diagnose", "_backup", "_salvage", "_transport"),
     *("_repair", "_run", "_report", "_actions"),
 )
+# The folders of _diagnose. Each imports only those before it; the files at its top may import all.
+SUBJECTS = (
+    *("common", "views", "edits", "workloads", "scheduling", "host", "functions", "controllers", "complaints"),
+    *("apiserver", "pki", "kubelet", "runtime", "network", "etcd", "encryption", "addons", "pods", "nodes", "packets"),
+    *("paths", "rbac", "boot", "cold"),
+)
 ACTIONS = sorted((ROOT / "plugins" / "action").glob("*.py"))
 
 
@@ -191,9 +197,20 @@ def test_a_stage_knows_only_those_before_it():
     assert [(own, name) for own, names in imports().items() for name in names if rank(name) > rank(own)] == []
 
 
+def test_a_subject_knows_only_those_before_it():
+    def rank(name):
+        subject = name.split(".")[1]
+        return SUBJECTS.index(subject) if (PLUGIN_UTILS / "_diagnose" / subject).is_dir() else len(SUBJECTS)
+
+    arrows = [(own, name) for own, names in imports().items() for name in names if name.startswith("_diagnose.")]
+    assert [(own, name) for own, name in arrows if own.startswith("_diagnose.") and rank(name) > rank(own)] == []
+
+
 def test_a_repair_knows_findings_and_their_meaning_but_no_check():
     used = {name for own, names in imports().items() if own.startswith("_repair.") for name in names}
-    assert [name for name in used if name.endswith("_checks") or name == "_diagnose.engine"] == []
+    assert [
+        name for name in used if name.endswith("_checks") or name in ("_diagnose.engine", "_diagnose.common.checklist")
+    ] == []
 
 
 def test_all_checks_and_plans_are_loaded_without_ansible():

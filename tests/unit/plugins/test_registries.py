@@ -16,7 +16,8 @@ from builders.check_sources import CODE, modules
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils import model
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._diagnose import engine
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._diagnose.causes import link, possible
-from ansible_collections.kuberevive.cluster.plugins.plugin_utils._diagnose.node_gates import MAX_SKEW
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._diagnose.common import checklist
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._diagnose.common.node_gates import MAX_SKEW
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._diagnose.pki.certificates import RENEW_WITHIN
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._diagnose.pki.lost_keys import TO_NEW, TO_OLD
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._diagnose.pods.pod_choice import REPLACE_PODS
@@ -55,7 +56,7 @@ def test_the_catalogue_has_every_finding_and_no_other() -> None:
 
 
 @pytest.mark.parametrize("check", engine.CHECKS, ids=lambda check: check.code)
-def test_the_catalogue_has_the_severities_that_the_check_can_say(check: engine.Check) -> None:
+def test_the_catalogue_has_the_severities_that_the_check_can_say(check: checklist.Check) -> None:
     output = modules()[check.function.__module__].severities(check.function.__name__)
     assert {_LETTERS[word] for word in output} == set(ROWS[check.code].split("/"))
 

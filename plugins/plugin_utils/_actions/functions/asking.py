@@ -10,12 +10,12 @@ from datetime import datetime, timezone
 
 from ansible.errors import AnsibleError
 
-from ..._diagnose.controllers.leases import heartbeats
+from ..._diagnose.common.sizes import grouped
 from ..._diagnose.functions import node_ports, ring
 from ..._diagnose.functions.further import Errand
 from ..._diagnose.functions.other_pods import other_questions
 from ..._diagnose.functions.policies.verdict import Policies
-from ..._diagnose.sizes import grouped
+from ..._diagnose.views.leases import heartbeats
 from ..._inspect.functions import listing, offered
 from ..._inspect.functions.listing import Listing, Place
 from ..._inspect.functions.offered import Offered

@@ -11,8 +11,8 @@ from typing import Any
 
 from ansible.errors import AnsibleError
 
-from ..._diagnose.controllers.leases import names_of
-from ..._diagnose.pods.pod_needs import image_donors
+from ..._diagnose.views.leases import names_of
+from ..._diagnose.workloads.pod_needs import image_donors
 from ..._inspect.excerpt import excerpt
 from ..._inspect.pods.canary import PodCanary
 from ..._inspect.runtime.runtime import RuntimeFacts

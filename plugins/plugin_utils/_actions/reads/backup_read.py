@@ -10,8 +10,8 @@ from ansible.utils.display import Display
 from ..._backup import keys, store
 from ..._backup.choice import chosen
 from ..._backup.errors import BackupError
-from ..._diagnose.nodes.backups import authorities, other_backups, traits_of
-from ..._diagnose.pki.certificates import age
+from ..._diagnose.common.sizes import age
+from ..._diagnose.views.backups import authorities, other_backups, traits_of
 from ..._inspect.backup import Backup
 from ..._report.progress import event
 from ..._report.terminal import plain

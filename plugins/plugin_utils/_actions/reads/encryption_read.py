@@ -11,7 +11,7 @@ from ansible.errors import AnsibleError
 from ..._diagnose.encryption.encryption import encryption_of, prefix_of, ranges
 from ..._diagnose.encryption.encryption_records import RecordCount
 from ..._diagnose.encryption.undecrypted import needs_proof, undecrypted, with_undecrypted
-from ..._diagnose.etcd import etcd_membership
+from ..._diagnose.views import etcd_membership
 from ..._inspect.backup import BACKUP
 from ..._inspect.encryption.encryption import Candidate, EncryptionProof
 from ..._inspect.excerpt import excerpt

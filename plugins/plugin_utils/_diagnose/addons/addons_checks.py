@@ -5,17 +5,17 @@ from __future__ import annotations
 from collections.abc import Iterator
 
 from ...model import Cluster, Node
-from ..apiserver.working_apiservers import serving
+from ..common.checklist import CouldNotTell, Found, NotApplicable, Ok, Verdict, check
+from ..common.node_gates import briefly
+from ..common.unfinished import OF_ADDONS, marks, outdated_pods, unfinished
 from ..complaints.complaints import Complaint, complaints_of
 from ..complaints.errors import Refused, Unreachable
-from ..controllers.leases import heartbeats
-from ..engine import CouldNotTell, Found, NotApplicable, Ok, Verdict, check
-from ..lists import why_unlisted
-from ..node_gates import briefly
-from ..rbac.rbac import reporting_master, started_empty
-from ..unfinished import OF_ADDONS, marks, outdated_pods, unfinished
-from ..witnesses import witnesses
-from .addons import ESSENTIAL, deleted, doubt, is_settled, without_workload
+from ..views.leases import heartbeats
+from ..views.lists import why_unlisted
+from ..views.rbac import reporting_master, started_empty
+from ..views.witnesses import witnesses
+from ..views.working_apiservers import serving
+from ..workloads.addons import ESSENTIAL, deleted, doubt, is_settled, without_workload
 from .faults import cause_of, last_words
 
 __all__: list[str] = []

@@ -10,12 +10,12 @@ from datetime import datetime
 
 from ..._inspect.addons.addon_facts import AddonFacts, ApiObject, dig
 from ..._inspect.text.logs import Line
-from ..edits.failure_rules import cleaned, first_of, match, search
-from ..object_edits import Field
+from ..common.failure_rules import cleaned, first_of, match, search
+from ..common.object_edits import Field
+from ..workloads.workloads import Addon, Cause, Mounted, applied, changed_at
 from . import corefile
 from .corefile_errors import corrected
 from .suspects import Down
-from .workloads import Addon, Cause, Mounted, applied, changed_at
 
 __all__ = ["Crash", "complaint_of", "crash_of", "in_arguments", "in_files"]
 

@@ -8,8 +8,8 @@ from datetime import datetime, timedelta
 from ..._inspect.addons.addon_facts import ApiObject, dig
 from ..._inspect.text.logs import moment
 from ...model import Cluster
+from ..workloads.workloads import Addon, changed_at, revision_number
 from .suspects import pod_paths
-from .workloads import Addon, changed_at, revision_number
 
 __all__ = ["has_proven_map", "has_proven_template"]
 

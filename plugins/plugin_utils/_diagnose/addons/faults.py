@@ -9,21 +9,21 @@ from dataclasses import dataclass
 
 from ..._inspect.addons.addon_facts import dig
 from ...model import Cluster, Finding, Node, once
-from ..edits.failure_rules import first_of, search
-from ..object_edits import Field, ObjectEdit
-from ..pods.network_files import FileFault, file_fault, removed_plugin
-from ..pods.pods import pods_of
-from ..rbac.denials import lost_default
+from ..common.failure_rules import first_of, search
+from ..common.object_edits import Field, ObjectEdit
+from ..complaints.denials import lost_default
+from ..workloads.addons import may_be_replaced
+from ..workloads.network_files import FileFault, file_fault, removed_plugin
+from ..workloads.pods import pods_of
+from ..workloads.roles import DNS, NETWORK, PROXY, Role, role_of
+from ..workloads.workloads import Addon, Cause, addons_in, applied
 from . import corefile
-from .addons import may_be_replaced
 from .crashes import Crash, complaint_of, crash_of, in_arguments, in_files
 from .elsewhere import has_proven_map, has_proven_template
 from .permissions import denials, missing_rules
 from .revisions import reverted
-from .roles import DNS, NETWORK, PROXY, Role, role_of
 from .serving import domain_of, in_corefile, in_service
 from .suspects import Down, down_pods, failed_functions, reader
-from .workloads import Addon, Cause, addons_in, applied
 
 __all__ = ["Fault", "cause_of", "edits_for", "fault_of", "faults", "last_words", "network_fault"]
 

@@ -5,11 +5,11 @@ from __future__ import annotations
 from collections.abc import Iterator
 
 from ...model import Cluster, Node
-from ..engine import CouldNotTell, Found, Ok, Verdict, check
-from ..node_gates import briefly
-from ..pods.pods import daemons_down, unregistered_drivers
+from ..common.checklist import CouldNotTell, Found, Ok, Verdict, check
+from ..common.node_gates import briefly
+from ..workloads.pods import daemons_down, unregistered_drivers
+from ..workloads.roles import CODES, NETWORK, OF_FILES, STORAGE, role_of, workload_of
 from .faults import Fault, cause_of, faults, last_words, network_fault
-from .roles import CODES, NETWORK, OF_FILES, STORAGE, role_of, workload_of
 
 __all__: list[str] = []
 

@@ -7,9 +7,9 @@ from itertools import pairwise
 
 from ..._inspect.addons.addon_facts import AddonFacts
 from ..._inspect.packets.ip_text import network_of
+from ..workloads.roles import DNS
+from ..workloads.workloads import Addon, Mounted, addons_in, listing
 from . import corefile
-from .roles import DNS
-from .workloads import Addon, Mounted, addons_in, listing
 
 __all__ = ["NodeCache", "node_cache"]
 

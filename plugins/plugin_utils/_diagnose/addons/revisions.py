@@ -8,9 +8,9 @@ from datetime import datetime
 
 from ..._inspect.addons.addon_facts import ApiObject, dig
 from ..._inspect.text.logs import moment
-from ..edits.recent import DAY
-from ..object_edits import Field
-from .workloads import Addon, Cause, applied, revision_number
+from ..common.object_edits import Field
+from ..common.recent import DAY
+from ..workloads.workloads import Addon, Cause, applied, revision_number
 
 __all__ = ["reverted"]
 

@@ -8,14 +8,14 @@ from collections.abc import Iterable, Iterator
 from ..._inspect.addons.addon_facts import AddonFacts, ApiObject, dig
 from ..._inspect.packets.ip_text import is_within
 from ...model import Cluster
-from ..edits.recent import DAY
-from ..functions.answers import failed_questions
-from ..object_edits import Field, ObjectEdit
+from ..common.object_edits import Field, ObjectEdit
+from ..common.recent import DAY
+from ..workloads.answers import failed_questions
+from ..workloads.roles import DNS
+from ..workloads.workloads import KUBEADM, Addon, Cause, applied, changed_at, edited, listing
 from . import corefile
 from .elsewhere import has_proven_map
 from .node_cache import NodeCache, node_cache
-from .roles import DNS
-from .workloads import KUBEADM, Addon, Cause, applied, changed_at, edited, listing
 
 __all__ = ["domain_of", "in_corefile", "in_service"]
 

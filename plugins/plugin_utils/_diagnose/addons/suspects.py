@@ -11,14 +11,14 @@ from ..._inspect.addons.addon_facts import AddonFacts
 from ..._inspect.pods.pods import WaitingPod
 from ...model import Cluster, Finding, Node, once
 from ..apiserver.webhooks import unanswered
-from ..apiserver.working_apiservers import serving
-from ..controllers.leases import heartbeats
-from ..functions.answers import failed_questions
 from ..network.failed import doubted_connections
-from ..pods.network_files import is_suspect
-from ..pods.pods import faltering, pods_of
-from .roles import DNS, role_of, workload_of
-from .workloads import DAEMONSETS, KUBEADM, PROXY_MAP, Addon, addons_in, listing
+from ..views.leases import heartbeats
+from ..views.working_apiservers import serving
+from ..workloads.answers import failed_questions
+from ..workloads.network_files import is_suspect
+from ..workloads.pods import faltering, pods_of
+from ..workloads.roles import DNS, role_of, workload_of
+from ..workloads.workloads import DAEMONSETS, KUBEADM, PROXY_MAP, Addon, addons_in, listing
 
 __all__ = [
     "SERVICES",

@@ -4,14 +4,14 @@ from __future__ import annotations
 
 from ..._inspect.apiserver.apiserver import ApiserverFacts
 from ...model import Cluster, Node, facts_of
-from ..backoff import backing_off
-from ..causes import CERT_UNUSABLE, CONTAINER_UNUSABLE, MEMBER_LOST, NO_STATIC_PODS, SHARED_KEYS_UNUSABLE
+from ..common.backoff import backing_off
+from ..common.checklist import CouldNotTell, Found, NotApplicable, Ok, Verdict, check
+from ..common.failure_rules import search
+from ..common.shared_causes import CERT_UNUSABLE, CONTAINER_UNUSABLE, MEMBER_LOST, NO_STATIC_PODS, SHARED_KEYS_UNUSABLE
 from ..edits.failure import failure_of
-from ..edits.failure_rules import search
 from ..edits.failures import with_reason
-from ..engine import CouldNotTell, Found, NotApplicable, Ok, Verdict, check
-from ..nodes.gone_hosts import gone_servers
-from ..pods.pod_needs import kubelet_says
+from ..views.gone_hosts import gone_servers
+from ..workloads.pod_needs import kubelet_says
 from .health_probes import misdirected
 
 

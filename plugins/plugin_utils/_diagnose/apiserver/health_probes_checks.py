@@ -9,7 +9,7 @@ from ..._inspect.apiserver.health_probes import Probe
 from ..._inspect.text.flags import flag_value
 from ..._inspect.text.scalars import integer
 from ...model import Cluster, Node, facts_of
-from ..engine import CouldNotTell, Found, NotApplicable, Ok, Verdict, check
+from ..common.checklist import CouldNotTell, Found, NotApplicable, Ok, Verdict, check
 from .health_probes import aimed_elsewhere, misdirected, unauthorized
 
 __all__: list[str] = []

@@ -4,11 +4,11 @@ from __future__ import annotations
 
 from ..._inspect.apiserver.webhooks import Webhook
 from ...model import Cluster, Finding, once
+from ..common.failure_rules import cleaned
+from ..common.object_edits import ObjectEdit
 from ..complaints.complaints import complaints
 from ..complaints.errors import webhook_in
-from ..edits.failure_rules import cleaned
-from ..object_edits import ObjectEdit
-from ..rbac.rbac import reporting_master
+from ..views.rbac import reporting_master
 
 __all__ = ["failed_calls", "hooks", "orphan_edits", "ready_again", "stopped_canaries", "unanswered", "why_unknown"]
 

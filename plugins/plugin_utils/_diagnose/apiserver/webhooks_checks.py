@@ -6,9 +6,9 @@ from ..._inspect.apiserver.apiserver import ApiserverFacts
 from ..._inspect.apiserver.webhooks import Blocked, Webhook
 from ..._inspect.rbac.rbac import RbacFacts
 from ...model import Cluster, Node, facts_of
-from ..engine import CouldNotTell, Found, Ok, Verdict, check
-from ..pki.certificates import age
-from ..rbac.rbac import SHOWN, reporting_master, short_list
+from ..common.checklist import CouldNotTell, Found, Ok, Verdict, check
+from ..common.sizes import age
+from ..views.rbac import SHOWN, reporting_master, short_list
 from .webhooks import failed_calls, hooks, ready_again, stopped_canaries, unanswered, why_unknown
 
 __all__: list[str] = []

@@ -5,8 +5,8 @@ from __future__ import annotations
 from collections.abc import Iterator
 
 from ...model import Cluster, Node
-from ..engine import CouldNotTell, Found, Ok, Verdict, check
-from ..sizes import grouped
+from ..common.checklist import CouldNotTell, Found, Ok, Verdict, check
+from ..common.sizes import grouped
 from .derivation import UNREAD, differences_of, machine_of
 
 __all__: list[str] = []

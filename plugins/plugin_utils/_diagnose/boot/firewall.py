@@ -15,12 +15,12 @@ from ..._inspect.packets.netfilter import Chain
 from ..._inspect.packets.nft_json import read_nftables
 from ..._inspect.packets.packets import Kernel
 from ...model import Cluster, once
-from ..node_gates import briefly
+from ..common.node_gates import briefly
 from ..packets.managers import examples
 from ..packets.needs import Need, addresses_of, needs_of
 from ..packets.owners import PLUGIN, POLICY, PROXY, owner_of
 from ..packets.rule_ways import Met, rules_met
-from ..pods.pod_needs import has_network_pods
+from ..workloads.pod_needs import has_network_pods
 from .differences import Difference, Mend, comment_out
 from .firewalld_rules import UNREAD_SET, Firewalld
 from .machine import Machine

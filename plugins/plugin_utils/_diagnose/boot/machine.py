@@ -12,7 +12,8 @@ from ..._inspect.boot.boot import BootFacts, Row
 from ..._inspect.host.host import HostFacts
 from ..._inspect.packets.packets import Kernel, read_kernel
 from ...model import Cluster, Node, facts_of
-from .systemd import Systemd, unit_of_path
+from ..host.units import unit_of_path
+from .systemd import Systemd
 from .unit_faults import Fault, faults_of, not_started
 
 __all__ = ["FstabLine", "Machine"]

@@ -12,13 +12,13 @@ from ..._inspect.boot.boot import Mount, NeededPath
 from ..._inspect.host.host import HostFacts
 from ..._inspect.text.paths import is_below
 from ...model import Node, facts_of
+from ..host.units import unit_of_path
 from .devices import early_files, obstacle
 from .differences import Difference, Effect, Mend, comment_out, replace_in
 from .fstab_edits import FSTAB, REMOTE, bound, fits, listed, optional, with_source, without
 from .machine import FstabLine, Machine
 from .removals import is_deleted
 from .services import components
-from .systemd import unit_of_path
 
 __all__ = ["lost_mount", "mounts"]
 

@@ -11,8 +11,8 @@ from ..._inspect.boot.boot import Row
 from ..._inspect.host.host import HostFacts
 from ..._inspect.kubelet.kubelet import KubeletFacts
 from ...model import Node, facts_of
-from ..controllers.leases import heartbeats
 from ..network.proxies import proxy_variable
+from ..views.leases import heartbeats
 from .differences import Difference, Effect, Mend, comment_out, replace_in, unchanged
 from .machine import Machine
 

@@ -15,7 +15,7 @@ from ...model import Cluster, once
 from ..packets.kernel_hops import INNER
 from ..packets.needs import addresses_of
 from ..packets.routing import best_route
-from ..pods.pod_needs import has_network_pods
+from ..workloads.pod_needs import has_network_pods
 from .differences import Difference
 from .interface_files import NETWORKD, SavedRoute, Setup, route_of
 from .interfaces import Interfaces

@@ -13,9 +13,9 @@ from ..._inspect.kubelet.kubelet import KubeletFacts
 from ..._inspect.pki.pki import PkiFacts
 from ..._inspect.text.flags import flag_values
 from ...model import Node, facts_of
-from ..node_gates import briefly
-from ..pods.pod_needs import has_network_pods
-from ..sizes import grouped
+from ..common.node_gates import briefly
+from ..common.sizes import grouped
+from ..workloads.pod_needs import has_network_pods
 from .differences import STATES, UNTESTED, Difference, Mend, comment_out, replace_in, unchanged
 from .machine import Machine
 from .services import first_line

@@ -6,7 +6,7 @@ from collections.abc import Iterator
 from pathlib import PurePosixPath
 
 from ..._inspect.boot.boot import Row
-from ..pods.pod_needs import has_network_pods
+from ..workloads.pod_needs import has_network_pods
 from .differences import Difference, comment_out
 from .machine import Machine
 

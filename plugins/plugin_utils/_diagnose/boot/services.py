@@ -11,7 +11,7 @@ from ..._inspect.host.host import HostFacts
 from ..._inspect.kubelet.kubelet import KubeletFacts
 from ...model import Node, facts_of
 from ..host.units import plane_units
-from ..network.connections import BALANCER_UNITS
+from ..views.connections import BALANCER_UNITS
 from .differences import UNTESTED, Difference, Effect, Mend, comment_out
 from .machine import Machine
 

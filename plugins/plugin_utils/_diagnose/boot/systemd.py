@@ -11,7 +11,7 @@ from typing import NamedTuple
 
 from ..._inspect.boot.boot import BootFacts, Row
 
-__all__ = ["Command", "Setting", "Systemd", "unit_of_path"]
+__all__ = ["Command", "Setting", "Systemd"]
 
 # In the order of their precedence.
 _DIRECTORIES = (
@@ -44,12 +44,6 @@ class Command(NamedTuple):
     words: tuple[str, ...]
     row: Row
     unit: str
-
-
-def unit_of_path(path: str, suffix: str = "mount") -> str:
-    """Return the name of the unit for a mount point or a swap file."""
-    name = re.sub(r"[^A-Za-z0-9:_./]", lambda found: f"\\x{ord(found[0]):02x}", path.strip("/"))
-    return f"{name.replace('/', '-') or '-'}.{suffix}"
 
 
 class Systemd:

@@ -8,8 +8,9 @@ from posixpath import basename
 from typing import NamedTuple
 
 from ..._inspect.boot.boot import Row
+from ..host.units import unit_of_path
 from .differences import STATES, Effect, Mend, comment_out, replace_in
-from .systemd import Setting, Systemd, unit_of_path
+from .systemd import Setting, Systemd
 
 __all__ = ["Fault", "faults_of", "not_started"]
 

@@ -5,7 +5,7 @@ from __future__ import annotations
 from collections.abc import Iterator
 
 from ...model import Cluster, Node
-from ..engine import CouldNotTell, Found, NotApplicable, Ok, Verdict, check
+from ..common.checklist import CouldNotTell, Found, NotApplicable, Ok, Verdict, check
 from .limit import limit_of
 from .objects import Wait
 from .waits import waits

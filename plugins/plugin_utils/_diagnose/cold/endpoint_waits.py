@@ -8,11 +8,11 @@ from collections.abc import Iterator
 
 from ..._inspect.addons.addon_facts import ApiObject, dig
 from ...model import Node
-from ..addons.roles import NETWORK, PROXY, role_of
-from ..network.connections import BALANCER_UNITS, balancer_pods
-from ..node_gates import briefly
-from ..nodes.node_names import canonical_address, owns_address
-from ..sizes import grouped
+from ..common.node_gates import briefly
+from ..common.sizes import grouped
+from ..views.connections import BALANCER_UNITS, balancer_pods
+from ..views.node_names import canonical_address, owns_address
+from ..workloads.roles import NETWORK, PROXY, role_of
 from .objects import Objects, Wait, is_address, name_of, place_of, pod_spec
 
 __all__ = ["endpoint_waits"]

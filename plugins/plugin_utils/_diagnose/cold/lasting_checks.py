@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 from ...model import Cluster, Node
-from ..engine import Found, NotApplicable, Verdict, check
+from ..common.checklist import Found, NotApplicable, Verdict, check
 
 __all__: list[str] = []
 

@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 from ...model import Cluster, once
-from ..node_gates import expected_down
+from ..common.node_gates import expected_down
 
 __all__ = ["limit_of"]
 

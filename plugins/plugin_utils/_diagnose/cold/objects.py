@@ -15,9 +15,9 @@ from ..._inspect.cold.cold_facts import ColdFacts
 from ..._inspect.text.logs import moment
 from ...model import Cluster, Node, once
 from ..addons.suspects import SERVICES
-from ..addons.workloads import DAEMONSETS, listing
-from ..controllers.leases import names_of
-from ..nodes.node_names import canonical_address
+from ..views.leases import names_of
+from ..views.node_names import canonical_address
+from ..workloads.workloads import DAEMONSETS, listing
 
 __all__ = ["INGRESSES", "Objects", "Route", "Wait", "is_address", "name_of", "place_of", "pod_spec", "written"]
 

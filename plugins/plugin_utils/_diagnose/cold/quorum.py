@@ -5,8 +5,8 @@ from __future__ import annotations
 from collections.abc import Collection, Iterator, Mapping
 
 from ...model import Cluster
-from ..etcd.etcd_membership import Quorum, condition, quorum, quorum_members
-from ..node_gates import briefly
+from ..common.node_gates import briefly
+from ..views.etcd_membership import Quorum, condition, quorum, quorum_members
 from .answers import Answer, QuorumAnswer, Reason
 
 __all__ = ["after_cold_start", "during_reboot", "margin"]

@@ -7,10 +7,10 @@ from collections.abc import Iterator
 
 from ..._inspect.addons.addon_facts import ApiObject
 from ..._inspect.text.manifests import CONTROL_PLANE
-from ..addons.roles import NETWORK, PROXY, role_of
 from ..addons.suspects import SERVICES
-from ..network.connections import BALANCER_UNITS
-from ..sizes import grouped
+from ..common.sizes import grouped
+from ..views.connections import BALANCER_UNITS
+from ..workloads.roles import NETWORK, PROXY, role_of
 from .objects import Objects, Route, Wait, name_of, place_of, pod_spec, written
 
 __all__ = ["registry_waits"]

@@ -11,8 +11,8 @@ from typing import NamedTuple
 
 from ..._inspect.addons.addon_facts import ApiObject, dig
 from ..._inspect.apiserver.webhooks import TEST_CONFIGURATION
-from ..addons.roles import NETWORK, PROXY, role_of
 from ..functions.policies.matching import Labels, selects
+from ..workloads.roles import NETWORK, PROXY, role_of
 from .objects import Objects, Wait, name_of, place_of, pod_spec, written
 
 __all__ = ["webhook_waits"]

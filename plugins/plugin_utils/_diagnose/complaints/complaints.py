@@ -10,11 +10,11 @@ from ..._inspect.addons.addon_facts import LastWords
 from ..._inspect.apiserver.apiserver import ApiserverFacts
 from ..._inspect.controllers.controllers import Controller
 from ...model import Cluster, Finding, Node, once
-from ..addons.addons import STARTING, system_workloads
-from ..addons.roles import CODES, DNS, NETWORK, PROXY, role_of, workload_of
-from ..apiserver.working_apiservers import has_new_certificate
-from ..edits.failure_rules import cleaned, search
-from ..rbac.denials import is_lifted
+from ..common.failure_rules import cleaned, search
+from ..views.working_apiservers import has_new_certificate
+from ..workloads.addons import STARTING, system_workloads
+from ..workloads.roles import CODES, DNS, NETWORK, PROXY, role_of, workload_of
+from .denials import is_lifted
 from .errors import Error, Forbidden, Refused, Undecryptable, Unknown, Unreachable, read_error, webhook_in
 
 __all__ = ["API", "Complaint", "complaint_behind", "complaints", "complaints_of", "logged"]

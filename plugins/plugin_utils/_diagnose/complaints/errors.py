@@ -7,7 +7,7 @@ from functools import lru_cache
 from typing import Literal, get_args
 
 from ..._inspect.text.logs import is_relayed
-from ..edits.failure_rules import first_of, search, shape, unescaped
+from ..common.failure_rules import first_of, search, shape, unescaped
 
 __all__ = ["Error", "Forbidden", "Refused", "Undecryptable", "Unknown", "Unreachable", "read_error", "webhook_in"]
 

@@ -8,8 +8,8 @@ from dataclasses import replace
 from ..._inspect.pods.pod_needs import PodNeeds
 from ...model import Cluster, Finding
 from ..controllers.controllers import COMPONENTS
-from ..rbac.denials import lost_default
 from .complaints import Complaint, complaint_behind, complaints_of
+from .denials import lost_default
 from .errors import Forbidden, Refused, Undecryptable, Unreachable
 
 __all__ = ["advice_on", "with_error_causes", "with_headlines"]

@@ -8,14 +8,14 @@ from datetime import datetime, timezone
 from ..._inspect.controllers.controllers import Controller, ControllersFacts
 from ..._inspect.excerpt import excerpt
 from ...model import Cluster, Node, facts_of
-from ..backoff import backing_off
-from ..causes import CONTAINER_UNUSABLE, NO_STATIC_PODS, SHARED_KEYS_UNUSABLE
+from ..common.backoff import backing_off
+from ..common.checklist import CouldNotTell, Found, NotApplicable, Ok, Verdict, check
+from ..common.shared_causes import CONTAINER_UNUSABLE, NO_STATIC_PODS, SHARED_KEYS_UNUSABLE
 from ..edits.failure import broken
 from ..edits.failures import with_reason
-from ..engine import CouldNotTell, Found, NotApplicable, Ok, Verdict, check
-from ..pods.pod_needs import kubelet_says
+from ..views.leases import Pulse, heartbeats, names_of, unelected, unread
+from ..workloads.pod_needs import kubelet_says
 from .controllers import COMPONENTS, is_rejected, lost_manifests, newer_than_process, outdated
-from .leases import Pulse, heartbeats, names_of, unelected, unread
 
 __all__: list[str] = []
 

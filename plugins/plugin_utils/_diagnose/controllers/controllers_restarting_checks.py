@@ -8,9 +8,9 @@ from datetime import timedelta
 from ..._inspect.controllers.controllers import ControllersFacts
 from ..._inspect.excerpt import excerpt
 from ...model import Cluster, Node, facts_of
-from ..engine import CouldNotTell, Found, NotApplicable, Ok, Verdict, check
+from ..common.checklist import CouldNotTell, Found, NotApplicable, Ok, Verdict, check
+from ..views.leases import heartbeats, lease_reporter, unread
 from .controllers import COMPONENTS
-from .leases import heartbeats, lease_reporter, unread
 
 __all__: list[str] = []
 

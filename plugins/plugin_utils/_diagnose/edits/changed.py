@@ -7,9 +7,9 @@ from itertools import chain
 from typing import NamedTuple
 
 from ...model import Cluster, Finding, Node
-from ..causes import COMPONENTS_OF
-from ..sizes import counted
+from ..common.sizes import counted
 from .changes import Difference, changes_of
+from .components import COMPONENTS_OF
 from .failure import RUNTIME, broken, failure_of
 from .peers import troubled_hosts
 

@@ -11,14 +11,14 @@ from ..._inspect.edits.history import ConfigFile, History, Peer
 from ..._inspect.host.units import HOLD
 from ..._inspect.text.manifests import CONTROL_PLANE
 from ...model import Cluster, Node, once
-from ..nodes.backups import saved
-from ..nodes.node_values import as_own, is_own_value
-from ..runtime.cgroup_drivers import right_driver_lines
+from ..common.recent import DAY, is_recent, last_good_start
+from ..common.setting_lines import Line, is_yaml
+from ..views.backups import saved
+from ..views.cgroup_drivers import right_driver_lines
+from ..views.node_values import as_own, is_own_value
 from .components import failed_component
 from .config_diff import Difference, differences, parsed
 from .mirror_manifest import is_unknown_to_mirror, manifest_of, with_command
-from .recent import DAY, is_recent, last_good_start
-from .setting_lines import Line, is_yaml
 from .worked import has_worked_with
 
 __all__ = ["Changes", "ConfigFile", "Difference", "Event", "Reference", "changes_of", "files_of"]

@@ -13,17 +13,20 @@ from ..._inspect.host.units import Unit
 from ..._inspect.kubelet.kubelet import KubeletFacts
 from ..._inspect.records import FileFact
 from ...model import Cluster, Node, once
-from ..apiserver.working_apiservers import has_new_certificate, is_serving
-from ..etcd.etcd_log import obstacle
-from .failure_rules import match
+from ..common.failure_rules import match
+from ..views.etcd_log import obstacle
+from ..views.static_pods import running
+from ..views.working_apiservers import has_new_certificate, is_serving
 
 __all__ = [
     "COMPONENTS",
+    "COMPONENTS_OF",
     "RUNTIME",
     "FailedComponent",
     "broken",
     "control_plane_facts",
     "failed_component",
+    "is_running",
     "server_has_run_since",
     "unit_of",
 ]
@@ -31,6 +34,18 @@ __all__ = [
 RUNTIME = "runtime"  # containerd or Docker, whichever the kubelet uses
 _UNIT_AGAIN = 60  # seconds in which systemd has started a failing unit again
 _LATELY = 30  # seconds; a component that reaches no API server logs that every few seconds
+# Findings that say that a component does not work.
+COMPONENTS_OF = {
+    "runtime.down": (RUNTIME,),
+    "kubelet.down": ("kubelet",),
+    "kubelet.endpoint_unreachable": ("kubelet",),
+    "etcd.member_unreachable": ("etcd",),
+    "apiserver.down": ("kube-apiserver",),
+    "apiserver.not_ready": ("kube-apiserver",),
+    "controllers.down": ("kube-controller-manager", "kube-scheduler"),
+}
+# Seconds after which a kubelet that is not healthy is at least not in a crash loop.
+_STEADY = 60
 
 
 @dataclass(frozen=True)
@@ -210,3 +225,12 @@ def _controller(cluster: Cluster, node: Node, each: Controller) -> FailedCompone
     found = match(before.words[-1]) if before is not None and before.words and before.code else None
     # With the same manifest, the new container will fail on the same setting again.
     return seen if found is not None and found.rule.check in ("flag", "setting", "file") else None
+
+
+def is_running(node: Node, component: str) -> bool:
+    """Return whether the component has a process that a restart would end."""
+    if component == RUNTIME:
+        return node.runtime is not None and node.runtime.active == "active"
+    if component == "kubelet" and (kubelet := node.kubelet) is not None:
+        return kubelet.healthy or (kubelet.running and (kubelet.active_for is None or kubelet.active_for >= _STEADY))
+    return component in running(node)

@@ -12,7 +12,7 @@ import yaml
 
 from ..._inspect.edits.history import BLANKED, ConfigFile, Form
 from ..._inspect.text.yaml_text import first_yaml
-from .setting_lines import Line, is_yaml, parse_lines
+from ..common.setting_lines import Line, is_yaml, parse_lines
 
 __all__ = ["Difference", "differences", "parsed"]
 

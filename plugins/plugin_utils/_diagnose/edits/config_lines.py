@@ -13,7 +13,7 @@ import yaml
 
 from ..._inspect.edits.history import ConfigFile
 from ..._inspect.text.yaml_text import first_nodes
-from .setting_lines import Line, parse_lines
+from ..common.setting_lines import Line, parse_lines
 
 if sys.version_info >= (3, 11):
     import tomllib

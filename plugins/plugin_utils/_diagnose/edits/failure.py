@@ -10,13 +10,13 @@ from ..._inspect.edits.history import ConfigFile
 from ..._inspect.excerpt import excerpt
 from ..._inspect.text.scalars import boolean
 from ...model import Cluster, Node, once
-from ..runtime.runtime_programs import BrokenProgram, broken_program
+from ..common.failure_rules import Match, Rule, cleaned, match, search, shape, table
+from ..views.runtime_programs import BrokenProgram, broken_program
 from .changes import changes_of, files_of
 from .components import COMPONENTS, RUNTIME, FailedComponent, broken, failed_component
 from .config_lines import Place, places_in, syntax_error
 from .failure_conditions import EXAMINATIONS, Case, Result
 from .failure_places import named_places
-from .failure_rules import Match, Rule, cleaned, match, search, shape, table
 from .last_words import LastWords, last_words
 
 __all__ = ["COMPONENTS", "RUNTIME", "Failure", "Place", "Rule", "broken", "failure_of"]

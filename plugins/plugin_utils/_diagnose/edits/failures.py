@@ -5,7 +5,7 @@ from __future__ import annotations
 from dataclasses import replace
 
 from ...model import Cluster, Node
-from ..engine import Found
+from ..common.checklist import Found
 from .failure import failure_of
 
 __all__ = ["with_reason"]

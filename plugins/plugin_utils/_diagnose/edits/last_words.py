@@ -9,9 +9,9 @@ from dataclasses import dataclass, replace
 from ..._inspect.edits.ending import Run
 from ..._inspect.edits.history import ConfigFile
 from ...model import Node
+from ..common.failure_rules import match, search
 from .components import FailedComponent
 from .config_lines import places_in
-from .failure_rules import match, search
 
 __all__ = ["STATIC_POD", "LastWords", "last_words"]
 

@@ -6,8 +6,8 @@ from typing import Any
 
 from ..._inspect.edits.mirror_pods import MirrorPod
 from ..._inspect.text.yaml_text import dump_yaml, load_yaml
+from ..common.setting_lines import Line, parse_lines
 from .config_diff import parsed
-from .setting_lines import Line, parse_lines
 
 __all__ = ["is_unknown_to_mirror", "manifest_of", "with_command"]
 

@@ -7,9 +7,9 @@ from collections.abc import Collection
 from ..._inspect.edits.history import History, Peer
 from ..._inspect.text.manifests import CONTROL_PLANE
 from ...model import Cluster, Finding, Node, once
-from ..node_gates import is_blank
+from ..common.node_gates import is_blank
+from ..common.recent import recent_files
 from .failure import broken
-from .recent import recent_files
 
 __all__ = ["candidates", "peer_of", "troubled_hosts", "wants_stored"]
 

@@ -4,9 +4,9 @@ from __future__ import annotations
 
 from ..._inspect.encryption.encryption import EncryptionProof
 from ...model import Cluster, Node
-from ..engine import CouldNotTell, Found, NotApplicable, Ok, Verdict, check
-from ..file_problems import FILE_PROBLEMS
-from ..sizes import grouped
+from ..common.checklist import CouldNotTell, Found, NotApplicable, Ok, Verdict, check
+from ..common.file_problems import FILE_PROBLEMS
+from ..common.sizes import grouped
 from .encryption import (
     JITTER,
     encryption_of,

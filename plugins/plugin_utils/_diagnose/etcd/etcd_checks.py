@@ -7,16 +7,16 @@ from datetime import datetime, timezone
 
 from ..._inspect.etcd.etcd import EtcdFacts
 from ...model import Cluster, Node, facts_of
-from ..backoff import etcd_overdue
-from ..causes import CERT_UNUSABLE, CONTAINER_UNUSABLE, NO_STATIC_PODS
-from ..edits.failure_rules import search
+from ..common.backoff import etcd_overdue
+from ..common.checklist import CouldNotTell, Found, NotApplicable, Ok, Verdict, check
+from ..common.failure_rules import search
+from ..common.file_problems import FILE_PROBLEMS
+from ..common.shared_causes import CERT_UNUSABLE, CONTAINER_UNUSABLE, NO_STATIC_PODS
 from ..edits.failures import with_reason
-from ..engine import CouldNotTell, Found, NotApplicable, Ok, Verdict, check
-from ..file_problems import FILE_PROBLEMS
-from ..pods.pod_needs import kubelet_says
-from . import etcd_membership as view
-from .etcd_log import obstacle
-from .etcd_servers import asks_others_too
+from ..views import etcd_membership as view
+from ..views.etcd_log import obstacle
+from ..views.etcd_servers import asks_others_too
+from ..workloads.pod_needs import kubelet_says
 from .rolled_back import older_than_others
 
 __all__: list[str] = []

@@ -10,19 +10,19 @@ from ..._inspect.etcd.etcd_content import NEARLY_FULL
 from ..._inspect.etcd.etcd_unseen import OtherData
 from ..._inspect.text.scalars import boolean
 from ...model import Cluster, Node, facts_of
-from ..engine import CouldNotTell, Found, NotApplicable, Ok, Verdict, check
-from ..nodes.backups import restore_consent
-from ..rbac.rbac import started_empty
-from ..rbac.rbac import view as role_view
-from ..sizes import human
-from . import etcd_membership as view
-from .etcd_access import closed, no_reference
-from .etcd_corruption import agreement, alarmed, must_be_compared, why_not_compared
+from ..common.checklist import CouldNotTell, Found, NotApplicable, Ok, Verdict, check
+from ..common.sizes import human
+from ..views import etcd_membership as view
+from ..views.backups import restore_consent
+from ..views.etcd_access import closed, no_reference
+from ..views.etcd_corruption import agreement, alarmed, must_be_compared, why_not_compared
+from ..views.etcd_unused import runs_elsewhere, unused_data
+from ..views.etcd_volume import unmounted
+from ..views.rbac import started_empty
+from ..views.rbac import view as role_view
 from .etcd_sources import sources
 from .etcd_split import clusters, differences
 from .etcd_stale_members import gone_hosts, stale_entries
-from .etcd_unused import runs_elsewhere, unused_data
-from .etcd_volume import unmounted
 
 __all__ = ["data_corrupt", "learner_stuck", "member_stale_entry", "members_disagree", "no_space", "quorum_lost"]
 

@@ -6,7 +6,7 @@ from collections.abc import Collection, Sequence
 from dataclasses import dataclass
 
 from ..._inspect.etcd.etcd_gateway import Member, Reply
-from ..edits.failure_rules import search
+from ..common.failure_rules import search
 
 __all__ = ["Change", "foreign", "gate", "heard", "initial_cluster", "next_change", "silent"]
 

@@ -16,12 +16,12 @@ from typing import Literal
 from ..._inspect.etcd.etcd import EtcdFacts
 from ..._inspect.etcd.salvage import Salvage
 from ...model import Cluster, Finding, Node, facts_of, once
-from ..edits.failure_rules import matching
-from ..nodes.backups import restore_consent
-from ..pki.certificates import age
-from ..rbac.rbac import started_empty
-from .etcd_log import is_blank
-from .etcd_membership import REVISION_SLACK, condition
+from ..common.failure_rules import matching
+from ..common.sizes import age
+from ..views.backups import restore_consent
+from ..views.etcd_log import is_blank
+from ..views.etcd_membership import REVISION_SLACK, condition
+from ..views.rbac import started_empty
 
 __all__ = ["CONSENT", "Source", "revision_known", "sources", "to_examine"]
 

@@ -6,12 +6,12 @@ from collections.abc import Iterator
 
 from ..._inspect.etcd.etcd import EtcdFacts
 from ...model import Cluster, Node, facts_of, once
-from ..node_gates import briefly
-from ..nodes.node_names import named_twice
-from ..rbac.rbac import started_empty
-from .etcd_corruption import by_cluster
-from .etcd_membership import condition, runs_alone
-from .etcd_unused import runs_elsewhere
+from ..common.node_gates import briefly
+from ..views.etcd_corruption import by_cluster
+from ..views.etcd_membership import condition, runs_alone
+from ..views.etcd_unused import runs_elsewhere
+from ..views.node_names import named_twice
+from ..views.rbac import started_empty
 
 __all__ = ["clusters", "differences", "wrong_cluster"]
 

@@ -8,12 +8,12 @@ from ..._inspect.controllers.controllers import NodeObject
 from ..._inspect.etcd.etcd import EtcdFacts
 from ..._inspect.etcd.etcd_gateway import Member
 from ...model import Cluster
-from ..controllers.leases import heartbeats
+from ..common.node_gates import is_gone
 from ..network.lost_addresses import former_addresses, move_begun, unfinished_move
-from ..node_gates import is_gone
-from ..nodes.node_names import names_unseen
-from .etcd_membership import condition, reference
-from .etcd_servers import hosts_of, users_of
+from ..views.etcd_membership import condition, reference
+from ..views.etcd_servers import hosts_of, users_of
+from ..views.leases import heartbeats
+from ..views.node_names import names_unseen
 
 __all__ = ["gone_hosts", "nodes_at", "stale_entries"]
 

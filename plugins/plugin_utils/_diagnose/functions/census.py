@@ -7,9 +7,9 @@ from dataclasses import dataclass
 
 from ..._inspect.functions.workloads import Counted, PodRow
 from ...model import Cluster
-from ..controllers.leases import heartbeats
-from ..node_gates import briefly
-from ..sizes import grouped
+from ..common.node_gates import briefly
+from ..common.sizes import grouped
+from ..views.leases import heartbeats
 
 __all__ = ["Census", "Unready", "census", "to_explain"]
 

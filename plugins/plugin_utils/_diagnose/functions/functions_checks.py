@@ -5,11 +5,11 @@ from __future__ import annotations
 from collections.abc import Iterable
 
 from ...model import Cluster, Node, once
-from ..causes import CERT_UNUSABLE, NODE_NOT_READY
-from ..engine import CouldNotTell, Found, NotApplicable, Ok, Verdict, check
-from ..node_gates import briefly
-from .answers import answers_of, attempted, failed_questions
-from .functions import Proof
+from ..common.checklist import CouldNotTell, Found, NotApplicable, Ok, Verdict, check
+from ..common.functions import Proof
+from ..common.node_gates import briefly
+from ..common.shared_causes import CERT_UNUSABLE, NODE_NOT_READY
+from ..workloads.answers import answers_of, attempted, failed_questions
 from .large_packets import losses, lost_above, size_proofs
 from .node_ports import closed_ports, open_on, port_proofs, unreached
 from .outside_names import zones_on

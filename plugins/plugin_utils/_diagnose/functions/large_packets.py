@@ -6,7 +6,7 @@ from collections.abc import Iterator
 
 from ..._inspect.functions.further import Sizing
 from ...model import Cluster, once
-from .functions import Proof
+from ..common.functions import Proof
 
 __all__ = ["LARGE", "losses", "lost_above", "size_proofs"]
 

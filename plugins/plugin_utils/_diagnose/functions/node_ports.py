@@ -14,9 +14,9 @@ from ..._inspect.functions.listing import Listing, Place, RunningPod
 from ..._inspect.functions.questions import Asked
 from ..._inspect.packets.ip_text import is_within
 from ...model import Cluster, once
-from ..node_gates import briefly
-from .answers import answers_to
-from .functions import Proof
+from ..common.functions import Proof
+from ..common.node_gates import briefly
+from ..workloads.answers import answers_to
 from .policies.verdict import Policies
 
 __all__ = [

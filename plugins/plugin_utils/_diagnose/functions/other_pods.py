@@ -8,7 +8,7 @@ from itertools import islice
 from ..._inspect.functions.listing import Listing, Place, RunningPod
 from ..._inspect.functions.questions import Question
 from ...model import Node
-from .answers import ASKED, Answers, answers_to
+from ..workloads.answers import ASKED, Answers, answers_to
 from .policies.matching import CLOSED, Way
 from .policies.verdict import Policies
 from .ring import Due, may_ask, name_question, preferred, serving

@@ -7,8 +7,8 @@ from typing import NamedTuple
 
 from ..._inspect.functions.further import Forwarder
 from ...model import Cluster
-from ..sizes import grouped
-from .functions import Proof
+from ..common.functions import Proof
+from ..common.sizes import grouped
 
 __all__ = ["OUTSIDE", "Zone", "name_proofs", "zones_on"]
 

@@ -11,7 +11,7 @@ from typing import get_args
 from ..._inspect.functions.listing import Listing, Place, RunningPod
 from ..._inspect.functions.questions import Question, Reply, Services
 from ...model import Cluster, Node
-from ..addons.addons import deleted, without_workload
+from ..workloads.addons import deleted, without_workload
 from .policies.matching import CLOSED
 from .policies.verdict import Policies, may_be_denial
 

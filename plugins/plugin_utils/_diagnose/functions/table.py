@@ -6,10 +6,10 @@ from collections.abc import Collection, Iterator
 from dataclasses import dataclass, replace
 
 from ...model import Cluster, Finding
-from ..controllers.leases import heartbeats
-from ..node_gates import briefly
-from .answers import ASKED, answers_of
-from .functions import FUNCTIONS, Proof, State, broken_by, shown_by
+from ..common.functions import FUNCTIONS, Proof, State, broken_by, shown_by
+from ..common.node_gates import briefly
+from ..views.leases import heartbeats
+from ..workloads.answers import ASKED, answers_of
 from .large_packets import LARGE, size_proofs
 from .node_ports import NODE_PORT, port_proofs
 from .outside_names import OUTSIDE, name_proofs

@@ -5,8 +5,8 @@ from __future__ import annotations
 from datetime import timedelta
 
 from ...model import Cluster, Finding, Node, once
-from ..edits.failure_rules import matching
-from ..node_gates import max_skew
+from ..common.failure_rules import matching
+from ..common.node_gates import max_skew
 
 __all__ = ["wrong_clock_behind"]
 

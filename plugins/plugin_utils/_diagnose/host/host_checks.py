@@ -11,13 +11,13 @@ from ..._inspect.excerpt import excerpt
 from ..._inspect.host.host import Disk, HostFacts, MissingMount
 from ..._inspect.text.flags import flag_values
 from ...model import Cluster, Node, facts_of, once
-from ..addons.addons import system_workloads
-from ..edits.failure_rules import match_last_line
-from ..engine import CouldNotTell, Found, NotApplicable, Ok, Verdict, check
-from ..node_gates import _vital, clock_problem, is_critical, is_low, lacks_inodes, usual_skew
+from ..common.checklist import CouldNotTell, Found, NotApplicable, Ok, Verdict, check
+from ..common.failure_rules import match_last_line
+from ..common.file_systems import FSCK, disk_lines, stopped_by_corruption
+from ..common.node_gates import _vital, clock_problem, is_critical, is_low, lacks_inodes, usual_skew
+from ..common.sizes import human
 from ..scheduling.pressure import pressing_logs
-from ..sizes import human
-from .file_systems import FSCK, disk_lines, stopped_by_corruption
+from ..workloads.addons import system_workloads
 from .units import TIME_UNITS, unit_problems
 
 __all__: list[str] = []

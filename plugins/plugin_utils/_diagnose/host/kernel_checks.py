@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 from ...model import Cluster, Node, Severity
-from ..engine import Found, Ok, Verdict, check
+from ..common.checklist import Found, Ok, Verdict, check
 from .witness import testimonies
 
 __all__: list[str] = []

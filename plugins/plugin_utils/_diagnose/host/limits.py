@@ -7,10 +7,10 @@ from typing import NamedTuple
 
 from ..._inspect.host.kernel import KernelFacts
 from ..._inspect.host.units import Unit
+from ..common.failure_rules import search
+from ..common.node_gates import lacks_inodes
+from ..common.sizes import human
 from ..edits.components import COMPONENTS, RUNTIME, unit_of
-from ..edits.failure_rules import search
-from ..node_gates import lacks_inodes
-from ..sizes import human
 from .symptoms import PODS, Symptoms, Testimony, logged, quoted
 
 __all__ = ["CONNTRACK", "amount", "limits", "unmet_demands"]

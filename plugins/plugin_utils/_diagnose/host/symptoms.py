@@ -9,9 +9,9 @@ from ..._inspect.excerpt import excerpt
 from ..._inspect.host.host import HostFacts
 from ..._inspect.host.kernel import KernelFacts
 from ...model import Cluster, Node, Severity, facts_of
+from ..common.failure_rules import cleaned, search
 from ..edits.components import RUNTIME, broken, failed_component
-from ..edits.failure_rules import cleaned, search
-from ..pods.pods import faltering, obstacles
+from ..workloads.pods import faltering, obstacles
 
 __all__ = ["LATELY", "PODS", "Complaint", "Symptoms", "Testimony", "component_of", "logged", "quoted", "symptoms_of"]
 

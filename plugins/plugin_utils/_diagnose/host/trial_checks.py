@@ -3,8 +3,8 @@
 from __future__ import annotations
 
 from ...model import Cluster, Node
-from ..engine import Found, Ok, Verdict, check
-from ..unfinished import kind_on_trial, open_trials
+from ..common.checklist import Found, Ok, Verdict, check
+from ..common.unfinished import kind_on_trial, open_trials
 
 __all__: list[str] = []
 

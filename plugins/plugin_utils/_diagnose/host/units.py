@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import re
 from collections.abc import Collection, Iterator
 from dataclasses import dataclass
 
@@ -9,7 +10,15 @@ from ..._inspect.host.host import HostFacts, Unit
 from ..._inspect.host.units import held_by
 from ...model import Node, facts_of
 
-__all__ = ["TIME_UNITS", "UnitProblem", "failed_time_units", "plane_units", "startable", "unit_problems"]
+__all__ = [
+    "TIME_UNITS",
+    "UnitProblem",
+    "failed_time_units",
+    "plane_units",
+    "startable",
+    "unit_of_path",
+    "unit_problems",
+]
 
 TIME_UNITS = ("chronyd", "chrony", "systemd-timesyncd", "ntpd", "ntp", "ntpsec")
 
@@ -80,3 +89,9 @@ def _problem(unit: Unit) -> UnitProblem | None:
         summary = f"{unit.name} failed too often, and systemd no longer restarts it"
         return UnitProblem(unit, True, summary)
     return None
+
+
+def unit_of_path(path: str, suffix: str = "mount") -> str:
+    """Return the name of the unit for a mount point or a swap file."""
+    name = re.sub(r"[^A-Za-z0-9:_./]", lambda found: f"\\x{ord(found[0]):02x}", path.strip("/"))
+    return f"{name.replace('/', '-') or '-'}.{suffix}"

@@ -5,8 +5,8 @@ from __future__ import annotations
 from collections.abc import Sequence
 
 from ...model import Cluster, Node
-from ..engine import CouldNotTell, Found, Ok, Verdict, check
-from ..node_gates import briefly
+from ..common.checklist import CouldNotTell, Found, Ok, Verdict, check
+from ..common.node_gates import briefly
 from .volumes import Misplaced, misplaced, must_be_held, unlocated
 
 __all__: list[str] = []

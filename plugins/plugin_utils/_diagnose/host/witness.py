@@ -12,13 +12,13 @@ from collections.abc import Collection, Iterator
 from ..._inspect.host.kernel import KernelFacts, SilentMount
 from ..._inspect.text.paths import is_below
 from ...model import Cluster, Finding, Severity, once
+from ..common.failure_rules import search
+from ..common.file_systems import disk_lines
+from ..common.node_gates import briefly
+from ..common.sizes import grouped, human
 from ..edits.components import COMPONENTS, RUNTIME
-from ..edits.failure_rules import search
 from ..edits.last_words import STATIC_POD
-from ..node_gates import briefly
-from ..pods.pods import pods_of
-from ..sizes import grouped, human
-from .file_systems import disk_lines
+from ..workloads.pods import pods_of
 from .limits import limits
 from .symptoms import LATELY, PODS, Symptoms, Testimony, component_of, logged, quoted, symptoms_of
 from .units import unit_problems

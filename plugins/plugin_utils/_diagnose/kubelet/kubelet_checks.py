@@ -9,16 +9,16 @@ from ..._inspect.kubelet.kubelet import KubeletFacts
 from ..._inspect.kubelet.kubelet_state import OUTDATED
 from ..._inspect.records import FileFact
 from ...model import Cluster, Node, facts_of
-from ..edits.failure_rules import match_last_line
+from ..common.checklist import CouldNotTell, Found, NotApplicable, Ok, Verdict, check
+from ..common.failure_rules import match_last_line
+from ..common.file_owners import leaked
+from ..common.file_problems import FILE_PROBLEMS
+from ..common.file_systems import stopped_by_corruption
+from ..common.node_gates import was_reset
 from ..edits.failures import with_reason
-from ..engine import CouldNotTell, Found, NotApplicable, Ok, Verdict, check
-from ..file_owners import leaked
-from ..file_problems import FILE_PROBLEMS
-from ..host.file_systems import stopped_by_corruption
-from ..node_gates import was_reset
+from ..views.static_pods import STRAY, shadows
 from .kubelet_config import lost_settings
 from .kubelet_flags_file import has_cut_flags, has_damaged_flags
-from .static_pods import STRAY, shadows
 
 __all__: list[str] = []
 

@@ -8,7 +8,7 @@ from collections import Counter
 from ..._inspect.kubelet.kubelet import KubeletFacts
 from ..._inspect.rbac.rbac_defaults import minor_of
 from ...model import Cluster, Node, once
-from ..controllers.leases import kubelet_version
+from ..views.leases import kubelet_version
 
 __all__ = ["last_setting", "lost_settings"]
 

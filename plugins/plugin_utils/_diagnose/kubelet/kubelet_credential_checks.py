@@ -5,9 +5,10 @@ from __future__ import annotations
 from ..._inspect.kubelet.kubelet import KubeletFacts
 from ..._inspect.pki.certificates import Cert
 from ...model import Cluster, Node, facts_of
-from ..engine import CouldNotTell, Found, NotApplicable, Ok, Verdict, check
-from ..file_problems import FILE_PROBLEMS
-from ..pki.certificates import age, is_not_yet_valid, renew_within, renewal_threshold, rotation_is_late
+from ..common.checklist import CouldNotTell, Found, NotApplicable, Ok, Verdict, check
+from ..common.file_problems import FILE_PROBLEMS
+from ..common.sizes import age
+from ..pki.certificates import is_not_yet_valid, renew_within, renewal_threshold, rotation_is_late
 from ..pki.identity import dispute
 
 __all__ = ["client_cert_empty", "client_cert_expired", "client_cert_near_expiry", "client_cert_untrusted"]

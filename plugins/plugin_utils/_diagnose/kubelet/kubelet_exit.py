@@ -4,8 +4,8 @@ from __future__ import annotations
 
 from ..._inspect.kubelet.kubelet import KubeletFacts
 from ...model import Cluster, Node, facts_of
-from ..edits.failure_rules import Match, cleaned, match_last_line
-from ..nodes.node_names import is_renamed
+from ..common.failure_rules import Match, cleaned, match_last_line
+from ..views.node_names import is_renamed
 from .kubelet_config import lost_settings
 from .kubelet_flags_file import has_cut_flags, has_damaged_flags
 

@@ -5,9 +5,9 @@ from __future__ import annotations
 from ..._inspect.kubelet.kubelet import KubeletFacts
 from ..._inspect.rbac.rbac_defaults import minor_of
 from ...model import Cluster, Node, facts_of
-from ..controllers.leases import kubelet_version
-from ..engine import Found, NotApplicable, Ok, Verdict, check
-from ..rbac.rbac import reporting_master
+from ..common.checklist import Found, NotApplicable, Ok, Verdict, check
+from ..views.leases import kubelet_version
+from ..views.rbac import reporting_master
 from .kubelet_exit import rejected_flag, rejects_cgroup
 
 __all__: list[str] = []

@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from ..._inspect.kubelet.kubelet import KubeletFacts
 from ...model import Cluster, Node, facts_of, once
-from ..controllers.leases import kubelet_version
+from ..views.leases import kubelet_version
 
 __all__ = ["has_cut_flags", "has_damaged_flags"]
 

@@ -9,11 +9,12 @@ from ..._inspect.kubelet.csr import ServingRequest
 from ..._inspect.kubelet.kubelet import KubeletFacts
 from ..._inspect.pki.certificates import Cert
 from ...model import Cluster, Node, facts_of, once
-from ..engine import CouldNotTell, Found, NotApplicable, Ok, Verdict, check
-from ..lists import why_unlisted
-from ..node_gates import briefly
-from ..nodes.node_names import names_unseen
-from ..pki.certificates import age, broken, is_not_yet_valid, renew_within, renewal_threshold, rotation_is_late
+from ..common.checklist import CouldNotTell, Found, NotApplicable, Ok, Verdict, check
+from ..common.node_gates import briefly
+from ..common.sizes import age
+from ..pki.certificates import broken, is_not_yet_valid, renew_within, renewal_threshold, rotation_is_late
+from ..views.lists import why_unlisted
+from ..views.node_names import names_unseen
 from .serving_csr import expected, objection, pending_csrs_of, waiting
 
 __all__: list[str] = []

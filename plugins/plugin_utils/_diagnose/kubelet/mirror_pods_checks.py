@@ -5,9 +5,9 @@ from __future__ import annotations
 from ..._inspect.controllers.controllers import ControllersFacts
 from ..._inspect.kubelet.kubelet import KubeletFacts
 from ...model import Cluster, Node, facts_of
-from ..addons.addons import STARTING, is_settled, kubelet_has_run_long
-from ..engine import CouldNotTell, Found, NotApplicable, Ok, Verdict, check
-from ..lists import why_unlisted
+from ..common.checklist import CouldNotTell, Found, NotApplicable, Ok, Verdict, check
+from ..views.lists import why_unlisted
+from ..workloads.addons import STARTING, is_settled, kubelet_has_run_long
 
 __all__: list[str] = []
 

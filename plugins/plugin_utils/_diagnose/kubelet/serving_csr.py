@@ -15,10 +15,10 @@ from ..._inspect.controllers.controllers import NodeObject
 from ..._inspect.kubelet.csr import SIGNER, ServingRequest
 from ..._inspect.kubelet.kubelet import KubeletFacts
 from ...model import Cluster, Node, once
-from ..controllers.leases import heartbeats
-from ..nodes.node_names import canonical_address, may_be_taken, reported_names, same_host
-from ..sizes import grouped
-from ..witnesses import witnesses
+from ..common.sizes import grouped
+from ..views.leases import heartbeats
+from ..views.node_names import canonical_address, may_be_taken, reported_names, same_host
+from ..views.witnesses import witnesses
 
 with suppress(ImportError):  # ansible-core depends on it; only ansible-test imports this file without
     from cryptography import x509

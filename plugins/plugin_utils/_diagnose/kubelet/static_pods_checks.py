@@ -4,8 +4,8 @@ from __future__ import annotations
 
 from ..._inspect.kubelet.kubelet import KubeletFacts
 from ...model import Cluster, Node, facts_of
-from ..engine import Found, NotApplicable, Ok, Verdict, check
-from .static_pods import not_started, own_manifests, shadows, tag_of, upgraded, versions
+from ..common.checklist import Found, NotApplicable, Ok, Verdict, check
+from ..views.static_pods import not_started, own_manifests, shadows, tag_of, upgraded, versions
 
 __all__: list[str] = []
 

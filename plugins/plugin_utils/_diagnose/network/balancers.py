@@ -11,10 +11,10 @@ from ..._inspect.edits.history import ConfigFile
 from ..._inspect.network.clients import Balancer, ClientFacts
 from ..._inspect.network.traces import Connection
 from ...model import Cluster, Node
-from ..apiserver.working_apiservers import serving
-from ..etcd.etcd_servers import own_names
-from ..node_gates import briefly
-from ..nodes.node_names import owns_address
+from ..common.node_gates import briefly
+from ..views.etcd_servers import own_names
+from ..views.node_names import owns_address
+from ..views.working_apiservers import serving
 from .client_side import Edit, facts_on, is_loopback, open_at, restart_of, trial_of, with_lines
 from .failed import working_peer
 from .hops import Hop

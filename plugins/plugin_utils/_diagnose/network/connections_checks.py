@@ -4,8 +4,8 @@ from __future__ import annotations
 
 from ..._inspect.host.host import HostFacts
 from ...model import Cluster, Node, facts_of, once
-from ..engine import CouldNotTell, Found, NotApplicable, Ok, Verdict, check
-from .connections import FIREWALL_UNITS, blocked, dead_endpoints, kubelets_tried, stopped_balancers
+from ..common.checklist import CouldNotTell, Found, NotApplicable, Ok, Verdict, check
+from ..views.connections import FIREWALL_UNITS, blocked, dead_endpoints, kubelets_tried, stopped_balancers
 
 __all__: list[str] = []
 

@@ -8,10 +8,10 @@ from ..._inspect.apiserver.apiserver import ApiserverFacts
 from ..._inspect.kubelet.kubelet import KubeletFacts
 from ..._inspect.network.connections import Unreached
 from ...model import Cluster, Node, facts_of, once
-from ..apiserver.working_apiservers import serving
-from ..engine import CouldNotTell, Found, NotApplicable, Ok, Verdict, check
-from ..node_gates import briefly
-from .connections import BALANCER_UNITS, balancer_pods, dead_endpoints
+from ..common.checklist import CouldNotTell, Found, NotApplicable, Ok, Verdict, check
+from ..common.node_gates import briefly
+from ..views.connections import BALANCER_UNITS, balancer_pods, dead_endpoints
+from ..views.working_apiservers import serving
 
 __all__: list[str] = []
 

@@ -12,20 +12,20 @@ from ..._inspect.functions.questions import Question
 from ..._inspect.network.connections import KUBELET_PORT
 from ..._inspect.network.traces import Connection
 from ...model import Cluster, Node, once
-from ..addons.roles import DNS, NETWORK, PROXY, Role, role_of, workload_of
-from ..addons.workloads import listing
 from ..apiserver.webhooks import hooks
-from ..apiserver.working_apiservers import is_serving, serving
+from ..common.failure_rules import search
 from ..complaints.complaints import API, Complaint, logged
 from ..complaints.errors import Unreachable, read_error
-from ..controllers.leases import heartbeats
-from ..edits.failure_rules import search
-from ..functions.answers import failed_questions
 from ..functions.large_packets import LARGE, losses
 from ..functions.node_ports import NODE_PORT, closed_ports
 from ..functions.policies.matching import CLOSED
+from ..views.connections import blocked, kubelets_tried
+from ..views.leases import heartbeats
+from ..views.working_apiservers import is_serving, serving
+from ..workloads.answers import failed_questions
+from ..workloads.roles import DNS, NETWORK, PROXY, Role, role_of, workload_of
+from ..workloads.workloads import listing
 from .client_side import address_in, is_loopback
-from .connections import blocked, kubelets_tried
 from .sessions import sessions_behind
 
 __all__ = [

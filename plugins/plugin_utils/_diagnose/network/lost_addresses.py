@@ -11,11 +11,11 @@ from urllib.parse import urlsplit
 from ..._inspect.pods.pod_needs import ListensAt
 from ..._inspect.text.flags import initial_members
 from ...model import Cluster, Node, once
-from ..controllers.leases import heartbeats
-from ..etcd.etcd_servers import hosts_of
-from ..node_gates import briefly
-from ..nodes.node_names import canonical_address, owns_address, reported_names, same_host
-from ..unfinished import MOVED, marks
+from ..common.node_gates import briefly
+from ..common.unfinished import MOVED, marks
+from ..views.etcd_servers import hosts_of
+from ..views.leases import heartbeats
+from ..views.node_names import canonical_address, owns_address, reported_names, same_host
 
 __all__ = [
     "MOVE_ALL",

@@ -14,8 +14,8 @@ from ..._inspect.edits.history import ConfigFile
 from ..._inspect.network.clients import ClientFacts
 from ..._inspect.network.traces import Connection
 from ...model import Cluster, Node
+from ..common.failure_rules import search
 from ..edits.config_lines import places_in
-from ..edits.failure_rules import search
 from .client_side import Edit, address_in, facts_on, is_loopback, open_at, restart_of, trial_of, with_lines
 from .failed import failed_connections, working_peer
 from .hops import Hop

@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from ..._inspect.text.paths import is_inside
 from ...model import Cluster, Node
-from ..node_gates import is_blank
+from ..common.node_gates import is_blank
 from ..pki.identity import ca_of
 
 __all__ = ["ca_key_holders", "has_lost_directory"]

@@ -12,7 +12,7 @@ from ..._inspect.edits.history import History
 from ..._inspect.text.flags import flag_values
 from ..._inspect.text.paths import is_inside
 from ...model import Node
-from ..node_gates import is_blank
+from ..common.node_gates import is_blank
 from ..pki.identity import CAS, account_files
 from .services import BESIDE, SETTINGS, is_of_system, paths_in
 

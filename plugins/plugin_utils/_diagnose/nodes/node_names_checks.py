@@ -7,11 +7,11 @@ from collections.abc import Iterator
 from ..._inspect.controllers.controllers import NodeObject
 from ..._inspect.kubelet.kubelet import KubeletFacts
 from ...model import Cluster, Node, facts_of, once
-from ..controllers.leases import Heartbeats, heartbeats, unread
-from ..engine import CouldNotTell, Found, NotApplicable, Ok, Verdict, check
+from ..common.checklist import CouldNotTell, Found, NotApplicable, Ok, Verdict, check
 from ..kubelet.kubelet_flags_file import has_damaged_flags
-from ..lists import why_unlisted
-from .node_names import (
+from ..views.leases import Heartbeats, heartbeats, unread
+from ..views.lists import why_unlisted
+from ..views.node_names import (
     certified_names,
     hosts_named,
     is_renamed,

@@ -9,17 +9,17 @@ from datetime import datetime, timezone
 from ..._inspect.controllers.controllers import ControllersFacts, NodeObject
 from ..._inspect.kubelet.kubelet import KubeletFacts
 from ...model import Cluster, Node, facts_of, once
-from ..causes import NODE_NOT_READY
+from ..common.checklist import CouldNotTell, Found, NotApplicable, Ok, Verdict, check
+from ..common.failure_rules import search
+from ..common.node_gates import briefly, expected_down, is_gone
+from ..common.shared_causes import NODE_NOT_READY
 from ..controllers.controllers_checks import _age
-from ..controllers.leases import STALE, Heartbeats, Pulse, heartbeats, lease_reporter, names_of, unread
-from ..coverage import coverage
-from ..edits.failure_rules import search
-from ..engine import CouldNotTell, Found, NotApplicable, Ok, Verdict, check
-from ..lists import why_unlisted
-from ..node_gates import briefly, expected_down, is_gone
-from ..rbac.rbac import is_by_kubeadm, started_empty
-from .gone_hosts import left_objects
-from .node_names import hosts_named, names_unseen
+from ..views.coverage import coverage
+from ..views.gone_hosts import left_objects
+from ..views.leases import STALE, Heartbeats, Pulse, heartbeats, lease_reporter, names_of, unread
+from ..views.lists import why_unlisted
+from ..views.node_names import hosts_named, names_unseen
+from ..views.rbac import is_by_kubeadm, started_empty
 from .role_marks import has_role, marks_for
 
 __all__ = ["node_not_ready"]

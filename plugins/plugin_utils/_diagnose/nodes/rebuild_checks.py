@@ -4,9 +4,9 @@ from __future__ import annotations
 
 from ..._inspect.etcd.etcd import EtcdFacts
 from ...model import Cluster, Node, facts_of
-from ..engine import CouldNotTell, Found, NotApplicable, Ok, Verdict, check
-from ..node_gates import briefly, is_half_rebuilt, lost_etcd_setup
-from ..start_needs import is_running
+from ..common.checklist import CouldNotTell, Found, NotApplicable, Ok, Verdict, check
+from ..common.node_gates import briefly, is_half_rebuilt, lost_etcd_setup
+from ..edits.components import is_running
 from .lost_directory import ca_key_holders, has_lost_directory
 
 __all__: list[str] = []

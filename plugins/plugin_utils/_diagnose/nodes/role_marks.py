@@ -8,8 +8,8 @@ from typing import NamedTuple
 from ..._inspect.controllers.controllers import NodeObject
 from ..._inspect.rbac.rbac_defaults import minor_of
 from ...model import Cluster, Node
-from ..controllers.leases import heartbeats
-from ..rbac.rbac import apiserver_version
+from ..views.leases import heartbeats
+from ..views.rbac import apiserver_version
 
 __all__ = ["RoleMarks", "has_role", "marks_for"]
 

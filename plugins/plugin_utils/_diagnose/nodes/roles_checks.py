@@ -3,8 +3,8 @@
 from __future__ import annotations
 
 from ...model import Cluster, Node
-from ..engine import Found, NotApplicable, Ok, Verdict, check
-from ..etcd.etcd_servers import hosts_of, uses_others
+from ..common.checklist import Found, NotApplicable, Ok, Verdict, check
+from ..views.etcd_servers import hosts_of, uses_others
 
 __all__: list[str] = []
 

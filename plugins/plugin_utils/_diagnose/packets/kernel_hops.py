@@ -16,10 +16,10 @@ from ..addons.node_cache import node_cache
 from ..addons.serving import domain_of
 from ..addons.suspects import reader
 from ..network.client_side import is_loopback
-from ..network.connections import blocked, kubelets_tried
 from ..network.failed import connects, failed_connections, working_peer
 from ..network.hops import Hop
 from ..network.sessions import closed_session
+from ..views.connections import blocked, kubelets_tried
 from .mending import at_boot, by_hand
 from .trip import LOST, Lost, World
 from .walk import walk

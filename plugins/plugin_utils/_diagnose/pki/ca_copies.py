@@ -8,7 +8,7 @@ from datetime import datetime, timedelta
 
 from ..._inspect.pki.certificates import Cert, embedded_cas, is_signed_by
 from ...model import Cluster, Node, once
-from ..unfinished import is_rekeyed
+from ..common.unfinished import is_rekeyed
 from .certificate_names import ca_keys
 from .identity import CAS, ca_of, dispute
 

@@ -6,12 +6,12 @@ from urllib.parse import urlsplit
 
 from ..._inspect.pki.certificates import Cert
 from ...model import Cluster, Node, once
+from ..common.node_gates import briefly
+from ..common.unfinished import is_rekeyed
 from ..complaints.complaints import complaints
 from ..complaints.errors import Refused
-from ..etcd.etcd_servers import hosts_of
-from ..node_gates import briefly
-from ..nodes.node_names import canonical_address, owns_address
-from ..unfinished import is_rekeyed
+from ..views.etcd_servers import hosts_of
+from ..views.node_names import canonical_address, owns_address
 from .certificates import authority_of, managed
 
 __all__ = ["ca_keys", "ca_unproven", "copied_from", "is_foreign", "missing_names", "san_of"]

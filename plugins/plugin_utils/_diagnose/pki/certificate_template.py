@@ -8,9 +8,9 @@ from ..._inspect.pki.certificates import Cert
 from ..._inspect.pki.pki import PkiFacts
 from ..._inspect.rbac.rbac_defaults import minor_of
 from ...model import Cluster, Node, facts_of
-from ..kubelet.static_pods import versions
-from ..rbac.rbac_evidence import ADMINS
-from ..unfinished import is_rekeyed
+from ..common.unfinished import is_rekeyed
+from ..views.rbac_evidence import ADMINS
+from ..views.static_pods import versions
 from .certificate_names import san_of
 
 __all__ = ["template"]

@@ -7,14 +7,14 @@ from datetime import datetime, timedelta
 from ..._inspect.pki.certificates import Cert
 from ..._inspect.pki.pki import PkiFacts
 from ...model import Cluster, Node, facts_of
-from ..etcd.etcd_servers import uses_others
-from ..file_problems import FILE_PROBLEMS
+from ..common.file_problems import FILE_PROBLEMS
+from ..common.sizes import age
+from ..views.etcd_servers import uses_others
 
 __all__ = [
     "MANAGED",
     "RENEW_WITHIN",
     "admin_copies",
-    "age",
     "authority_of",
     "authority_problem",
     "broken",
@@ -189,21 +189,6 @@ def _lost(cert: Cert) -> bool:
 def refreshable(cert: Cert) -> bool:
     """Return whether a step can recognize a copy of admin.conf: by its only writer and, unless empty, its hash."""
     return bool(cert.keeper and (_lost(cert) or cert.content_sha256))
-
-
-def age(moment: datetime | None, now: datetime) -> str:
-    """Format a time with its distance from now: '2026-11-20 21:59 UTC (3 hours ago)' or '… (in 12 days)'."""
-    if moment is None:
-        return "at an unknown time"
-    seconds = (moment - now).total_seconds()
-    size = abs(seconds)
-    if size >= 2 * 86400:
-        texts = f"{size / 86400:.0f} days"
-    elif size >= 2 * 3600:
-        texts = f"{size / 3600:.0f} hours"
-    else:
-        texts = f"{size / 60:.0f} minutes" if size >= 90 else "a minute"
-    return f"{moment:%Y-%m-%d %H:%M} UTC ({texts} ago)" if seconds < 0 else f"{moment:%Y-%m-%d %H:%M} UTC (in {texts})"
 
 
 def rotation_is_late(cert: Cert, now: datetime) -> bool:

@@ -11,8 +11,8 @@ from dataclasses import dataclass
 from ..._inspect.pki.accounts import AccountKey
 from ..._inspect.pki.certificates import Cert, embedded_cas, is_signed_by
 from ...model import Cluster, Node, once
-from ..node_gates import briefly
-from ..unfinished import is_rekeyed
+from ..common.node_gates import briefly
+from ..common.unfinished import is_rekeyed
 from .certificate_names import ca_keys
 from .certificates import authority_of, managed
 

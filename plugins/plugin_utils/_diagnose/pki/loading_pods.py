@@ -7,8 +7,8 @@ import re
 from ..._inspect.kubelet.static_pods import StaticPod
 from ..._inspect.pki.certificates import Cert
 from ...model import Cluster, Node
-from ..file_owners import mount_of
-from ..network.connections import vacant_endpoint
+from ..common.file_owners import mount_of
+from ..views.connections import vacant_endpoint
 from .certificates import managed
 
 __all__ = ["idle_holders", "mounted", "outdated_pods", "renewed_under", "running_pods"]

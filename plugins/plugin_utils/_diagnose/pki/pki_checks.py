@@ -8,12 +8,11 @@ from datetime import timedelta
 from ..._inspect.pki.certificates import Cert
 from ..._inspect.pki.pki import PkiFacts
 from ...model import Cluster, Node, Severity, facts_of
-from ..engine import CouldNotTell, Found, NotApplicable, Ok, Verdict, check
-from ..sizes import counted
+from ..common.checklist import CouldNotTell, Found, NotApplicable, Ok, Verdict, check
+from ..common.sizes import age, counted
 from .ca_copies import ends_soon
 from .certificates import (
     MANAGED,
-    age,
     authority_of,
     authority_problem,
     broken,

@@ -6,9 +6,9 @@ from urllib.parse import urlsplit
 
 from ..._inspect.pki.pki import PkiFacts
 from ...model import Cluster, Node, facts_of
-from ..engine import Found, Ok, Verdict, check
-from ..file_owners import mounted_by
-from ..nodes.node_names import owns_address
+from ..common.checklist import Found, Ok, Verdict, check
+from ..common.file_owners import mounted_by
+from ..views.node_names import owns_address
 from .certificates import lost_admin_conf, stray_directory
 from .pki_checks import ok_if_inspected
 

@@ -8,9 +8,9 @@ from datetime import datetime, timezone
 from ..._inspect.kubelet.static_pods import StaticPod
 from ..._inspect.pki.pki import PkiFacts
 from ...model import Cluster, Node, facts_of
-from ..engine import Found, NotApplicable, Ok, Verdict, check
-from ..network.connections import vacant_endpoint
-from .certificates import age
+from ..common.checklist import Found, NotApplicable, Ok, Verdict, check
+from ..common.sizes import age
+from ..views.connections import vacant_endpoint
 from .loading_pods import idle_holders, mounted, outdated_pods, renewed_under, running_pods
 
 __all__: list[str] = []

@@ -3,8 +3,8 @@
 from __future__ import annotations
 
 from ...model import Cluster, Node
-from ..engine import Found, Ok, Verdict, check
-from ..node_gates import briefly
+from ..common.checklist import Found, Ok, Verdict, check
+from ..common.node_gates import briefly
 from .certificate_names import copied_from, is_foreign, missing_names
 from .certificates import managed
 from .pki_checks import ok_if_inspected

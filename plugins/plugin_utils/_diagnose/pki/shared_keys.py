@@ -7,8 +7,8 @@ from dataclasses import dataclass, replace
 
 from ..._inspect.pki.accounts import Token
 from ...model import Cluster, Finding, Node, once
-from ..file_problems import FILE_PROBLEMS
-from ..unfinished import is_rekeyed
+from ..common.file_problems import FILE_PROBLEMS
+from ..common.unfinished import is_rekeyed
 from .certificates import is_key_of_signer
 from .identity import ACCOUNTS, CAS, account_files, dispute, has_other, keys_of
 

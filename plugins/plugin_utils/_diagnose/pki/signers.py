@@ -8,7 +8,7 @@ from datetime import timedelta
 from ..._inspect.pki.certificates import Cert
 from ..._inspect.pki.pki import PkiFacts
 from ...model import Cluster, Node, facts_of
-from ..etcd.etcd_servers import uses_others
+from ..views.etcd_servers import uses_others
 from .certificates import authority_of, managed
 
 __all__ = ["YEAR", "life_of", "signer_elsewhere", "with_remote_keys"]

@@ -8,13 +8,13 @@ from ..._inspect.kubelet.kubelet import KubeletFacts
 from ..._inspect.pods.pod_needs import NamedFile
 from ...model import Cluster, Node, Severity, facts_of, once
 from ..addons.faults import cause_of, faults
-from ..controllers.leases import STALE, heartbeats
-from ..edits.failure_rules import search
-from ..engine import Found, NotApplicable, Ok, Verdict, check
-from ..file_problems import FILE_PROBLEMS
-from ..node_gates import briefly
-from ..unfinished import OF_IMAGES, unfinished
-from .pod_needs import (
+from ..common.checklist import Found, NotApplicable, Ok, Verdict, check
+from ..common.failure_rules import search
+from ..common.file_problems import FILE_PROBLEMS
+from ..common.node_gates import briefly
+from ..common.unfinished import OF_IMAGES, unfinished
+from ..views.leases import STALE, heartbeats
+from ..workloads.pod_needs import (
     damaged_units,
     has_network_pods,
     has_usual_places,

@@ -6,15 +6,15 @@ from collections.abc import Iterator
 
 from ...model import Cluster, Node
 from ..addons.faults import cause_of, last_words
-from ..addons.roles import workload_of
-from ..controllers.leases import heartbeats
+from ..common.checklist import CouldNotTell, Found, NotApplicable, Ok, Verdict, check
+from ..common.log_lines import innermost
+from ..common.node_gates import briefly
+from ..common.sizes import counted
 from ..edits.failure import broken, failure_of
-from ..engine import CouldNotTell, Found, NotApplicable, Ok, Verdict, check
-from ..log_lines import innermost
-from ..node_gates import briefly
 from ..scheduling.pressure import only_lingers
-from ..sizes import counted
-from .pods import Obstacle, essential_down, obstacles, pods_of, unexplained, unproven
+from ..views.leases import heartbeats
+from ..workloads.pods import Obstacle, essential_down, obstacles, pods_of, unexplained, unproven
+from ..workloads.roles import workload_of
 
 __all__: list[str] = []
 

@@ -6,12 +6,12 @@ from collections.abc import Iterator
 
 from ...model import Cluster, Node
 from ..addons.faults import cause_of
-from ..engine import CouldNotTell, Found, NotApplicable, Ok, Verdict, check
+from ..common.checklist import CouldNotTell, Found, NotApplicable, Ok, Verdict, check
+from ..common.sizes import counted
 from ..pki.auth_config import lost_authorities, missing_authorities
 from ..pki.shared_keys import retired
-from ..sizes import counted
-from ..witnesses import witnesses
-from .rbac import JOIN_ACCESS, SHOWN, RbacView, reporting_master, restart_at, short_list, view
+from ..views.rbac import JOIN_ACCESS, SHOWN, RbacView, reporting_master, restart_at, short_list, view
+from ..views.witnesses import witnesses
 
 # Without these the cluster goes wrong by itself: admins, rotation of kubelets' certificates, logs, services, DNS.
 _VITAL = (

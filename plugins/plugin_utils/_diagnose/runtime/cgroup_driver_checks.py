@@ -11,11 +11,11 @@ import re
 from ..._inspect.excerpt import excerpt
 from ..._inspect.kubelet.kubelet import KubeletFacts
 from ...model import Cluster, Node, facts_of
-from ..engine import Found, NotApplicable, Ok, Verdict, check
+from ..common.checklist import Found, NotApplicable, Ok, Verdict, check
+from ..common.sizes import counted
 from ..kubelet.kubelet_exit import rejected_driver
 from ..kubelet.kubelet_flags_file import has_damaged_flags
-from ..sizes import counted
-from .cgroup_drivers import CGROUPFS, SYSTEMD, no_slice_errors, right_driver
+from ..views.cgroup_drivers import CGROUPFS, SYSTEMD, no_slice_errors, right_driver
 from .runtime import runc_table
 
 __all__: list[str] = []

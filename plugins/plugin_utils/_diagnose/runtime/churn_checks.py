@@ -8,9 +8,9 @@ from collections.abc import Iterator
 from ..._inspect.kubelet.kubelet import KubeletFacts
 from ..._inspect.runtime.churn import Churn
 from ...model import Cluster, Node, facts_of
-from ..engine import Found, Ok, Verdict, check
-from ..node_gates import briefly
-from ..sizes import counted
+from ..common.checklist import Found, Ok, Verdict, check
+from ..common.node_gates import briefly
+from ..common.sizes import counted
 from .churn import Spell, spell_of
 
 __all__: list[str] = []

@@ -5,7 +5,7 @@ from __future__ import annotations
 from ..._inspect.runtime.runtime import RuntimeFacts
 from ..._inspect.text.scalars import integer
 from ...model import Cluster, Node, facts_of, once
-from ..edits.named import values_of
+from ..common.named import values_of
 
 __all__ = ["config_donors", "config_problem", "is_masked", "is_off", "is_restorable", "runc_table"]
 

@@ -7,12 +7,12 @@ from ..._inspect.kubelet.kubelet import KubeletFacts
 from ..._inspect.runtime.runtime import CRICTL, RuntimeFacts
 from ..._inspect.runtime.runtimes import abilities
 from ...model import Cluster, Node, facts_of
+from ..common.checklist import CouldNotTell, Found, NotApplicable, Ok, Verdict, check
+from ..common.failure_rules import match, match_last_line, search
+from ..common.file_systems import stopped_by_corruption
+from ..common.node_gates import briefly
 from ..edits.failure import RUNTIME, failure_of
-from ..edits.failure_rules import match, match_last_line, search
 from ..edits.failures import with_reason
-from ..engine import CouldNotTell, Found, NotApplicable, Ok, Verdict, check
-from ..host.file_systems import stopped_by_corruption
-from ..node_gates import briefly
 from .runtime import config_donors, config_problem, is_off
 from .runtime_data import corruption, damaged_images, without_layer
 

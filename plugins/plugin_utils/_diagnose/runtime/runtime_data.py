@@ -6,8 +6,8 @@ from dataclasses import dataclass, replace
 
 from ..._inspect.runtime.runtime import Crash
 from ...model import Node
-from ..edits.failure_rules import matching, search
-from ..kubelet.static_pods import own_manifests, running
+from ..common.failure_rules import matching, search
+from ..views.static_pods import own_manifests, running
 
 __all__ = ["PAUSE", "Corruption", "corruption", "corruption_in", "damaged_images", "without_layer"]
 

@@ -8,11 +8,11 @@ from dataclasses import dataclass, replace
 from ..._inspect.controllers.controllers import NodeObject
 from ..._inspect.pods.scheduling import PendingPod, Placement, Taint
 from ...model import Cluster, Finding, Node, once
-from ..controllers.leases import heartbeats
-from ..node_gates import expected_down, is_gone
-from ..nodes.node_names import names_unseen
-from ..object_edits import Field, ObjectEdit
-from ..rbac.rbac import reporting_master
+from ..common.node_gates import expected_down, is_gone
+from ..common.object_edits import Field, ObjectEdit
+from ..views.leases import heartbeats
+from ..views.node_names import names_unseen
+from ..views.rbac import reporting_master
 
 __all__ = ["Admission", "closed_hosts", "is_needed", "is_owned", "opening_edits", "pending_pods", "wrongly_closed"]
 

@@ -5,7 +5,7 @@ from __future__ import annotations
 from ..._inspect.host.host import Disk, HostFacts
 from ..._inspect.host.reclaimable import Candidate
 from ...model import Node
-from ..node_gates import is_low
+from ..common.node_gates import is_low
 
 __all__ = ["only_lingers", "pressing_logs"]
 

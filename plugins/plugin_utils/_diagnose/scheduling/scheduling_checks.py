@@ -10,16 +10,15 @@ from ..._inspect.pods.scheduling import PendingPod
 from ..._inspect.rbac.rbac import RbacFacts
 from ..._inspect.text.logs import moment
 from ...model import Cluster, Node, facts_of
-from ..addons.addons import STARTING, unserved
-from ..controllers.leases import STALE, heartbeats, lease_reporter
-from ..edits.failure_rules import search
-from ..engine import CouldNotTell, Found, NotApplicable, Ok, Verdict, check
-from ..lists import why_unlisted
-from ..log_lines import innermost, tidy
-from ..node_gates import briefly
-from ..pki.certificates import age
-from ..rbac.rbac import SHOWN, reporting_master
-from ..sizes import counted
+from ..common.checklist import CouldNotTell, Found, NotApplicable, Ok, Verdict, check
+from ..common.failure_rules import search
+from ..common.log_lines import innermost, tidy
+from ..common.node_gates import briefly
+from ..common.sizes import age, counted
+from ..views.leases import STALE, heartbeats, lease_reporter
+from ..views.lists import why_unlisted
+from ..views.rbac import SHOWN, reporting_master
+from ..workloads.addons import STARTING, unserved
 from .closed_nodes import Admission, is_needed, is_owned, pending_pods, wrongly_closed
 from .pressure import only_lingers
 

@@ -4,12 +4,12 @@ from __future__ import annotations
 
 from typing import NotRequired
 
+from ..._diagnose.common.node_gates import briefly
+from ..._diagnose.common.unfinished import CA_RENEWED, MOVED, NEW_KEYS, OLD_KEYS, marks, outdated_pods
 from ..._diagnose.network.lost_addresses import MOVE_ALL, former_addresses, is_listed_at_old, moves, outdated
-from ..._diagnose.node_gates import briefly
 from ..._diagnose.pki.ca_copies import foreign_copies, outdated_copies
 from ..._diagnose.pki.lost_keys import TO_NEW, TO_OLD
 from ..._diagnose.pods.pod_choice import REPLACE_PODS
-from ..._diagnose.unfinished import CA_RENEWED, MOVED, NEW_KEYS, OLD_KEYS, marks, outdated_pods
 from ...model import Cluster, Finding, Node
 from ..pods.pod_network_plan import ReplaceArgs
 from ..rbac.rbac_plan import admin_args

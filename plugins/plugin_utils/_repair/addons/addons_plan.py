@@ -5,12 +5,12 @@ from __future__ import annotations
 import re
 from typing import NotRequired
 
-from ..._diagnose.addons.addons import restorable
-from ..._diagnose.addons.workloads import PROXY_MAP
-from ..._diagnose.controllers.leases import heartbeats
-from ..._diagnose.node_gates import expected_down
-from ..._diagnose.rbac.rbac import START_EMPTY, begins_anew
-from ..._diagnose.unfinished import OF_ADDONS, unfinished
+from ..._diagnose.common.node_gates import expected_down
+from ..._diagnose.common.unfinished import OF_ADDONS, unfinished
+from ..._diagnose.views.leases import heartbeats
+from ..._diagnose.views.rbac import START_EMPTY, begins_anew
+from ..._diagnose.workloads.addons import restorable
+from ..._diagnose.workloads.workloads import PROXY_MAP
 from ..._inspect.controllers.controllers import ControllersFacts
 from ..._inspect.runtime.runtime import RuntimeFacts
 from ...model import Cluster, Finding, Node, facts_of

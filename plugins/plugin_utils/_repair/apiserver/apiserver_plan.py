@@ -7,13 +7,13 @@ from ipaddress import ip_address
 from typing import Any
 from urllib.parse import urlsplit
 
-from ..._diagnose.apiserver.working_apiservers import is_serving
 from ..._diagnose.controllers.controllers import is_rejected
 from ..._diagnose.edits.components import unit_of
 from ..._diagnose.encryption.encryption import why_restart_loses_keys
 from ..._diagnose.kubelet.serving_csr import expected
 from ..._diagnose.pki.shared_keys import has_not_loaded, with_loaded
 from ..._diagnose.start_needs import lacks
+from ..._diagnose.views.working_apiservers import is_serving
 from ..._inspect.apiserver.apiserver import ApiserverFacts
 from ..._inspect.pki.pki import Served
 from ..._inspect.text.flags import flag_values

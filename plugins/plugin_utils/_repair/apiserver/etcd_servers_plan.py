@@ -5,10 +5,10 @@ from __future__ import annotations
 import re
 from collections.abc import Iterable
 
-from ..._diagnose.etcd.etcd_access import no_reference
-from ..._diagnose.etcd.etcd_membership import reference
-from ..._diagnose.node_gates import gone_consents
-from ..._diagnose.nodes.gone_hosts import gone_servers
+from ..._diagnose.common.node_gates import gone_consents
+from ..._diagnose.views.etcd_access import no_reference
+from ..._diagnose.views.etcd_membership import reference
+from ..._diagnose.views.gone_hosts import gone_servers
 from ..._inspect.apiserver.apiserver import ApiserverFacts
 from ...model import Cluster, Finding, Node, facts_of
 from ..registry import Conditions, Planned, Refuse, Restarts, StepKind, Undoing

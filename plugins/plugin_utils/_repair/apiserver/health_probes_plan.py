@@ -7,7 +7,7 @@ from dataclasses import dataclass, field, replace
 from typing import Any, TypedDict
 
 from ..._diagnose.apiserver.health_probes import misdirected, unauthorized
-from ..._diagnose.rbac.rbac import apiserver_version
+from ..._diagnose.views.rbac import apiserver_version
 from ..._inspect.apiserver.apiserver import ApiserverFacts
 from ..._inspect.etcd.etcd_gateway import coded
 from ..._inspect.rbac.rbac_defaults import minor_of

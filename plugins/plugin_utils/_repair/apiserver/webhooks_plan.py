@@ -7,8 +7,8 @@ from collections.abc import Iterable, Sequence
 from typing import Any, TypedDict, cast
 
 from ..._diagnose.apiserver.webhooks import hooks, ready_again, unanswered
-from ..._diagnose.apiserver.working_apiservers import serving
-from ..._diagnose.rbac.rbac import short_list
+from ..._diagnose.views.rbac import short_list
+from ..._diagnose.views.working_apiservers import serving
 from ..._inspect.apiserver.webhooks import IGNORED, Webhook
 from ...model import Cluster, Finding, Node
 from ..rbac.rbac_plan import admin_args

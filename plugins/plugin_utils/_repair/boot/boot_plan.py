@@ -8,8 +8,8 @@ from typing import TypedDict
 from ..._diagnose.boot.derivation import machine_of, reported_by
 from ..._diagnose.boot.differences import Mend
 from ..._diagnose.boot.machine import Machine
+from ..._diagnose.common.node_gates import briefly
 from ..._diagnose.edits.config_lines import Place
-from ..._diagnose.node_gates import briefly
 from ..._inspect.edits.history import BLANKED, ConfigFile, Form
 from ...model import Cluster, Finding, Node
 from ..edits.config_optional import may_be_optional

@@ -7,7 +7,7 @@ from collections.abc import Iterator
 from ..._diagnose.boot.differences import Mend
 from ..._diagnose.boot.machine import Machine
 from ..._diagnose.boot.services import components
-from ..._diagnose.pods.pod_needs import donors
+from ..._diagnose.workloads.pod_needs import donors
 from ...model import Node
 
 __all__ = ["alike", "described", "is_free", "is_proven", "sources"]

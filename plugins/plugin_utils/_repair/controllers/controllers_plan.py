@@ -6,9 +6,9 @@ from dataclasses import replace
 from typing import TypedDict
 
 from ..._diagnose.controllers.controllers import COMPONENTS, is_rejected, outdated
-from ..._diagnose.controllers.leases import heartbeats, names_of
-from ..._diagnose.lists import why_unlisted
 from ..._diagnose.pki.shared_keys import has_not_loaded, with_loaded
+from ..._diagnose.views.leases import heartbeats, names_of
+from ..._diagnose.views.lists import why_unlisted
 from ...model import Cluster, Finding, Node
 from ..apiserver.apiserver_plan import restart_args
 from ..registry import Case, Planned, Refuse, Restarts, StepKind, Undoing

@@ -9,7 +9,7 @@ from dataclasses import dataclass, replace
 from difflib import SequenceMatcher
 from fnmatch import fnmatchcase
 
-from ..._diagnose.edits.setting_lines import parse_lines
+from ..._diagnose.common.setting_lines import parse_lines
 from ..._inspect.edits.history import Form
 from . import config_harmless as harmless
 

@@ -7,7 +7,7 @@ from collections.abc import Iterator, Mapping, Sequence
 from dataclasses import dataclass, field, replace
 from typing import Any
 
-from ..._diagnose.edits.named import named_in
+from ..._diagnose.common.named import named_in
 from ..._inspect.etcd.etcd import wal_of
 from ..._inspect.etcd.etcd_gateway import coded
 from ...model import Step

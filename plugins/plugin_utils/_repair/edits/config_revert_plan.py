@@ -7,14 +7,13 @@ from dataclasses import replace
 from typing import Any, TypedDict
 
 from ..._diagnose.edits.changes import changes_of
-from ..._diagnose.edits.components import failed_component, unit_of
+from ..._diagnose.edits.components import failed_component, is_running, unit_of
 from ..._diagnose.edits.failure import COMPONENTS, RUNTIME, failure_of
 from ..._diagnose.kubelet.kubelet_exit import needed_to_start
-from ..._diagnose.kubelet.static_pods import upgraded
 from ..._diagnose.network.lost_addresses import former_addresses, lost, moves_to, unfinished_move
-from ..._diagnose.nodes.node_names import may_be_taken, reported_names
-from ..._diagnose.start_needs import is_running
 from ..._diagnose.starting import exits
+from ..._diagnose.views.node_names import may_be_taken, reported_names
+from ..._diagnose.views.static_pods import upgraded
 from ..._inspect.runtime.runtimes import abilities
 from ...model import Cluster, Finding, Node, once
 from ..apiserver.apiserver_plan import asking_args, kubelet_reset_args, refuse_if_last_keys

@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from ..._diagnose.kubelet.static_pods import own_manifests
+from ..._diagnose.views.static_pods import own_manifests
 from ...model import Node
 
 __all__ = ["usual_flags", "usual_lines"]

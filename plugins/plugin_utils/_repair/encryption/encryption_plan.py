@@ -15,8 +15,8 @@ from ..._diagnose.encryption.encryption import (
     rules_at,
     unknown,
 )
-from ..._diagnose.etcd import etcd_membership
-from ..._diagnose.etcd.etcd_access import no_reference
+from ..._diagnose.views import etcd_membership
+from ..._diagnose.views.etcd_access import no_reference
 from ..._inspect.encryption.encryption import Candidate, EncryptionFacts, EncryptionProof
 from ...codec import from_plain, to_plain
 from ...model import Cluster, Finding, Node

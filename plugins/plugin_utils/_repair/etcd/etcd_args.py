@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from typing import Any, NotRequired, TypedDict, cast
 
-from ..._diagnose.etcd.etcd_servers import asks_others_too
+from ..._diagnose.views.etcd_servers import asks_others_too
 from ..._inspect.etcd.etcd import EtcdFacts
 from ..._inspect.runtime.runtime import RuntimeFacts
 from ...model import Node

@@ -4,9 +4,9 @@ from __future__ import annotations
 
 from dataclasses import replace
 
-from ..._diagnose.etcd.etcd_corruption import agreement, by_cluster
-from ..._diagnose.etcd.etcd_membership import LOST, condition
 from ..._diagnose.etcd.etcd_stale_members import gone_hosts
+from ..._diagnose.views.etcd_corruption import agreement, by_cluster
+from ..._diagnose.views.etcd_membership import LOST, condition
 from ..._inspect.etcd.etcd import EtcdFacts
 from ...model import Cluster, Finding, Node, facts_of
 from ..registry import Case, Planned, Refuse, StepKind, Undoing

@@ -7,7 +7,7 @@ import json
 from collections.abc import Iterator
 from functools import partial
 
-from ..._diagnose.sizes import human
+from ..._diagnose.common.sizes import human
 from ..._inspect.etcd import etcd_gateway as gateway
 from ..._inspect.etcd.etcd_content import NEARLY_FULL
 from ..._transport.waiting import for_size, scaled, wait

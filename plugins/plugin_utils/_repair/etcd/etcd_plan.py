@@ -6,16 +6,16 @@ from dataclasses import replace
 from posixpath import basename
 from typing import Literal
 
-from ..._diagnose.etcd import etcd_membership as view
-from ..._diagnose.etcd.etcd_log import inconsistent_consent
-from ..._diagnose.etcd.etcd_unused import runs_elsewhere
-from ..._diagnose.host.file_systems import disk_with
+from ..._diagnose.common.file_systems import disk_with
+from ..._diagnose.common.node_gates import is_short_of_room
 from ..._diagnose.network.lost_addresses import lost
-from ..._diagnose.node_gates import is_short_of_room
 from ..._diagnose.pki.certificate_names import is_foreign
 from ..._diagnose.pki.certificates import broken, managed
-from ..._diagnose.pods.pod_needs import image_donors
-from ..._diagnose.rbac.rbac import started_empty
+from ..._diagnose.views import etcd_membership as view
+from ..._diagnose.views.etcd_log import inconsistent_consent
+from ..._diagnose.views.etcd_unused import runs_elsewhere
+from ..._diagnose.views.rbac import started_empty
+from ..._diagnose.workloads.pod_needs import image_donors
 from ..._inspect.host.units import HOLD
 from ...model import Cluster, Finding, Node
 from ..registry import Case, Planned, Refuse, Restarts, StepKind, Undoing, Visits

@@ -5,7 +5,7 @@ from __future__ import annotations
 from collections.abc import Iterator, Sequence
 from functools import partial
 
-from ..._diagnose.sizes import human
+from ..._diagnose.common.sizes import human
 from ..._inspect.etcd import etcd_gateway as gateway
 from ..._inspect.etcd.etcd_content import NEARLY_FULL
 from ..._transport.waiting import wait

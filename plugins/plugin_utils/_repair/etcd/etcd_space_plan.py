@@ -6,11 +6,11 @@ from collections.abc import Sequence
 from dataclasses import replace
 from typing import TypedDict
 
-from ..._diagnose.etcd.etcd_access import no_reference
-from ..._diagnose.etcd.etcd_corruption import agreement, alarmed
-from ..._diagnose.etcd.etcd_membership import quorum_members
-from ..._diagnose.host.file_systems import disk_with
-from ..._diagnose.sizes import human
+from ..._diagnose.common.file_systems import disk_with
+from ..._diagnose.common.sizes import human
+from ..._diagnose.views.etcd_access import no_reference
+from ..._diagnose.views.etcd_corruption import agreement, alarmed
+from ..._diagnose.views.etcd_membership import quorum_members
 from ...model import Cluster, Finding, Node
 from ..registry import Planned, Refuse, Restarts, StepKind, Undoing
 from .etcd_args import PeerArgs, peer_args

@@ -4,9 +4,9 @@ from __future__ import annotations
 
 from typing import TypedDict
 
-from ..._diagnose.backoff import etcd_overdue
-from ..._diagnose.etcd import etcd_membership as view
-from ..._diagnose.node_gates import exclusion
+from ..._diagnose.common.backoff import etcd_overdue
+from ..._diagnose.common.node_gates import exclusion
+from ..._diagnose.views import etcd_membership as view
 from ...model import Cluster, Node
 from ..registry import Refuse
 from .etcd_args import member_of

@@ -6,8 +6,8 @@ from dataclasses import replace
 from datetime import timedelta
 from typing import TypedDict
 
+from ..._diagnose.common.node_gates import briefly, clock_votes, max_skew
 from ..._diagnose.host.units import TIME_UNITS
-from ..._diagnose.node_gates import briefly, clock_votes, max_skew
 from ...model import Cluster, Finding, Node
 from ..registry import Case, Planned, Refuse, StepKind, Undoing
 

@@ -8,8 +8,8 @@ from dataclasses import dataclass
 from functools import cached_property
 from typing import NamedTuple
 
-from ..._diagnose.node_gates import is_critical
-from ..._diagnose.sizes import human
+from ..._diagnose.common.node_gates import is_critical
+from ..._diagnose.common.sizes import human
 from ..._inspect.host.host import Disk, HostFacts
 from ..._inspect.host.reclaimable import Candidate
 from ..registry import Refuse

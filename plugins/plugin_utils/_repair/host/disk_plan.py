@@ -6,11 +6,11 @@ from collections.abc import Iterator, Sequence
 from dataclasses import replace
 from typing import TypedDict
 
-from ..._diagnose.etcd import etcd_membership
-from ..._diagnose.host.file_systems import disk_with
-from ..._diagnose.node_gates import is_critical, is_low, lacks_inodes
+from ..._diagnose.common.file_systems import disk_with
+from ..._diagnose.common.node_gates import is_critical, is_low, lacks_inodes
+from ..._diagnose.common.sizes import human
 from ..._diagnose.scheduling.pressure import pressing_logs
-from ..._diagnose.sizes import human
+from ..._diagnose.views import etcd_membership
 from ..._inspect.host.host import Disk, HostFacts
 from ..._inspect.host.reclaimable import Candidate
 from ...model import LAYERS, Cluster, Finding, Node, facts_of

@@ -5,12 +5,12 @@ from __future__ import annotations
 from dataclasses import replace
 from typing import NotRequired, TypedDict
 
-from ..._diagnose.etcd import etcd_membership
 from ..._diagnose.host.units import failed_time_units, plane_units, startable
 from ..._diagnose.host.witness import module_obstacle
-from ..._diagnose.network.connections import stopped_balancers
-from ..._diagnose.pods.pod_needs import RESOLVER_UNIT, resolver_stopped
 from ..._diagnose.runtime.runtime import is_masked, is_off, is_restorable
+from ..._diagnose.views import etcd_membership
+from ..._diagnose.views.connections import stopped_balancers
+from ..._diagnose.workloads.pod_needs import RESOLVER_UNIT, resolver_stopped
 from ..._inspect.host.host import HostFacts, Unit
 from ...model import LAYERS, Cluster, Finding, Node, facts_of
 from ..consents import to_apply

@@ -5,9 +5,9 @@ from __future__ import annotations
 from dataclasses import replace
 from typing import TypedDict
 
+from ..._diagnose.common.sizes import human
 from ..._diagnose.host.limits import CONNTRACK, amount
 from ..._diagnose.host.witness import testimonies
-from ..._diagnose.sizes import human
 from ..._inspect.host.host import HostFacts
 from ...model import LAYERS, Cluster, Finding, Node, facts_of
 from ..registry import Case, Planned, Refuse, StepKind, Undoing

@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from collections.abc import Iterator, Mapping
 
-from ..._diagnose.nodes.node_values import swapped
+from ..._diagnose.views.node_values import swapped
 from ...model import Step
 from ..nodes.node_rebuild_apply import PUT
 from ..step_report import Part

@@ -5,10 +5,10 @@ from __future__ import annotations
 from dataclasses import replace
 from typing import NotRequired
 
-from ..._diagnose.node_gates import briefly
-from ..._diagnose.nodes.backups import describe_backup, or_backup, saved_file
-from ..._diagnose.nodes.node_values import swaps_of
-from ..._diagnose.pods.pod_needs import damaged_units, donors, is_local_unit
+from ..._diagnose.common.node_gates import briefly
+from ..._diagnose.views.backups import describe_backup, or_backup, saved_file
+from ..._diagnose.views.node_values import swaps_of
+from ..._diagnose.workloads.pod_needs import damaged_units, donors, is_local_unit
 from ..._inspect.etcd.etcd import EtcdFacts
 from ..._inspect.kubelet.kubelet import KubeletFacts
 from ...model import Cluster, Finding, Node, facts_of

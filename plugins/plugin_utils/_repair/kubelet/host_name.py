@@ -5,7 +5,7 @@ from __future__ import annotations
 from dataclasses import replace
 from typing import TypedDict
 
-from ..._diagnose.nodes.node_names import certified_names
+from ..._diagnose.views.node_names import certified_names
 from ..._inspect.kubelet.kubelet import KubeletFacts
 from ...model import Cluster, Finding, Node, facts_of
 from ..registry import Planned

@@ -6,12 +6,12 @@ from collections.abc import Iterator
 from dataclasses import replace
 from typing import Any, TypedDict
 
-from ..._diagnose.controllers.leases import kubelet_version
-from ..._diagnose.edits.named import named_in
+from ..._diagnose.common.named import named_in
+from ..._diagnose.common.node_gates import briefly
 from ..._diagnose.kubelet.kubelet_config import last_setting, lost_settings
-from ..._diagnose.node_gates import briefly
-from ..._diagnose.nodes.node_names import name_to_sign
-from ..._diagnose.nodes.node_values import swapped, swaps_of
+from ..._diagnose.views.leases import kubelet_version
+from ..._diagnose.views.node_names import name_to_sign
+from ..._diagnose.views.node_values import swapped, swaps_of
 from ..._inspect.apiserver.apiserver import ApiserverFacts
 from ..._inspect.kubelet.kubelet import KubeletFacts, settings_in
 from ..._inspect.rbac.rbac_defaults import minor_of

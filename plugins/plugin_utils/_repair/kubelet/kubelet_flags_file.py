@@ -6,9 +6,9 @@ import ipaddress
 import re
 from dataclasses import replace
 
-from ..._diagnose.controllers.leases import kubelet_version
 from ..._diagnose.network.lost_addresses import POD_INTERFACES
-from ..._diagnose.nodes.node_names import certified_names, name_to_sign
+from ..._diagnose.views.leases import kubelet_version
+from ..._diagnose.views.node_names import certified_names, name_to_sign
 from ..._inspect.kubelet.kubelet import KubeletFacts
 from ..._inspect.rbac.rbac_defaults import minor_of
 from ...model import Cluster, Finding, Node, facts_of

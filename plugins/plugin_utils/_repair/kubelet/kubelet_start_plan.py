@@ -5,13 +5,13 @@ from __future__ import annotations
 from dataclasses import replace
 from typing import Any
 
-from ..._diagnose.file_owners import logs_in_as_admin
-from ..._diagnose.host.file_systems import FSCK, stopped_by_corruption
+from ..._diagnose.common.file_owners import logs_in_as_admin
+from ..._diagnose.common.file_systems import FSCK, stopped_by_corruption
+from ..._diagnose.common.node_gates import clock_problem
 from ..._diagnose.kubelet.kubelet_exit import needed_to_start, rejected_setting
-from ..._diagnose.node_gates import clock_problem
-from ..._diagnose.nodes.node_names import may_be_taken, reported_names
-from ..._diagnose.pods.pod_needs import damaged_units, is_local_unit
 from ..._diagnose.runtime.runtime_data import corruption
+from ..._diagnose.views.node_names import may_be_taken, reported_names
+from ..._diagnose.workloads.pod_needs import damaged_units, is_local_unit
 from ..._inspect.kubelet.kubelet import KubeletFacts
 from ...model import LAYERS, Args_co, Cluster, Finding, Node, facts_of
 from ..apiserver.apiserver_plan import loopback

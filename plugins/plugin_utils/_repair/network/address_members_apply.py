@@ -9,8 +9,8 @@ from urllib.parse import urlsplit
 
 from ansible.errors import AnsibleError
 
-from ..._diagnose.etcd.etcd_servers import hosts_of
 from ..._diagnose.network.lost_addresses import moved_url
+from ..._diagnose.views.etcd_servers import hosts_of
 from ..._transport.waiting import wait
 from ...model import Step
 from ..etcd.etcd_client import PartFailed, did, snapshot

@@ -7,8 +7,8 @@ from dataclasses import replace
 from functools import partial
 from typing import Any, NotRequired, TypedDict
 
-from ..._diagnose.etcd import etcd_membership as view
-from ..._diagnose.etcd.etcd_servers import hosts_of, users_of
+from ..._diagnose.common.node_gates import briefly
+from ..._diagnose.common.unfinished import MOVED, with_mark
 from ..._diagnose.network.lost_addresses import (
     MOVE_ALL,
     POD_INTERFACES,
@@ -26,9 +26,9 @@ from ..._diagnose.network.lost_addresses import (
     outdated,
     unfinished_move,
 )
-from ..._diagnose.node_gates import briefly
-from ..._diagnose.nodes.node_names import owns_address, reported_names
-from ..._diagnose.unfinished import MOVED, with_mark
+from ..._diagnose.views import etcd_membership as view
+from ..._diagnose.views.etcd_servers import hosts_of, users_of
+from ..._diagnose.views.node_names import owns_address, reported_names
 from ..._inspect.etcd.etcd import EtcdFacts
 from ..._inspect.kubelet.kubelet import KubeletFacts
 from ...model import Cluster, Finding, Node, facts_of

@@ -4,9 +4,9 @@ from __future__ import annotations
 
 from ..._diagnose.network.balancers import BALANCER
 from ..._diagnose.network.client_side import Edit
-from ..._diagnose.network.names import CLUSTER_DNS, HOSTS_LINE, OLD_PODS, outdated_pods
-from ..._diagnose.network.paths import broken_at
 from ..._diagnose.network.proxies import PROXY
+from ..._diagnose.paths.names import CLUSTER_DNS, HOSTS_LINE, OLD_PODS, outdated_pods
+from ..._diagnose.paths.paths import broken_at
 from ..._inspect.network.traces import Connection
 from ...model import Cluster, Finding, Node
 from ..edits.config_revert_plan import ComponentRevert, OnNode, check_start, on_node

@@ -4,8 +4,8 @@ from __future__ import annotations
 
 from typing import TypedDict
 
-from ..._diagnose.network.connections import balancer_pods
-from ..._diagnose.nodes.node_names import owns_address
+from ..._diagnose.views.connections import balancer_pods
+from ..._diagnose.views.node_names import owns_address
 from ..._inspect.kubelet.kubelet import KubeletFacts
 from ...model import Cluster, Finding, Node, facts_of
 from ..registry import Planned, Refuse, StepKind, Undoing

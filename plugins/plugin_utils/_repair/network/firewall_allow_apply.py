@@ -6,9 +6,9 @@ import zlib
 from collections.abc import Collection, Iterator
 from dataclasses import replace
 
-from ..._diagnose.network.connections import failed_ports
 from ..._diagnose.network.failed import fails_no_more
-from ..._diagnose.network.paths import paths
+from ..._diagnose.paths.paths import paths
+from ..._diagnose.views.connections import failed_ports
 from ...model import Cluster, Finding, Step
 from ..step_report import Part
 from ..trial import Act, on_trial

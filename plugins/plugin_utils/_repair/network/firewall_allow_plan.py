@@ -9,15 +9,15 @@ from functools import partial
 from typing import TypedDict
 
 from ..._diagnose.accepted import marked
-from ..._diagnose.network.connections import blocked, failed_ports, kubelets_tried
+from ..._diagnose.common.sizes import grouped
 from ..._diagnose.network.hops import Path
-from ..._diagnose.network.paths import broken_at
 from ..._diagnose.packets.kernel_hops import world_of
 from ..._diagnose.packets.managers import Gates, judge_needs
 from ..._diagnose.packets.needs import addresses_of, caveats, needs_of, plugin_ports, port_needs
 from ..._diagnose.packets.openings import Openings, judge_openings
 from ..._diagnose.packets.trip import LOST
-from ..._diagnose.sizes import grouped
+from ..._diagnose.paths.paths import broken_at
+from ..._diagnose.views.connections import blocked, failed_ports, kubelets_tried
 from ..._inspect.packets.ip_text import is_within
 from ..._inspect.packets.netfilter import without_counters
 from ...model import Cluster, Finding, Node, once

@@ -5,9 +5,9 @@ from __future__ import annotations
 import ipaddress
 from dataclasses import replace
 
-from ..._diagnose.etcd.etcd_servers import hosts_of
 from ..._diagnose.network.lost_addresses import holder, home, likely_address, lost, move_begun, move_consent, moves_to
-from ..._diagnose.nodes.node_names import may_be_taken, reported_names
+from ..._diagnose.views.etcd_servers import hosts_of
+from ..._diagnose.views.node_names import may_be_taken, reported_names
 from ..._inspect.kubelet.kubelet import KubeletFacts
 from ..._inspect.text.flags import initial_members
 from ...model import Cluster, Finding, Node, facts_of

@@ -5,12 +5,12 @@ from __future__ import annotations
 import posixpath
 from typing import TypedDict
 
-from ..._diagnose.controllers.leases import kubelet_version
 from ..._diagnose.edits.mirror_manifest import manifest_of
-from ..._diagnose.nodes.backups import backup_hint, describe_backup, restore_consent, saved, saved_file
 from ..._diagnose.nodes.lost_directory import ca_key_holders, has_lost_directory
-from ..._diagnose.nodes.node_names import owns_address
 from ..._diagnose.pki.lost_keys import TO_NEW
+from ..._diagnose.views.backups import backup_hint, describe_backup, restore_consent, saved, saved_file
+from ..._diagnose.views.leases import kubelet_version
+from ..._diagnose.views.node_names import owns_address
 from ..._inspect.kubelet.kubelet import KubeletFacts
 from ..._inspect.text.manifests import CONTROL_PLANE
 from ...model import Cluster, Finding, Node, facts_of

@@ -17,8 +17,8 @@ from ansible.errors import AnsibleError
 
 from ..._backup.successor import Request, Successor, without_privileged_keys
 from ..._diagnose.nodes.backup_lacks import may_start_empty
-from ..._diagnose.nodes.node_values import address_swaps
 from ..._diagnose.nodes.services import BESIDE, EVENTS, NOT_FROM_PEERS, SETTINGS
+from ..._diagnose.views.node_values import address_swaps
 from ..._inspect.backup import BACKUP, Entry, Machine
 from ..._inspect.etcd.etcd_gateway import coded
 from ..._inspect.pki.certificates import load_pems, signer

@@ -4,16 +4,16 @@ from __future__ import annotations
 
 from typing import Any, NotRequired, TypedDict
 
-from ..._diagnose.apiserver.working_apiservers import is_serving
-from ..._diagnose.controllers.leases import heartbeats, kubelet_version
-from ..._diagnose.etcd.etcd_membership import reference
+from ..._diagnose.common.node_gates import clock_problem, is_blank
 from ..._diagnose.network.lost_addresses import MOVE_ALL, moves_to
-from ..._diagnose.node_gates import clock_problem, is_blank
 from ..._diagnose.nodes.backup_lacks import lacks_of
-from ..._diagnose.nodes.backups import backup_hint, describe_backup, other_backups, restore_consent, saved
 from ..._diagnose.nodes.machines import unfit
-from ..._diagnose.nodes.node_names import owns_address
 from ..._diagnose.pki.identity import CAS, ca_of, dispute
+from ..._diagnose.views.backups import backup_hint, describe_backup, other_backups, restore_consent, saved
+from ..._diagnose.views.etcd_membership import reference
+from ..._diagnose.views.leases import heartbeats, kubelet_version
+from ..._diagnose.views.node_names import owns_address
+from ..._diagnose.views.working_apiservers import is_serving
 from ..._inspect.backup import BACKUP, Machine
 from ...model import Cluster, Finding, Node
 from ..pki.certificate_rows import own_name_problem

@@ -5,11 +5,11 @@ from __future__ import annotations
 from collections.abc import Mapping
 from typing import TypedDict
 
-from ..._diagnose.controllers.leases import Pulse, heartbeats, names_of
-from ..._diagnose.nodes.gone_hosts import left_objects
 from ..._diagnose.nodes.role_marks import marks_for
-from ..._diagnose.rbac.rbac import is_by_kubeadm, started_empty
-from ..._diagnose.witnesses import witnesses
+from ..._diagnose.views.gone_hosts import left_objects
+from ..._diagnose.views.leases import Pulse, heartbeats, names_of
+from ..._diagnose.views.rbac import is_by_kubeadm, started_empty
+from ..._diagnose.views.witnesses import witnesses
 from ..._inspect.kubelet.kubelet import KubeletFacts
 from ...model import Cluster, Finding, Node, facts_of
 from ..kubelet.kubelet_start_plan import plan_own_start

@@ -6,13 +6,13 @@ import shlex
 from collections.abc import Iterator
 from typing import Any, TypedDict
 
-from ..._diagnose.network.paths import broken_at
-from ..._diagnose.node_gates import exclusion
+from ..._diagnose.common.node_gates import exclusion
 from ..._diagnose.packets.kernel_hops import world_of
 from ..._diagnose.packets.mending import at_boot, by_hand, mend
 from ..._diagnose.packets.owners import PLUGIN, PROXY
 from ..._diagnose.packets.trip import LOST, NO_RULES, Lost
-from ..._diagnose.pods.pod_needs import has_network_pods
+from ..._diagnose.paths.paths import broken_at
+from ..._diagnose.workloads.pod_needs import has_network_pods
 from ..._inspect.network.traces import Connection
 from ..._inspect.packets.netfilter import without_counters
 from ...model import Cluster, Finding, Node

@@ -6,8 +6,7 @@ from dataclasses import replace
 from ipaddress import ip_address
 from typing import Any, NamedTuple
 
-from ..._diagnose.file_owners import mounted_by
-from ..._diagnose.nodes.node_names import may_be_taken, reported_names
+from ..._diagnose.common.file_owners import mounted_by
 from ..._diagnose.pki.certificate_names import ca_keys, ca_unproven, is_foreign, missing_names
 from ..._diagnose.pki.certificate_template import template
 from ..._diagnose.pki.certificates import (
@@ -21,6 +20,7 @@ from ..._diagnose.pki.certificates import (
 )
 from ..._diagnose.pki.identity import dispute
 from ..._diagnose.pki.signers import life_of, signer_elsewhere, with_remote_keys
+from ..._diagnose.views.node_names import may_be_taken, reported_names
 from ..._inspect.pki.certificates import Cert
 from ..._inspect.pki.pki import PkiFacts
 from ...model import Cluster, Node, facts_of

@@ -7,11 +7,9 @@ from dataclasses import replace
 from datetime import datetime, timedelta
 from typing import Any, TypedDict
 
-from ..._diagnose.apiserver.working_apiservers import is_serving, waits_for_etcd
-from ..._diagnose.etcd.etcd_access import closed
-from ..._diagnose.etcd.etcd_membership import reference
-from ..._diagnose.file_owners import named_by
-from ..._diagnose.node_gates import clock_problem, max_skew
+from ..._diagnose.common.file_owners import named_by
+from ..._diagnose.common.node_gates import clock_problem, max_skew
+from ..._diagnose.common.sizes import counted
 from ..._diagnose.pki.certificate_names import copied_from, is_foreign, missing_names
 from ..._diagnose.pki.certificates import (
     authority_of,
@@ -28,7 +26,9 @@ from ..._diagnose.pki.certificates import (
     stray_directory,
 )
 from ..._diagnose.pki.signers import YEAR, life_of
-from ..._diagnose.sizes import counted
+from ..._diagnose.views.etcd_access import closed
+from ..._diagnose.views.etcd_membership import reference
+from ..._diagnose.views.working_apiservers import is_serving, waits_for_etcd
 from ..._inspect.controllers.controllers import rewritten
 from ..._inspect.pki.certificates import Cert
 from ..._inspect.pki.pki import PkiFacts

@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from collections.abc import Iterator
 
-from ..._diagnose.node_gates import briefly
+from ..._diagnose.common.node_gates import briefly
 from ...model import Step
 from ..step_report import Part
 from ..trial import Act, on_trial

@@ -5,13 +5,13 @@ from __future__ import annotations
 from dataclasses import replace
 from typing import Any
 
-from ..._diagnose.kubelet.static_pods import not_started
-from ..._diagnose.node_gates import briefly
-from ..._diagnose.nodes.backups import or_backup
-from ..._diagnose.pods.pod_needs import REFERENCE_PLUGINS, donors, image_donors, missing_files, missing_images
+from ..._diagnose.common.node_gates import briefly
+from ..._diagnose.common.unfinished import OF_IMAGES
 from ..._diagnose.runtime.runtime_data import damaged_images
 from ..._diagnose.start_needs import lacks
-from ..._diagnose.unfinished import OF_IMAGES
+from ..._diagnose.views.backups import or_backup
+from ..._diagnose.views.static_pods import not_started
+from ..._diagnose.workloads.pod_needs import REFERENCE_PLUGINS, donors, image_donors, missing_files, missing_images
 from ..._inspect.kubelet.kubelet import KubeletFacts, settings_in
 from ..._inspect.pods.pods import Pods
 from ..._inspect.runtime.runtimes import abilities

@@ -4,12 +4,12 @@ from __future__ import annotations
 
 from typing import NotRequired, TypedDict
 
-from ..._diagnose.addons.addons import lacks_proxy
 from ..._diagnose.apiserver.webhooks import unanswered, why_unknown
-from ..._diagnose.apiserver.working_apiservers import serving
-from ..._diagnose.controllers.leases import heartbeats, unelected
-from ..._diagnose.edits.failure_rules import first_of
-from ..._diagnose.pods.pod_needs import REFERENCE_PLUGINS, has_network_pods
+from ..._diagnose.common.failure_rules import first_of
+from ..._diagnose.views.leases import heartbeats, unelected
+from ..._diagnose.views.working_apiservers import serving
+from ..._diagnose.workloads.addons import lacks_proxy
+from ..._diagnose.workloads.pod_needs import REFERENCE_PLUGINS, has_network_pods
 from ..._inspect.kubelet.kubelet import KubeletFacts
 from ...model import Cluster, Finding, Node, facts_of
 from ..edits.hand_written import CONSENT

@@ -7,11 +7,11 @@ from contextlib import suppress
 from ipaddress import ip_network
 from typing import Any, TypedDict
 
-from ..._diagnose.etcd.etcd_membership import reference
 from ..._diagnose.pki.auth_config import missing_authorities
 from ..._diagnose.pki.identity import CAS, dispute
-from ..._diagnose.rbac.rbac import SHOWN, RbacView, short_list, view
 from ..._diagnose.starting import is_restarting
+from ..._diagnose.views.etcd_membership import reference
+from ..._diagnose.views.rbac import SHOWN, RbacView, short_list, view
 from ..._inspect.kubelet.kubelet import settings_in
 from ..._inspect.rbac.rbac_defaults import Meaning
 from ..._inspect.text.flags import flag_values

@@ -10,8 +10,8 @@ from typing import Any
 
 from ansible.errors import AnsibleConnectionFailure, AnsibleError
 
+from ..._diagnose.common.sizes import human
 from ..._diagnose.runtime.runtime_data import PAUSE
-from ..._diagnose.sizes import human
 from ..._transport.answer import Answer
 from ...model import Step
 from ..pods.pod_needs_plan import ImageCopyArgs

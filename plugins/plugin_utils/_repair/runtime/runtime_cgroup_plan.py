@@ -6,8 +6,8 @@ from typing import NotRequired
 
 from ..._diagnose.edits.changes import files_of
 from ..._diagnose.edits.failure import RUNTIME
-from ..._diagnose.etcd import etcd_membership
-from ..._diagnose.runtime.cgroup_drivers import SYSTEMD, right_driver
+from ..._diagnose.views import etcd_membership
+from ..._diagnose.views.cgroup_drivers import SYSTEMD, right_driver
 from ..._inspect.edits.history import ConfigFile
 from ..._inspect.kubelet.kubelet import KubeletFacts
 from ..._inspect.runtime.runtime import RuntimeFacts

@@ -7,8 +7,8 @@ import re
 from collections.abc import Sequence
 from fnmatch import fnmatchcase
 
-from ..._diagnose.runtime.cgroup_drivers import SYSTEMD
 from ..._diagnose.runtime.runtime import runc_table
+from ..._diagnose.views.cgroup_drivers import SYSTEMD
 from ..._inspect.edits.history import ConfigFile
 from ..registry import Refuse
 

@@ -6,15 +6,15 @@ import re
 from dataclasses import replace
 from typing import NotRequired, TypedDict
 
+from ..._diagnose.common.failure_rules import search
+from ..._diagnose.common.file_systems import FSCK, stopped_by_corruption
+from ..._diagnose.common.named import values_of
+from ..._diagnose.common.node_gates import briefly
 from ..._diagnose.edits.components import RUNTIME
-from ..._diagnose.edits.failure_rules import search
-from ..._diagnose.edits.named import values_of
-from ..._diagnose.host.file_systems import FSCK, stopped_by_corruption
 from ..._diagnose.host.witness import testimonies
-from ..._diagnose.node_gates import briefly
-from ..._diagnose.pods.pod_needs import image_donors
 from ..._diagnose.runtime.runtime import config_donors, is_masked, is_restorable
 from ..._diagnose.runtime.runtime_data import corruption
+from ..._diagnose.workloads.pod_needs import image_donors
 from ..._inspect.pods.pod_needs import PodNeeds
 from ..._inspect.pods.pods import Pods
 from ..._inspect.records import FileFact

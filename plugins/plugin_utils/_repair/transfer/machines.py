@@ -15,7 +15,7 @@ from ansible.errors import AnsibleError
 
 from ..._backup.index import is_plain_path
 from ..._backup.pems import certificates_in, has_private_key, keys_in
-from ..._diagnose.edits.named import values_of
+from ..._diagnose.common.named import values_of
 from ..._diagnose.nodes.machines import named_in, outline, wanted
 from ..._diagnose.nodes.services import NOT_FROM_PEERS, SETTINGS, is_written_at_work, paths_in
 from ..._inspect.backup import Entry, Machine

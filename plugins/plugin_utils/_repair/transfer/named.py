@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from collections.abc import Collection
 
-from ..._diagnose.edits.named import named_in
+from ..._diagnose.common.named import named_in
 from ..._inspect.backup import BACKUP
 from ..work import Work
 from .node_files import Source, completed, read

@@ -7,7 +7,7 @@ from contextlib import suppress
 
 from ansible.errors import AnsibleError
 
-from ..._diagnose.node_gates import exclusion
+from ..._diagnose.common.node_gates import exclusion
 from ...model import Cluster, Node
 from ..etcd.etcd_args import MEMBER_SCRIPTS, api_args, own_args
 from ..etcd.etcd_client import did

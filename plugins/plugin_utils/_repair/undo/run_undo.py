@@ -10,7 +10,7 @@ from contextlib import suppress
 from dataclasses import replace
 from typing import Any, TypedDict, cast
 
-from ..._diagnose.node_gates import exclusion
+from ..._diagnose.common.node_gates import exclusion
 from ..._inspect.etcd.etcd_gateway import coded
 from ...model import Cluster, Node, Step
 from .. import registry

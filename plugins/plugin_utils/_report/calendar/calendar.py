@@ -8,7 +8,7 @@ from dataclasses import dataclass, replace
 from datetime import datetime, timedelta
 from typing import Literal
 
-from ..._diagnose.node_gates import expected_down
+from ..._diagnose.common.node_gates import expected_down
 from ..._diagnose.pki.certificates import is_not_yet_valid, renew_within, renewal_threshold, rotation_is_late
 from ..._inspect.pki.certificates import Cert
 from ..._inspect.pki.pki import PkiFacts

@@ -6,11 +6,11 @@ from collections.abc import Iterator
 from dataclasses import dataclass, replace
 from typing import Any
 
-from ..._diagnose.controllers.leases import heartbeats
-from ..._diagnose.network.connections import kubelets_tried
 from ..._diagnose.network.failed import failed_connections
 from ..._diagnose.network.hops import Path
-from ..._diagnose.network.paths import paths
+from ..._diagnose.paths.paths import paths
+from ..._diagnose.views.connections import kubelets_tried
+from ..._diagnose.views.leases import heartbeats
 from ...codec import to_plain
 from ...model import Cluster
 

@@ -7,10 +7,10 @@ from dataclasses import dataclass
 from typing import NamedTuple
 from urllib.parse import urlsplit
 
-from ..._diagnose.controllers.leases import kubelet_version
+from ..._diagnose.common.sizes import human
 from ..._diagnose.engine import layers_of
-from ..._diagnose.kubelet.static_pods import tag_of, versions
-from ..._diagnose.sizes import human
+from ..._diagnose.views.leases import kubelet_version
+from ..._diagnose.views.static_pods import tag_of, versions
 from ..._inspect.etcd.etcd import EtcdFacts
 from ..._inspect.etcd.etcd_gateway import Member
 from ...model import LAYERS, Cluster, Judgement, Node, facts_of

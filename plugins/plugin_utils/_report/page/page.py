@@ -15,9 +15,9 @@ from jinja2 import Environment, FileSystemLoader, StrictUndefined
 from markupsafe import Markup
 
 from ..._diagnose.cold.answers import RebootJudgement
+from ..._diagnose.common.log_lines import tidy
 from ..._diagnose.functions.census import Census
 from ..._diagnose.functions.table import Row, table
-from ..._diagnose.log_lines import tidy
 from ..._repair.step_report import StepReport, Wait
 from ..._run import rerun
 from ...model import Cluster, Finding, Judgement

@@ -15,8 +15,8 @@ from builders.judged import judge
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._actions.reads.addons_read import is_known, read_addons
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._diagnose.addons import corefile
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._diagnose.addons.faults import edits_for
-from ansible_collections.kuberevive.cluster.plugins.plugin_utils._diagnose.addons.roles import CODES
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._diagnose.addons.suspects import nodes_to_ask
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._diagnose.workloads.roles import CODES
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._inspect.controllers.controllers import Workload
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._inspect.functions.questions import Asked, Question
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._inspect.pods.pods import Pods, WaitingPod

@@ -21,7 +21,7 @@ from builders.judged import judge
 from builders.parsed import parsed_kubelet, parsed_pki
 from builders.plans import tried
 
-from ansible_collections.kuberevive.cluster.plugins.plugin_utils._diagnose import backoff
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._diagnose.common import backoff
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._inspect.apiserver.apiserver import ApiserverFacts
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._inspect.pki.pki import Cert, Served
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._repair.apiserver.apiserver_plan import restart_args

@@ -7,9 +7,7 @@ from dataclasses import replace
 import pytest
 from builders.captured import captured, changed
 
-from ansible_collections.kuberevive.cluster.plugins.plugin_utils._diagnose.apiserver.working_apiservers import (
-    is_serving,
-)
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._diagnose.views.working_apiservers import is_serving
 
 OWN = ("https://127.0.0.1:2379",)
 ALL = ("https://m1:2379", "https://m2:2379", "https://m3:2379")

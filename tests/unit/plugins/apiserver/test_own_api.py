@@ -14,7 +14,7 @@ from builders.probe_functions import probe_section
 from builders.tls_api import Authority, nss_curl, serving
 
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._diagnose.apiserver.apiserver_checks import not_ready
-from ansible_collections.kuberevive.cluster.plugins.plugin_utils._diagnose.engine import CouldNotTell
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._diagnose.common.checklist import CouldNotTell
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._inspect.apiserver import apiserver
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._inspect.controllers import controllers
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._inspect.pki import pki

@@ -10,7 +10,7 @@ from ansible.errors import AnsibleConnectionFailure
 from builders.small_steps import Machine
 from builders.work import Work, planned
 
-from ansible_collections.kuberevive.cluster.plugins.plugin_utils._diagnose.edits.failure_rules import match
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._diagnose.common.failure_rules import match
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._inspect.apiserver.webhooks import IGNORED
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._inspect.controllers.controllers import _controller
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._inspect.records import Output, Section

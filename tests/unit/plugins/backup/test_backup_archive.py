@@ -21,7 +21,7 @@ from ansible_collections.kuberevive.cluster.plugins.plugin_utils._backup.archive
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._backup.choice import chosen
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._backup.directory import Directory
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._backup.errors import BackupError
-from ansible_collections.kuberevive.cluster.plugins.plugin_utils._diagnose.nodes.backups import Traits
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._diagnose.views.backups import Traits
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._inspect.backup import Entry, Proof
 
 

@@ -11,7 +11,7 @@ from builders.captured import captured, changed
 
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._backup.choice import chosen
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._backup.errors import BackupError
-from ansible_collections.kuberevive.cluster.plugins.plugin_utils._diagnose.nodes.backups import Traits, traits_of
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._diagnose.views.backups import Traits, traits_of
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._inspect.backup import Machine, Proof, Receipt
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._inspect.host.host import LastBackup, Unfinished
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._report.backups_text import listing

@@ -17,6 +17,7 @@ from builders.sh_files import sh_text
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._diagnose import engine, start_needs
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._diagnose.boot.derivation import after_boot
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._diagnose.boot.runtime import full_name
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._diagnose.common import checklist
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._inspect import probe_script
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._inspect.boot.boot import Mount, NeededPath
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._inspect.kubelet.kubelet import Endpoint
@@ -310,7 +311,10 @@ def test_a_harmful_change_is_named_with_its_cause_and_has_a_repair(name):
 def test_a_new_check_says_itself_what_a_boot_does_to_its_finding(monkeypatch, declared, severity, said):
     engine.load()
     monkeypatch.setattr(engine, "CHECKS", [*engine.CHECKS])
-    engine.check("host.new", on="workers", needs=(), at_boot=declared)(lambda *about: engine.Found(severity, "new"))
+    monkeypatch.setattr(checklist, "CHECKS", engine.CHECKS)
+    checklist.check("host.new", on="workers", needs=(), at_boot=declared)(
+        lambda *about: checklist.Found(severity, "new")
+    )
     assert answer(replace(lab())) == said
 
 

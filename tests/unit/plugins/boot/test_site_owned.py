@@ -10,7 +10,7 @@ from builders.captured import changed
 from builders.next_boot import answer, changes, lab, with_boot, with_files, with_text
 
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._diagnose.boot.derivation import after_boot, machine_of
-from ansible_collections.kuberevive.cluster.plugins.plugin_utils._diagnose.cold.outlook import with_outlook
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._diagnose.outlook import with_outlook
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._inspect.boot.boot import Mount, NeededPath, Source
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._repair.boot.ownership import sources
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._run.judgement import judged

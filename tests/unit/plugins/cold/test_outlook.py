@@ -10,8 +10,8 @@ import pytest
 from builders.captured import captured, changed
 from builders.cold import daemonset, limited, with_objects
 
-from ansible_collections.kuberevive.cluster.plugins.plugin_utils._diagnose.cold.outlook import with_outlook
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._diagnose.engine import judge
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._diagnose.outlook import with_outlook
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._inspect.boot.boot import BootFacts
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._report import reboot_text, report
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._report.page.page import as_html, as_markdown, page_of

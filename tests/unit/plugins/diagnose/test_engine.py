@@ -11,6 +11,7 @@ from builders.wire import observe
 
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._diagnose import engine
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._diagnose.causes import link
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._diagnose.common import checklist
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._inspect.host.host import Disk
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._repair import registry
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._repair.plan import plan
@@ -33,11 +34,12 @@ NOW = datetime(2026, 1, 2, 3, 4, 5, tzinfo=timezone.utc)
 
 
 @pytest.fixture
-def checks(monkeypatch: pytest.MonkeyPatch) -> list[engine.Check]:
+def checks(monkeypatch: pytest.MonkeyPatch) -> list[checklist.Check]:
     """An empty list of checks, so that a test registers its own."""
     engine.load()
-    own: list[engine.Check] = []
+    own: list[checklist.Check] = []
     monkeypatch.setattr(engine, "CHECKS", own)
+    monkeypatch.setattr(checklist, "CHECKS", own)
     return own
 
 
@@ -52,14 +54,14 @@ def node(name: str, group: str = "masters", **facts: object) -> Node:
 HOST = parsed_host(NOW.timestamp())
 
 
-def test_a_check_that_crashes_hides_no_other(checks: list[engine.Check]) -> None:
-    @engine.check("host.crash", needs=("host",), at_boot="stays")
-    def crash(node: Node, cluster: Cluster) -> engine.Verdict:
+def test_a_check_that_crashes_hides_no_other(checks: list[checklist.Check]) -> None:
+    @checklist.check("host.crash", needs=("host",), at_boot="stays")
+    def crash(node: Node, cluster: Cluster) -> checklist.Verdict:
         raise ZeroDivisionError("by mistake")
 
-    @engine.check("host.fine", needs=("host",), at_boot="stays")
-    def fine(node: Node, cluster: Cluster) -> engine.Verdict:
-        return engine.Found("warning", "seen")
+    @checklist.check("host.fine", needs=("host",), at_boot="stays")
+    def fine(node: Node, cluster: Cluster) -> checklist.Verdict:
+        return checklist.Found("warning", "seen")
 
     findings, outcomes = engine.judge(cluster(node("m1", host=HOST)))
     assert [f.code for f in findings] == ["host.fine"]
@@ -67,10 +69,10 @@ def test_a_check_that_crashes_hides_no_other(checks: list[engine.Check]) -> None
     assert "ZeroDivisionError" in outcomes[0].why
 
 
-def test_what_was_not_read_is_could_not_tell_and_never_ok(checks: list[engine.Check]) -> None:
-    @engine.check("etcd.x", on="masters", needs=("etcd",), at_boot="stays")
-    def never(node: Node, cluster: Cluster) -> engine.Verdict:
-        return engine.Ok()
+def test_what_was_not_read_is_could_not_tell_and_never_ok(checks: list[checklist.Check]) -> None:
+    @checklist.check("etcd.x", on="masters", needs=("etcd",), at_boot="stays")
+    def never(node: Node, cluster: Cluster) -> checklist.Verdict:
+        return checklist.Ok()
 
     nodes = (node("m1", sections={"etcd": "timeout"}), node("w1", "workers"))
     findings, outcomes = engine.judge(cluster(*nodes))
@@ -81,13 +83,13 @@ def test_what_was_not_read_is_could_not_tell_and_never_ok(checks: list[engine.Ch
 
 
 @pytest.mark.parametrize("reporter", ["m2", ""])
-def test_what_concerns_the_whole_cluster_is_reported_by_one_node(checks: list[engine.Check], reporter: str) -> None:
+def test_what_concerns_the_whole_cluster_is_reported_by_one_node(checks: list[checklist.Check], reporter: str) -> None:
     def one(cluster: Cluster) -> Node | None:
         return cluster.node(reporter) if reporter else None
 
-    @engine.check("host.x", needs=("host",), at_boot="stays", reported_by=one)
-    def found(node: Node, cluster: Cluster) -> engine.Verdict:
-        return engine.Found("warning", "seen")
+    @checklist.check("host.x", needs=("host",), at_boot="stays", reported_by=one)
+    def found(node: Node, cluster: Cluster) -> checklist.Verdict:
+        return checklist.Found("warning", "seen")
 
     findings, outcomes = engine.judge(cluster(*(node(name, host=HOST) for name in ("m1", "m2")), node("m3")))
     assert [f.host for f in findings] == ([reporter] if reporter else ["m1", "m2"])
@@ -100,10 +102,10 @@ def test_what_concerns_the_whole_cluster_is_reported_by_one_node(checks: list[en
     )
 
 
-def test_an_unreachable_node_is_one_finding_and_nothing_else(checks: list[engine.Check]) -> None:
-    @engine.check("host.x", needs=("host",), at_boot="stays")
-    def never(node: Node, cluster: Cluster) -> engine.Verdict:
-        return engine.Ok()
+def test_an_unreachable_node_is_one_finding_and_nothing_else(checks: list[checklist.Check]) -> None:
+    @checklist.check("host.x", needs=("host",), at_boot="stays")
+    def never(node: Node, cluster: Cluster) -> checklist.Verdict:
+        return checklist.Ok()
 
     findings, outcomes = engine.judge(cluster(node("m1", reachable=False, why="no route to host")))
     assert [(f.code, f.evidence[0]) for f in findings] == [("host.unreachable", "no route to host")]

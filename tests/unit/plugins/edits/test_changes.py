@@ -27,7 +27,7 @@ from ansible_collections.kuberevive.cluster.plugins.plugin_utils._diagnose.edits
 )
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._diagnose.edits.config_diff import differences
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._diagnose.edits.peers import peer_of
-from ansible_collections.kuberevive.cluster.plugins.plugin_utils._diagnose.nodes.node_values import as_own, is_own_value
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._diagnose.views.node_values import as_own, is_own_value
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._inspect.edits import history, mirror_pods
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._inspect.edits.history import ConfigFile, Process
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._inspect.records import Section, read_probe

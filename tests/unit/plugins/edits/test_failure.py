@@ -7,10 +7,7 @@ from dataclasses import replace
 import pytest
 from builders.captured import captured, changed
 
-from ansible_collections.kuberevive.cluster.plugins.plugin_utils._diagnose.complaints.errors import read_error
-from ansible_collections.kuberevive.cluster.plugins.plugin_utils._diagnose.edits.failure import failure_of
-from ansible_collections.kuberevive.cluster.plugins.plugin_utils._diagnose.edits.failure_conditions import EXAMINATIONS
-from ansible_collections.kuberevive.cluster.plugins.plugin_utils._diagnose.edits.failure_rules import (
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._diagnose.common.failure_rules import (
     Rule,
     first_of,
     match,
@@ -18,6 +15,9 @@ from ansible_collections.kuberevive.cluster.plugins.plugin_utils._diagnose.edits
     search,
     table,
 )
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._diagnose.complaints.errors import read_error
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._diagnose.edits.failure import failure_of
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._diagnose.edits.failure_conditions import EXAMINATIONS
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._inspect.edits.ending import Ending, PathState, Run
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._run.judgement import judged
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils.model import Cluster, Finding

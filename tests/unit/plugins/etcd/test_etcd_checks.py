@@ -28,8 +28,8 @@ from builders.etcd_nodes import (
 from builders.judged import judge
 from builders.parsed import parsed_controllers, parsed_etcd, parsed_host
 
-from ansible_collections.kuberevive.cluster.plugins.plugin_utils._diagnose.etcd import etcd_membership
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._diagnose.etcd.etcd_sources import sources
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._diagnose.views import etcd_membership
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._inspect.controllers.controllers import NodeObject
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._inspect.etcd.etcd import Member
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._inspect.etcd.etcd_content import position

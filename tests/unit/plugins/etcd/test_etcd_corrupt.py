@@ -9,7 +9,7 @@ import pytest
 from builders.etcd_nodes import NOW, SILENT, cluster, codes, decide, facts, kinds, status
 from builders.judged import judge
 
-from ansible_collections.kuberevive.cluster.plugins.plugin_utils._diagnose.engine import CouldNotTell, Ok
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._diagnose.common.checklist import CouldNotTell, Ok
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._diagnose.etcd.etcd_cluster_checks import data_corrupt
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._inspect.etcd.etcd_content import LATELY, NO_HASH
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._inspect.etcd.etcd_earlier import known_already

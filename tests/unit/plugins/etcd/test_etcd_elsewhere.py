@@ -12,8 +12,8 @@ from builders.etcd_nodes import MANIFESTS, NOW, SILENT, cluster, codes, decide, 
 from builders.judged import judge
 from builders.parsed import parsed_apiserver, parsed_etcd, parsed_pki
 
-from ansible_collections.kuberevive.cluster.plugins.plugin_utils._diagnose.etcd import etcd_membership
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._diagnose.pki.certificates import managed
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._diagnose.views import etcd_membership
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._inspect.etcd import etcd
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._inspect.etcd.etcd import EtcdFacts
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._inspect.pki.certificates import Cert

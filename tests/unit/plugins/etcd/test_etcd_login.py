@@ -9,7 +9,7 @@ from builders.etcd_nodes import EMPTY, cluster, decide, facts, kinds
 from builders.judged import judge
 from unit.plugins.etcd.test_etcd_elsewhere import asked
 
-from ansible_collections.kuberevive.cluster.plugins.plugin_utils._diagnose.etcd.etcd_membership import not_of_cluster
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._diagnose.views.etcd_membership import not_of_cluster
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._inspect.etcd.etcd import EtcdFacts
 
 NAMED = "CommonName of client sending a request against gateway will be ignored and not used as expected\n\n@http=400\n"

@@ -6,7 +6,7 @@ import pytest
 from builders.etcd_nodes import SILENT, cluster, decide, facts
 from builders.judged import judge
 
-from ansible_collections.kuberevive.cluster.plugins.plugin_utils._diagnose.etcd.etcd_log import obstacle
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._diagnose.views.etcd_log import obstacle
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._inspect.etcd.etcd_log import Blocked
 
 HOLDER = "haproxy (PID 812, haproxy.service)"

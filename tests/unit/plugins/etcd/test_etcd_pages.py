@@ -14,7 +14,7 @@ import pytest
 from builders.etcd_nodes import SILENT, cluster, facts
 from builders.probe_functions import probe_section
 
-from ansible_collections.kuberevive.cluster.plugins.plugin_utils._diagnose.etcd.etcd_membership import condition
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._diagnose.views.etcd_membership import condition
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._inspect.etcd.etcd import EtcdFacts, parse
 
 FIXTURES = Path(__file__).parents[3] / "fixtures/etcd"

@@ -12,7 +12,7 @@ from builders.etcd_nodes import EMPTY, REMOVED, cluster, codes, decide, facts, k
 from builders.records import Answer, cluster_of, each
 from builders.without import altered
 
-from ansible_collections.kuberevive.cluster.plugins.plugin_utils._diagnose.etcd import etcd_membership
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._diagnose.views import etcd_membership
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._inspect.etcd.etcd import EtcdFacts
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._repair.predict import predict
 

@@ -9,9 +9,9 @@ import pytest
 from builders.captured import captured, changed
 
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._diagnose.causes import link
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._diagnose.common.functions import Proof
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._diagnose.engine import causes
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._diagnose.functions import ring
-from ansible_collections.kuberevive.cluster.plugins.plugin_utils._diagnose.functions.functions import Proof
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._diagnose.functions.table import table
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._inspect.apiserver.webhooks import Blocked
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._inspect.controllers.controllers import Workload

@@ -6,8 +6,8 @@ import pytest
 from builders.captured import captured, changed
 from builders.probe_functions import probe_section, tool
 
-from ansible_collections.kuberevive.cluster.plugins.plugin_utils._diagnose.functions.answers import answers_to
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._diagnose.functions.ring import questions_for
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._diagnose.workloads.answers import answers_to
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._inspect.functions.listing import (
     Listing,
     Place,

@@ -14,7 +14,10 @@ from builders.judged import judge
 from builders.parsed import parsed_etcd, parsed_host, parsed_kubelet
 from builders.wire import read_probe
 
-from ansible_collections.kuberevive.cluster.plugins.plugin_utils._diagnose.node_gates import clock_problem, exclusion
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._diagnose.common.node_gates import (
+    clock_problem,
+    exclusion,
+)
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._inspect.host import host as facts
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._inspect.host.host import (
     Disk,

@@ -14,7 +14,7 @@ from builders.parsed import parsed_apiserver, parsed_controllers, parsed_etcd, p
 from builders.plans import tried
 from builders.sh_files import OF_STEPS
 
-from ansible_collections.kuberevive.cluster.plugins.plugin_utils._diagnose.file_owners import leaked, named_by
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._diagnose.common.file_owners import leaked, named_by
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._inspect.controllers.controllers import Controller
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._inspect.kubelet.kubelet import (
     AdminCredential,

@@ -13,7 +13,7 @@ from builders.judged import judge
 from builders.records import Answer, captured_answers, cluster_of
 from builders.work import Work, planned
 
-from ansible_collections.kuberevive.cluster.plugins.plugin_utils._diagnose.kubelet.static_pods import versions
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._diagnose.views.static_pods import versions
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._inspect.etcd.etcd import wal_of
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._inspect.text.manifests import (
     ManifestUnreadable,

@@ -8,7 +8,7 @@ from datetime import timedelta
 import pytest
 from builders.captured import captured, changed
 
-from ansible_collections.kuberevive.cluster.plugins.plugin_utils._diagnose.nodes.node_values import swaps_of
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._diagnose.views.node_values import swaps_of
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._inspect.kubelet.kubelet import Endpoint
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._inspect.network.connections import Unreached
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._repair.apiserver.apiserver_plan import common_server

@@ -10,7 +10,7 @@ from builders.etcd_nodes import EMPTY, NOW, SILENT, cluster, codes, decide, fact
 from builders.judged import judge
 from builders.parsed import parsed_apiserver, parsed_etcd, parsed_pki
 
-from ansible_collections.kuberevive.cluster.plugins.plugin_utils._diagnose.etcd.etcd_membership import quorum
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._diagnose.views.etcd_membership import quorum
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._inspect.etcd.etcd_content import Position
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._repair.etcd.restore.etcd_quorum_plan import _strangers
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._run.inventory import inventory, machines

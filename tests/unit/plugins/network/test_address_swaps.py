@@ -7,7 +7,7 @@ import random
 import pytest
 from builders.captured import captured, changed
 
-from ansible_collections.kuberevive.cluster.plugins.plugin_utils._diagnose.nodes.node_values import swaps_of
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._diagnose.views.node_values import swaps_of
 
 HEALTHY = captured("current", "healthy")
 VIP, PEER, OWN = "10.0.0.100", "10.0.0.11", "10.0.0.12"

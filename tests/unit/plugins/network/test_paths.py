@@ -13,8 +13,8 @@ from builders.captured import captured, changed
 from builders.work import Work
 
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._diagnose.network import failed
-from ansible_collections.kuberevive.cluster.plugins.plugin_utils._diagnose.network.paths import paths
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._diagnose.network.proxies import proxy_variable
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._diagnose.paths.paths import paths
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._inspect.edits.history import ConfigFile
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._inspect.functions.questions import Asked, Question
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._inspect.kubelet.kubelet import Endpoint

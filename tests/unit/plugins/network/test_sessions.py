@@ -7,7 +7,7 @@ from builders.probe_functions import probe_section, second_look, tool
 from builders.recorded_kernels import broken
 
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._diagnose.network.failed import to_ask
-from ansible_collections.kuberevive.cluster.plugins.plugin_utils._diagnose.network.paths import paths
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._diagnose.paths.paths import paths
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._inspect.network.clients import ClientFacts, Trial
 
 WITHOUT_BGP = ("routes", "10.244.0.0/24 via 10.77.2.11 dev eth0", "blackhole 10.244.1.192/26 proto bird")

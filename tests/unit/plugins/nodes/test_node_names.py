@@ -15,7 +15,7 @@ from builders.parsed import parsed_controllers, parsed_etcd, parsed_kubelet, par
 from builders.plans import tried
 from builders.sh_files import sh_file
 
-from ansible_collections.kuberevive.cluster.plugins.plugin_utils._diagnose.nodes.node_names import (
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._diagnose.views.node_names import (
     name_to_sign,
     owns_address,
     taken,

@@ -8,8 +8,11 @@ from builders.judged import judge
 from builders.recorded_kernels import FIXTURES, TO_API, broken, planned
 
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._diagnose.addons.faults import edits_for
-from ansible_collections.kuberevive.cluster.plugins.plugin_utils._diagnose.addons.workloads import DAEMONSETS, listing
-from ansible_collections.kuberevive.cluster.plugins.plugin_utils._diagnose.network.paths import paths
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._diagnose.paths.paths import paths
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._diagnose.workloads.workloads import (
+    DAEMONSETS,
+    listing,
+)
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._inspect.addons.addon_facts import AddonFacts
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._inspect.packets.ipvs_text import read_ipvs
 

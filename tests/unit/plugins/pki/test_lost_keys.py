@@ -15,14 +15,14 @@ from builders.work import Work, planned
 from cryptography import x509
 from cryptography.hazmat.primitives.serialization import Encoding, PublicFormat, load_pem_private_key
 
-from ansible_collections.kuberevive.cluster.plugins.plugin_utils._diagnose.engine import Found
-from ansible_collections.kuberevive.cluster.plugins.plugin_utils._diagnose.kubelet.kubelet_credential_checks import (
-    client_cert_untrusted,
-)
-from ansible_collections.kuberevive.cluster.plugins.plugin_utils._diagnose.unfinished import (
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._diagnose.common.checklist import Found
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._diagnose.common.unfinished import (
     NEW_KEYS,
     OLD_KEYS,
     with_mark,
+)
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._diagnose.kubelet.kubelet_credential_checks import (
+    client_cert_untrusted,
 )
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._repair.pki.trust import keys_new_apply as keys_new
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._repair.plan import plan

@@ -11,8 +11,8 @@ from builders.judged import judge
 from builders.pods import with_pods, without_sandbox
 
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._diagnose.addons.faults import network_fault
-from ansible_collections.kuberevive.cluster.plugins.plugin_utils._diagnose.addons.workloads import DAEMONSETS
-from ansible_collections.kuberevive.cluster.plugins.plugin_utils._diagnose.pods.network_files import removed_plugin
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._diagnose.workloads.network_files import removed_plugin
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._diagnose.workloads.workloads import DAEMONSETS
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._inspect.addons.addon_facts import AddonFacts
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._inspect.pods.pods import Pods, StartError, WaitingPod
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._inspect.records import FileFact

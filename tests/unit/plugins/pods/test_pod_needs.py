@@ -10,7 +10,7 @@ from builders.captured import captured, changed
 from builders.judged import judge
 from builders.work import Work, planned
 
-from ansible_collections.kuberevive.cluster.plugins.plugin_utils._diagnose.pods.pod_needs import donors
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._diagnose.workloads.pod_needs import donors
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._inspect.controllers.controllers import (
     ControllersFacts,
     Workload,

@@ -11,7 +11,7 @@ from builders.captured import captured
 from builders.work import Work, planned
 
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._actions.precheck import obstacles, with_obstacles
-from ansible_collections.kuberevive.cluster.plugins.plugin_utils._diagnose.unfinished import with_mark
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._diagnose.common.unfinished import with_mark
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._repair.addons import (
     addon_finish_apply as addon_finish,
 )

@@ -12,7 +12,7 @@ from builders.judged import judge
 from builders.parsed import parsed_rbac
 from builders.rbac_cluster import ADMINS, KCM, NOW, cluster, findings, rbac_facts, without
 
-from ansible_collections.kuberevive.cluster.plugins.plugin_utils._diagnose.rbac.rbac import restart_at, view
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._diagnose.views.rbac import restart_at, view
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._inspect.rbac.rbac import (
     AggregatedApi,
     AuthConfig,

@@ -18,7 +18,7 @@ from builders.captured import FIXTURES, captured
 from builders.confined import step
 from builders.probe_functions import probe_output, probe_section, second_look, tool
 
-from ansible_collections.kuberevive.cluster.plugins.plugin_utils._diagnose.edits.failure_rules import match, rules
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._diagnose.common.failure_rules import match, rules
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._inspect.edits import history
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._repair.registry import Planned, Refuse
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._report import report

@@ -15,7 +15,7 @@ from ansible_collections.kuberevive.cluster.plugins.plugin_utils._actions.preche
     with_obstacles,
     without_unshown_pods,
 )
-from ansible_collections.kuberevive.cluster.plugins.plugin_utils._diagnose.unfinished import with_mark
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._diagnose.common.unfinished import with_mark
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._inspect.packets.netfilter import without_counters
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._repair import registry
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._repair.binding import allows_unshown, hunks_of

@@ -8,7 +8,7 @@ from ansible.errors import AnsibleError
 from builders.small_steps import Machine
 from builders.work import Work, planned
 
-from ansible_collections.kuberevive.cluster.plugins.plugin_utils._diagnose.edits.named import named_in
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._diagnose.common.named import named_in
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._repair import registry
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._repair.edits.config_revert_apply import _possible
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._repair.edits.line_changes import hunks

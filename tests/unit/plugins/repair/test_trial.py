@@ -15,7 +15,7 @@ import pytest
 from ansible.errors import AnsibleConnectionFailure
 from builders.work import Work, planned
 
-from ansible_collections.kuberevive.cluster.plugins.plugin_utils._diagnose.object_edits import Field, ObjectEdit
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._diagnose.common.object_edits import Field, ObjectEdit
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._repair import registry, trial
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._repair.edits import config_revert_apply
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._repair.edits.line_changes import hunks

@@ -12,7 +12,7 @@ from builders.confined import step
 from builders.judged import judge
 from builders.work import Work, planned
 
-from ansible_collections.kuberevive.cluster.plugins.plugin_utils._diagnose.functions.functions import Proof
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._diagnose.common.functions import Proof
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._inspect.host.host import Unfinished
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._repair import trial, trial_close_apply, trial_goal
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._repair.plan import plan

@@ -15,8 +15,8 @@ from builders.without import without
 from builders.work import planned
 
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._diagnose import engine
-from ansible_collections.kuberevive.cluster.plugins.plugin_utils._diagnose.log_lines import tidy
-from ansible_collections.kuberevive.cluster.plugins.plugin_utils._diagnose.runbooks import RUNBOOKS, refs_of
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._diagnose.common.log_lines import tidy
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._diagnose.common.runbooks import RUNBOOKS, refs_of
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._inspect.excerpt import excerpt
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._repair.consents import meaning
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._repair.step_report import Part, StepReport

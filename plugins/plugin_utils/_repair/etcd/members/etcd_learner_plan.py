@@ -4,8 +4,8 @@ from __future__ import annotations
 
 from dataclasses import replace
 
-from ...._diagnose.etcd import etcd_membership as view
-from ...._diagnose.etcd.etcd_access import no_reference
+from ...._diagnose.views import etcd_membership as view
+from ...._diagnose.views.etcd_access import no_reference
 from ....model import Cluster, Finding, Node
 from ...registry import Case, Planned, Refuse, StepKind, Undoing
 from ..etcd_args import MemberArgs, member_args, member_of

@@ -6,7 +6,7 @@ import json
 from collections.abc import Iterator, Sequence
 
 from ...._diagnose.etcd import etcd_replacement as decide
-from ...._diagnose.etcd.etcd_membership import entry_of, namesake
+from ...._diagnose.views.etcd_membership import entry_of, namesake
 from ...._inspect.etcd import etcd_gateway as gateway
 from ...._inspect.text.versions import numbers_of
 from ...._transport.waiting import scaled, wait

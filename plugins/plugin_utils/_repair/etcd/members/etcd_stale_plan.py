@@ -4,9 +4,9 @@ from __future__ import annotations
 
 from dataclasses import replace
 
-from ...._diagnose.etcd import etcd_membership as view
+from ...._diagnose.common.node_gates import gone_consents
 from ...._diagnose.etcd.etcd_stale_members import gone_hosts, nodes_at, stale_entries
-from ...._diagnose.node_gates import gone_consents
+from ...._diagnose.views import etcd_membership as view
 from ...._inspect.etcd.etcd import EtcdFacts
 from ....model import Cluster, Finding, Node, facts_of
 from ...lists import need_lists

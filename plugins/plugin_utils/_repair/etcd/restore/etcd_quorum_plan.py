@@ -4,20 +4,20 @@ from __future__ import annotations
 
 from typing import Any
 
-from ...._diagnose.etcd import etcd_membership as view
-from ...._diagnose.etcd.etcd_corruption import agreement
-from ...._diagnose.etcd.etcd_servers import hosts_of, users_of
+from ...._diagnose.common.node_gates import gone_consent
 from ...._diagnose.etcd.etcd_sources import CONSENT, Source, revision_known, sources
 from ...._diagnose.etcd.etcd_split import clusters
 from ...._diagnose.etcd.etcd_stale_members import gone_hosts
-from ...._diagnose.etcd.etcd_unused import below_mounts, runs_elsewhere, unsearched, unused_data
 from ...._diagnose.etcd.salvage_text import losses, saved
 from ...._diagnose.network.lost_addresses import moves
-from ...._diagnose.node_gates import gone_consent
-from ...._diagnose.nodes.backups import backup_hint, describe_backup, other_backups, restore_consent
 from ...._diagnose.pki.certificate_names import ca_keys
-from ...._diagnose.pods.pod_needs import image_donors
-from ...._diagnose.rbac.rbac import START_EMPTY, started_empty
+from ...._diagnose.views import etcd_membership as view
+from ...._diagnose.views.backups import backup_hint, describe_backup, other_backups, restore_consent
+from ...._diagnose.views.etcd_corruption import agreement
+from ...._diagnose.views.etcd_servers import hosts_of, users_of
+from ...._diagnose.views.etcd_unused import below_mounts, runs_elsewhere, unsearched, unused_data
+from ...._diagnose.views.rbac import START_EMPTY, started_empty
+from ...._diagnose.workloads.pod_needs import image_donors
 from ...._inspect.etcd.etcd import EtcdFacts
 from ...._inspect.etcd.etcd_gateway import Member
 from ...._inspect.text.flags import initial_members

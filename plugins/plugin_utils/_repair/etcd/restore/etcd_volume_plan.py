@@ -4,10 +4,10 @@ from __future__ import annotations
 
 from dataclasses import replace
 
-from ...._diagnose.etcd import etcd_membership as view
-from ...._diagnose.etcd.etcd_unused import runs_elsewhere
-from ...._diagnose.etcd.etcd_volume import unmounted
-from ...._diagnose.rbac.rbac import started_empty
+from ...._diagnose.views import etcd_membership as view
+from ...._diagnose.views.etcd_unused import runs_elsewhere
+from ...._diagnose.views.etcd_volume import unmounted
+from ...._diagnose.views.rbac import started_empty
 from ...._inspect.etcd.etcd import EtcdFacts
 from ...._inspect.etcd.etcd_unseen import OtherData
 from ....model import Cluster, Finding, Node, facts_of

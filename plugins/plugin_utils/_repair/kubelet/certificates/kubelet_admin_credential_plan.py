@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from dataclasses import replace
 
-from ...._diagnose.file_owners import leaked
+from ...._diagnose.common.file_owners import leaked
 from ...._inspect.kubelet.kubelet import KubeletFacts
 from ....model import Cluster, Finding, Node, facts_of
 from ...registry import PathsArgs, Planned, StepKind, Undoing

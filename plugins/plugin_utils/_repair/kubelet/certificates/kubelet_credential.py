@@ -6,11 +6,11 @@ from dataclasses import replace
 from datetime import timedelta
 from typing import TypedDict
 
-from ...._diagnose.file_owners import leaked, named_below
-from ...._diagnose.node_gates import clock_problem
-from ...._diagnose.nodes.node_names import name_to_sign
+from ...._diagnose.common.file_owners import leaked, named_below
+from ...._diagnose.common.node_gates import clock_problem
 from ...._diagnose.pki.certificates import is_not_yet_valid
 from ...._diagnose.pki.identity import dispute
+from ...._diagnose.views.node_names import name_to_sign
 from ...._inspect.kubelet.kubelet import KubeletFacts
 from ...._inspect.pki.certificates import Cert
 from ....model import Cluster, Finding, Node, facts_of

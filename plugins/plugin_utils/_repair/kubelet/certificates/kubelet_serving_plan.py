@@ -7,7 +7,7 @@ from typing import TypedDict
 
 from ...._diagnose.kubelet.serving_csr import expected, newest_approvable, pending_csrs_of
 from ...._diagnose.pki.certificates import renew_within
-from ...._diagnose.witnesses import witnesses
+from ...._diagnose.views.witnesses import witnesses
 from ...._inspect.kubelet.kubelet import KubeletFacts
 from ....model import Cluster, Finding, Node, facts_of
 from ...apiserver.apiserver_plan import asking_args

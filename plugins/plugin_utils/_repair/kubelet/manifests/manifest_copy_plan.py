@@ -5,8 +5,8 @@ from __future__ import annotations
 from dataclasses import replace
 from typing import Any, NotRequired, TypedDict
 
-from ...._diagnose.apiserver.working_apiservers import is_serving
-from ...._diagnose.kubelet.static_pods import Shadow, own_manifests, running, shadows, upgraded
+from ...._diagnose.views.static_pods import Shadow, own_manifests, running, shadows, upgraded
+from ...._diagnose.views.working_apiservers import is_serving
 from ...._inspect.kubelet.kubelet import KubeletFacts
 from ....model import Cluster, Finding, Node, facts_of
 from ...apiserver.apiserver_plan import asking_args, kubelet_reset_args, refuse_if_last_keys

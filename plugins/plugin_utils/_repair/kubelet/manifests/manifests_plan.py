@@ -8,13 +8,13 @@ from dataclasses import replace
 from typing import TypedDict, cast
 from urllib.parse import urlsplit
 
+from ...._diagnose.common.node_gates import briefly
 from ...._diagnose.controllers.controllers import lost_manifests
-from ...._diagnose.controllers.leases import kubelet_version
-from ...._diagnose.etcd import etcd_membership
-from ...._diagnose.kubelet.static_pods import own_manifests, tag_of, versions
-from ...._diagnose.node_gates import briefly
-from ...._diagnose.nodes.backups import describe_backup, restore_consent, saved, saved_file
-from ...._diagnose.nodes.node_names import owns_address
+from ...._diagnose.views import etcd_membership
+from ...._diagnose.views.backups import describe_backup, restore_consent, saved, saved_file
+from ...._diagnose.views.leases import kubelet_version
+from ...._diagnose.views.node_names import owns_address
+from ...._diagnose.views.static_pods import own_manifests, tag_of, versions
 from ...._inspect.controllers.controllers import Controller
 from ...._inspect.records import FileFact
 from ...._inspect.text.manifests import address_pattern

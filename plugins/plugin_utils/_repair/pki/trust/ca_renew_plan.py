@@ -6,13 +6,13 @@ from dataclasses import replace
 from datetime import datetime, timedelta
 from typing import Any, NotRequired, TypedDict
 
-from ...._diagnose.apiserver.working_apiservers import is_serving
-from ...._diagnose.node_gates import briefly
+from ...._diagnose.common.node_gates import briefly
+from ...._diagnose.common.unfinished import CA_RENEWED, with_mark
 from ...._diagnose.pki.ca_copies import Copy, cluster_ca, ends_soon, foreign_copies, newest, outdated_copies
 from ...._diagnose.pki.certificate_names import ca_keys, ca_unproven
 from ...._diagnose.pki.certificates import managed
 from ...._diagnose.pki.identity import CAS, ca_of
-from ...._diagnose.unfinished import CA_RENEWED, with_mark
+from ...._diagnose.views.working_apiservers import is_serving
 from ...._inspect.pki.certificates import Cert, is_signed_by, names_issuers_serial
 from ...._inspect.pki.pki import PkiFacts
 from ....codec import from_plain, to_plain

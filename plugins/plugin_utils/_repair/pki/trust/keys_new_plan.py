@@ -4,12 +4,12 @@ from __future__ import annotations
 
 from typing import TypedDict
 
-from ...._diagnose.node_gates import briefly
+from ...._diagnose.common.node_gates import briefly
+from ...._diagnose.common.unfinished import NEW_KEYS, with_mark
 from ...._diagnose.pki.certificates import authority_of, managed
 from ...._diagnose.pki.identity import ca_of, dispute, keys_of, lost_ca
 from ...._diagnose.pki.lost_keys import TO_NEW, TO_OLD, trusted_cas
 from ...._diagnose.pki.shared_keys import files_of
-from ...._diagnose.unfinished import NEW_KEYS, with_mark
 from ....codec import to_plain
 from ....model import Cluster, Finding, Node
 from ...etcd.etcd_start import unheld, unheld_of_etcd

@@ -5,11 +5,11 @@ from __future__ import annotations
 from dataclasses import replace
 from typing import TypedDict
 
-from ...._diagnose.etcd import etcd_membership
-from ...._diagnose.kubelet.static_pods import running
 from ...._diagnose.pki.identity import ACCOUNTS, dispute
 from ...._diagnose.pki.lost_keys import TO_NEW
 from ...._diagnose.pki.shared_keys import has_not_loaded, rejected_tokens, with_loaded
+from ...._diagnose.views import etcd_membership
+from ...._diagnose.views.static_pods import running
 from ...._inspect.kubelet.kubelet import KubeletFacts
 from ...._inspect.pki.pki import PkiFacts
 from ....model import Cluster, Finding, Node, facts_of

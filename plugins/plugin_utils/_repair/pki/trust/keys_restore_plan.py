@@ -6,14 +6,14 @@ from collections.abc import Iterator
 from dataclasses import replace
 from typing import Any, NotRequired, TypedDict
 
-from ...._diagnose.node_gates import briefly
-from ...._diagnose.nodes.backups import backup_hint, saved_file
+from ...._diagnose.common.node_gates import briefly
+from ...._diagnose.common.unfinished import OLD_KEYS, with_mark
 from ...._diagnose.pki.ca_copies import ends_soon
 from ...._diagnose.pki.certificates import authority_of, managed, unusable_cas
 from ...._diagnose.pki.identity import ACCOUNTS, CAS, KEYS_FROM, ca_of, dispute, has_other, keys_of, takes_several
 from ...._diagnose.pki.lost_keys import TO_NEW, TO_OLD, copy_of, replaced_account_key, trusted_cas, wanted_key
 from ...._diagnose.pki.shared_keys import SharedFile, damaged, files_of
-from ...._diagnose.unfinished import OLD_KEYS, with_mark
+from ...._diagnose.views.backups import backup_hint, saved_file
 from ...._inspect.backup import BACKUP
 from ...._inspect.pki.certificates import Cert, cert_of_pem, embedded_cas, is_signed_by
 from ...._inspect.pki.pki import PkiFacts

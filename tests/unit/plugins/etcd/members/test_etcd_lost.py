@@ -13,7 +13,7 @@ from builders.parsed import parsed_apiserver, parsed_host, parsed_kubelet, parse
 from builders.plans import tried
 from builders.wire import read_probe
 
-from ansible_collections.kuberevive.cluster.plugins.plugin_utils._diagnose.backoff import etcd_overdue
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._diagnose.common.backoff import etcd_overdue
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._inspect.etcd.etcd import EtcdFacts
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._inspect.host import host as host_facts
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._inspect.host.host import HostFacts

@@ -11,7 +11,7 @@ from pathlib import Path
 import pytest
 from builders.probe_functions import probe_section, tool
 
-from ansible_collections.kuberevive.cluster.plugins.plugin_utils._diagnose.etcd.etcd_log import log_verdict
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._diagnose.views.etcd_log import log_verdict
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._inspect.etcd.etcd import parse
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._inspect.etcd.etcd_log import Blocked
 

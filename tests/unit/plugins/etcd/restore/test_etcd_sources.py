@@ -11,8 +11,8 @@ import pytest
 from builders.etcd_nodes import EMPTY, ETCD_HELD, SILENT, cluster, decide, facts, members, status
 
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._diagnose.etcd import etcd_sources
-from ansible_collections.kuberevive.cluster.plugins.plugin_utils._diagnose.etcd.etcd_membership import condition
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._diagnose.etcd.etcd_sources import sources, to_examine
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._diagnose.views.etcd_membership import condition
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._inspect.etcd.etcd_content import position
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._inspect.etcd.etcd_snapshots import Snapshot
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._inspect.etcd.salvage import Salvage

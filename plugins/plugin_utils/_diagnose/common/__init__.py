@@ -1,0 +1,1 @@
+"""What all of the diagnosis uses and no subject owns: verdicts, the table of errors, words and sizes."""

@@ -1,0 +1,49 @@
+"""Sizes, counts and groups for people. Pure."""
+
+from __future__ import annotations
+
+from collections.abc import Iterable, Sized
+from datetime import datetime
+from typing import TypeVar
+
+__all__ = ["age", "counted", "grouped", "human"]
+
+K = TypeVar("K")
+V = TypeVar("V")
+
+
+def grouped(pairs: Iterable[tuple[K, V]]) -> dict[K, list[V]]:
+    """Collect the values of (key, value) pairs by key, in order of first appearance."""
+    groups: dict[K, list[V]] = {}
+    for key, value in pairs:
+        groups.setdefault(key, []).append(value)
+    return groups
+
+
+def human(size: float) -> str:
+    """Format a number of bytes as B, KiB, MiB or GiB."""
+    for unit in ("B", "KiB", "MiB"):
+        if abs(size) < 1024:
+            return f"{size:.0f} {unit}"
+        size /= 1024
+    return f"{size:.1f} GiB"
+
+
+def counted(things: Sized, one: str, several: str = "") -> str:
+    """Return a count with its noun, such as "2 nodes". Pass `several` if adding "s" does not make the plural."""
+    return f"{len(things)} {one if len(things) == 1 else several or f'{one}s'}"
+
+
+def age(moment: datetime | None, now: datetime) -> str:
+    """Format a time with its distance from now: '2026-11-20 21:59 UTC (3 hours ago)' or '… (in 12 days)'."""
+    if moment is None:
+        return "at an unknown time"
+    seconds = (moment - now).total_seconds()
+    size = abs(seconds)
+    if size >= 2 * 86400:
+        texts = f"{size / 86400:.0f} days"
+    elif size >= 2 * 3600:
+        texts = f"{size / 3600:.0f} hours"
+    else:
+        texts = f"{size / 60:.0f} minutes" if size >= 90 else "a minute"
+    return f"{moment:%Y-%m-%d %H:%M} UTC ({texts} ago)" if seconds < 0 else f"{moment:%Y-%m-%d %H:%M} UTC (in {texts})"

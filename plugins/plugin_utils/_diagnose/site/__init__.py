@@ -1,1 +1,0 @@
-"""Diagnose: the checks that a site defines in its inventory."""

@@ -1,0 +1,1 @@
+"""The views of add-ons and pods that several subjects use. No checks."""
