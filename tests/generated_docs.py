@@ -129,7 +129,7 @@ def _consents() -> str:
 def _free() -> str:
     """Render the repairs that may run without a consent. Those with the same reason share a row."""
     rows: dict[str, list[str]] = {}
-    for kind in sorted(registry.KINDS.values(), key=lambda kind: (PHASES.index(kind.phase), kind.order)):
+    for kind in sorted(registry.KINDS.values(), key=lambda kind: (PHASES.index(kind.phase), kind.order, kind.kind)):
         if kind.free:
             mark = "\\*" if any(needs_consent(kind.kind, case.code) for case in kind.cases) else ""
             rows.setdefault(kind.free, []).append(_linked(f"`{kind.kind}`", "..") + mark)

@@ -77,8 +77,11 @@ def test_a_no_on_a_terminal_changes_nothing(venv: Path, tmp_path: Path) -> None:
     hosts = replayed(tmp_path, f"touch {tmp_path}/changed; echo @done")
     arguments = ["free-disk-space", "-i", str(hosts)]
     command = pexpect.spawn(str(venv / "bin/kuberevive"), arguments, cwd=tmp_path, env=ENVIRONMENT, timeout=300)
-    command.expect_exact("Make these changes now? [y/N]")
+    command.expect_exact("Allow it? Type yes or no:")
     assert b"host.disk_full" in command.before
+    assert b"This needs your consent: repair.apply=swap_off" in command.before
+    command.sendline("no")
+    command.expect_exact("Make these changes now? [y/N]")
     command.sendline("n")
     assert b"Nothing was changed." in command.read()
     assert command.wait() == 2

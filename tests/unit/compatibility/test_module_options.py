@@ -105,6 +105,6 @@ def test_the_examples_have_valid_options_and_use_documented_results(module):
             check_options(
                 module, {key: "" if "{{" in str(value) else value for key, value in (task[name] or {}).items()}
             )
-            used.update(re.findall(rf"\b{task.get('register')}\.(\w+)", docs.EXAMPLES))
+            used.update(re.findall(rf"\b{task.get('register')}\.(\w++)(?!=)", docs.EXAMPLES))
     assert used
     assert used <= set(yaml.safe_load(docs.RETURN))

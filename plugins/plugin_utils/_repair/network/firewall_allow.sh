@@ -73,7 +73,7 @@ kr_allow_one() {
     'firewall-cmd --reload') kr_reload ;;
     'ufw insert 1 '*) shift 2; kr_ufw_rule first "$@" ;;
     'ufw '*) kr_ufw_rule last "$@" ;;
-    'iptables -t '*) kr_table=$2; shift 3; kr_iptables_insert "$kr_table" "$@" ;;
+    'iptables -t '*) kr_named=$2; shift 3; kr_iptables_insert "$kr_named" "$@" ;;
     'nft '*) kr_nft_add "$@" ;;
     *) kr_fail "$kr_tool is no program that manages a firewall" ;;
   esac </dev/null

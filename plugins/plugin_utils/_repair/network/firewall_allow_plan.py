@@ -221,7 +221,7 @@ def _diff(head: str, commands: Commands) -> Iterator[str]:
 
 
 StepKind[FirewallAllowArgs](
-    _KIND,
+    "firewall_allow",
     "host",
     4,
     _plan,

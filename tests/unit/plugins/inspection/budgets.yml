@@ -4,7 +4,7 @@
 # Its kubelet and controllers do not run, so their numbers include reading how they ended (ending.sh), which a healthy node is spared.
 whole: 147
 discovery: 27
-host: 19
+host: 21
 runtime: 4
 pki: 22
 kubelet: 28
