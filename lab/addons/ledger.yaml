@@ -1,23 +1,10 @@
-# An application with a volume of the CSI driver. kr_lab/layouts/addons.py fills in the name of the node.
-apiVersion: v1
-kind: PersistentVolume
-metadata: {name: ledger}
-spec:
-  capacity: {storage: 16Mi}
-  accessModes: [ReadWriteOnce]
-  claimRef: {name: ledger, namespace: bank}
-  csi: {driver: lab.csi.kuberevive.invalid, volumeHandle: ledger}
-  nodeAffinity:
-    required:
-      nodeSelectorTerms: [{matchExpressions: [{key: kubernetes.io/hostname, operator: In, values: [LAST_NODE]}]}]
----
+# An application with a volume of the CSI driver.
 apiVersion: v1
 kind: PersistentVolumeClaim
 metadata: {name: ledger, namespace: bank}
 spec:
   accessModes: [ReadWriteOnce]
-  storageClassName: ""
-  volumeName: ledger
+  storageClassName: san
   resources: {requests: {storage: 16Mi}}
 ---
 apiVersion: apps/v1
@@ -31,6 +18,7 @@ spec:
     metadata: {labels: {app: ledger}}
     spec:
       terminationGracePeriodSeconds: 2
+      nodeSelector: {kubernetes.io/hostname: LAST_NODE}
       tolerations: [{key: node-role.kubernetes.io/control-plane, effect: NoSchedule}]
       containers:
         - name: ledger

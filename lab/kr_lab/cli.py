@@ -10,8 +10,9 @@ import subprocess
 import sys
 import time
 from collections.abc import Callable, Sequence
+from dataclasses import asdict
 
-from kr_lab import faults, guest_agent
+from kr_lab import faults, guest_agent, shop
 from kr_lab.ballast_etcd import fill_database
 from kr_lab.ballast_objects import fill_objects
 from kr_lab.base import import_images
@@ -68,6 +69,19 @@ def _status(options: _Options) -> int:
     lacks = missing_for_health(lab, since=time.time() - 30)
     print("healthy" if not lacks else "not healthy: " + "; ".join(lacks)[:800])
     return 0 if not lacks else 2
+
+
+def _shop(options: _Options) -> int:
+    verdict = shop.judge(load(options.name), options.wait)
+    print(json.dumps(asdict(verdict)) if options.json else verdict.text())
+    return 3 if verdict.is_harmed else 2 if verdict.down else 0
+
+
+def _power(options: _Options) -> int:
+    lab = load(options.name)
+    (node,) = lab.pick([options.node])
+    print("on" if is_on(lab, node) else "off")
+    return 0
 
 
 def _inventory(options: _Options) -> int:
@@ -195,6 +209,19 @@ def _add(
     return command
 
 
+def _add_power(commands: argparse._SubParsersAction[argparse.ArgumentParser]) -> None:
+    one = _add(commands, "cut", _cut, "cut the power: what was not synced is lost")
+    one.add_argument("--torn", action="store_true", help="on disks that lie about flushes: torn files")
+    one.add_argument("nodes", nargs="*", metavar="NODE")
+    one = _add(commands, "start", _start, "switch nodes on again")
+    one.add_argument("--wait", action="store_true", help="wait until the cluster is healthy")
+    one.add_argument("nodes", nargs="*", metavar="NODE")
+    one = _add(commands, "fsck", _fsck, "reboot a node, and repair its file system meanwhile")
+    one.add_argument("node", metavar="NODE")
+    one = _add(commands, "power", _power, "print whether a node is on or off, as a site's fence command would")
+    one.add_argument("node", metavar="NODE")
+
+
 def parser() -> argparse.ArgumentParser:
     """Return the parser for all commands and their options."""
     top = argparse.ArgumentParser(prog="lab", description="A real Kubernetes cluster on this machine, to be broken.")
@@ -211,6 +238,9 @@ def parser() -> argparse.ArgumentParser:
     one.add_argument("--reaches", nargs="+", default=[], metavar="LAB", help="other labs that it reaches as well")
     _add(commands, "list", _list, "the labs of this machine")
     _add(commands, "status", _status, "nodes, power, apiservers, leases; rc 2 when it is not healthy")
+    one = _add(commands, "shop", _shop, "order from the shop; rc 2 when it is down, 3 after a loss or a second writer")
+    one.add_argument("--wait", type=int, default=0, metavar="SECONDS", help="try again for so long while it is down")
+    one.add_argument("--json", action="store_true")
     one = _add(commands, "inventory", _inventory, "print an Ansible inventory of the lab")
     one.add_argument("--user", choices=USERS, default="root", help="ops has sudo, opspw has sudo with a password")
     one = _add(commands, "exec", _exec, "run a command on a node, without ssh (before it, --)")
@@ -223,14 +253,7 @@ def parser() -> argparse.ArgumentParser:
     one = _add(commands, "break", _break, "inject a fault")
     one.add_argument("fault")
     one.add_argument("--on", nargs="+", metavar="NODE", help="other nodes than the fault's own choice")
-    one = _add(commands, "cut", _cut, "cut the power: what was not synced is lost")
-    one.add_argument("--torn", action="store_true", help="on disks that lie about flushes: torn files")
-    one.add_argument("nodes", nargs="*", metavar="NODE")
-    one = _add(commands, "start", _start, "switch nodes on again")
-    one.add_argument("--wait", action="store_true", help="wait until the cluster is healthy")
-    one.add_argument("nodes", nargs="*", metavar="NODE")
-    one = _add(commands, "fsck", _fsck, "reboot a node, and repair its file system meanwhile")
-    one.add_argument("node", metavar="NODE")
+    _add_power(commands)
     one = _add(commands, "import-images", _import_images, "give a node the images of its profile again")
     one.add_argument("node", metavar="NODE")
     _add(commands, "snapshot-data", _snapshot, "UIDs and content hashes of the workload, as JSON")

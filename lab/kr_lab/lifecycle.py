@@ -10,7 +10,7 @@ from concurrent.futures import ThreadPoolExecutor
 from dataclasses import replace
 from pathlib import Path
 
-from kr_lab import podman, qemu
+from kr_lab import faults, podman, qemu
 from kr_lab.base import prepare_base
 from kr_lab.build import ensure_profile
 from kr_lab.encryption import check_provider
@@ -106,6 +106,8 @@ def _switch_on(lab: Lab) -> None:
     since = time.time()
     start(lab, lab.cluster)
     wait_healthy(lab, since)
+    if layout_of(lab.layout).needs_services and lab.runtime == "docker":
+        faults.inject(lab, faults.find("addon.installed"))
     if store := layout_of(lab.layout).store:
         store(lab)
     wait_working(lab, since)

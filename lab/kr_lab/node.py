@@ -96,7 +96,8 @@ def boot(lab: Lab, node: Node) -> None:
     podman.remove(name)
     attach(lab.disk(node), lab.root(node))
     network = ["--network", lab.network, "--ip", node.ip, "--mac-address", lab.mac(node), "--dns", "none"]
-    podman.run_machine(name, lab.root(node), hostname=node.name, lab=lab.name, extra=network)
+    storage = ["--volume", f"{lab.san}:/run/san"] if lab.san.exists() else []
+    podman.run_machine(name, lab.root(node), hostname=node.name, lab=lab.name, extra=[*network, *storage])
 
 
 def is_on(lab: Lab, node: Node) -> bool:

@@ -123,6 +123,11 @@ class Lab:
         return STORE / "labs" / self.name
 
     @property
+    def san(self) -> Path:
+        """Return the mount point of the storage that all nodes share. Only layouts with the CSI driver have it."""
+        return self.home / "san"
+
+    @property
     def network(self) -> str:
         """Return the name of the podman network."""
         return f"kr-net{self.index}"

@@ -14,6 +14,7 @@ from kr_lab.layouts import (
     node_cache,
     proxy_modes,
     sealos,
+    shop,
 )
 from kr_lab.layouts.layout import KUBEADM, Layout
 
@@ -32,6 +33,7 @@ LAYOUTS = {
     "ipvs": proxy_modes.IPVS,
     "nftables": proxy_modes.NFTABLES,
     "nodelocaldns": node_cache.LAYOUT,
+    "shop": shop.LAYOUT,
     "etcd-units": external_etcd.UNITS,
     "etcd-pods": external_etcd.PODS,
 }

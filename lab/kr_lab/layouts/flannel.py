@@ -9,7 +9,7 @@ import yaml
 
 from kr_lab.build import Profile, ensure_program
 from kr_lab.cluster import kubectl
-from kr_lab.layouts import addons, stored
+from kr_lab.layouts import addons, storage, stored
 from kr_lab.layouts.disk import Disk
 from kr_lab.layouts.layout import Layout
 from kr_lab.state import Lab
@@ -41,6 +41,11 @@ def _store(lab: Lab, backend: str = "host-gw") -> None:
     kubectl(lab, "apply", "-f", "-", stdin=yaml.safe_dump_all(_objects(backend)))
     kubectl(lab, "-n", "kube-flannel", "rollout", "status", "daemonset/kube-flannel-ds", "--timeout=180s", timeout=200)
     stored.wait_for_pods(lab)
+
+
+def _reshape_with_addons(profile: Profile, lab: Lab) -> None:
+    _reshape(profile, lab)
+    storage.reshape(profile, lab)
 
 
 def _store_with_addons(lab: Lab) -> None:
@@ -98,4 +103,4 @@ def _pod() -> dict[str, Any]:
 
 
 HOST_GW = Layout(_reshape, _store)
-VXLAN = Layout(_reshape, _store_with_addons, profile="modern")
+VXLAN = Layout(_reshape_with_addons, _store_with_addons, profile="modern")

@@ -37,6 +37,8 @@ class Layout:
     profile: str = ""
     # Whether its nodes can be virtual machines.
     virtual: bool = False
+    # Whether it needs kube-proxy and CoreDNS, which the golden clusters with Docker lack.
+    needs_services: bool = False
 
 
 KUBEADM = Layout(virtual=True)

@@ -12,12 +12,25 @@ import yaml
 
 from kr_lab.build import ensure_image
 from kr_lab.cluster import kubectl
+from kr_lab.host import LAB_DIR
 from kr_lab.node import disk_of, is_on, node_sh
 from kr_lab.state import Lab, Node
 
-__all__ = ["configure", "external_etcd", "import_image", "substitute", "wait_for_daemonset", "wait_for_pods"]
+__all__ = [
+    "apply",
+    "configure",
+    "external_etcd",
+    "import_image",
+    "substitute",
+    "wait",
+    "wait_for_daemonset",
+    "wait_for_pods",
+]
+
+_SECONDS = 420
 
 _IMPORT = "ctr -n k8s.io images import /root/image.tar && rm /root/image.tar"
+_LOAD = "docker load -q -i /root/image.tar && rm /root/image.tar"
 # A containerd that starts no pod does the work, at the speed of this machine.
 _IMPORT_ON_DISK = f"""set -e
 mount -t tmpfs run /run
@@ -27,6 +40,17 @@ timeout 60 sh -c 'until [ -S /run/containerd/containerd.sock ]; do sleep 0.1; do
 {_IMPORT} || exit
 kill $!; wait
 """
+
+
+def apply(lab: Lab, name: str) -> None:
+    """Apply a file of lab/addons, with the name of the lab's last node for LAST_NODE."""
+    objects = (LAB_DIR / "addons" / f"{name}.yaml").read_text(encoding="utf-8")
+    kubectl(lab, "apply", "-f", "-", stdin=objects.replace("LAST_NODE", lab.nodes[-1].name), timeout=_SECONDS)
+
+
+def wait(lab: Lab, *arguments: str) -> None:
+    """Run a kubectl command that waits, with a time limit that suits a busy host."""
+    kubectl(lab, *arguments, f"--timeout={_SECONDS}s", timeout=_SECONDS + 30)
 
 
 def configure(lab: Lab, **settings: Any) -> None:
@@ -44,11 +68,12 @@ def external_etcd(members: Sequence[Node], ca: str, cert: str, key: str) -> dict
 
 
 def import_image(lab: Lab, image: str, tag: str, recipes: Sequence[str]) -> None:
-    """Build an image from these recipes, and import it on every node. A virtual machine must be switched off."""
+    """Build an image from these recipes, and import it on every node. A virtual machine must be off, and Docker on."""
     archive = ensure_image(image, tag, recipes)
+    running = _LOAD if lab.runtime == "docker" else _IMPORT
     for node in lab.nodes:
         shutil.copyfile(archive, disk_of(lab, node) / "root/image.tar")
-        node_sh(lab, node, _IMPORT if is_on(lab, node) else _IMPORT_ON_DISK)
+        node_sh(lab, node, running if is_on(lab, node) else _IMPORT_ON_DISK)
 
 
 def substitute(lab: Lab, namespace: str, name: str, pattern: str, replacement: str) -> None:
@@ -60,7 +85,7 @@ def substitute(lab: Lab, namespace: str, name: str, pattern: str, replacement: s
 
 def wait_for_daemonset(lab: Lab, name: str) -> None:
     """Wait until the pods of a DaemonSet of kube-system are ready."""
-    kubectl(lab, "-n", "kube-system", "rollout", "status", f"daemonset/{name}", "--timeout=400s", timeout=420)
+    wait(lab, "-n", "kube-system", "rollout", "status", f"daemonset/{name}")
 
 
 def wait_for_pods(lab: Lab) -> None:

@@ -1,4 +1,5 @@
-// A CSI node plugin for the lab: a volume is a directory of the host, bind-mounted into the pod.
+// A CSI driver for the lab. A volume is a directory of the storage that all nodes share, and a node can stage it
+// only while it is attached there. With --controller, the program provisions and attaches volumes.
 // With --kubelet-registration-path, the program is the sidecar that registers the plugin with the kubelet.
 package main
 
@@ -22,13 +23,21 @@ import (
 	registration "k8s.io/kubelet/pkg/apis/pluginregistration/v1"
 )
 
+const driver = "lab.csi.kuberevive.invalid"
+
 var (
 	address  = flag.String("csi-address", "/csi/csi.sock", "the plugin's socket")
 	node     = flag.String("node-id", "", "the name of this node")
-	data     = flag.String("data-dir", "/data", "the directory that holds the volumes")
+	data     = flag.String("data-dir", "/data", "the shared storage")
+	central  = flag.Bool("controller", false, "be the controller")
 	endpoint = flag.String("kubelet-registration-path", "", "the plugin's socket, as the kubelet sees it")
 	registry = flag.String("plugin-registration-path", "/registration", "the directory that the kubelet watches")
 )
+
+func volumePath(handle string) string { return filepath.Join(*data, "volumes", handle) }
+
+// exportPath names the file that exists while the volume is attached to the node.
+func exportPath(handle, node string) string { return filepath.Join(*data, "attached", handle+"@"+node) }
 
 type plugin struct {
 	csi.UnimplementedIdentityServer
@@ -36,7 +45,7 @@ type plugin struct {
 }
 
 func (plugin) GetPluginInfo(context.Context, *csi.GetPluginInfoRequest) (*csi.GetPluginInfoResponse, error) {
-	return &csi.GetPluginInfoResponse{Name: "lab.csi.kuberevive.invalid", VendorVersion: "1"}, nil
+	return &csi.GetPluginInfoResponse{Name: driver, VendorVersion: "1"}, nil
 }
 
 func (plugin) NodeGetInfo(context.Context, *csi.NodeGetInfoRequest) (*csi.NodeGetInfoResponse, error) {
@@ -46,43 +55,71 @@ func (plugin) NodeGetInfo(context.Context, *csi.NodeGetInfoRequest) (*csi.NodeGe
 func (plugin) NodeGetCapabilities(
 	context.Context, *csi.NodeGetCapabilitiesRequest,
 ) (*csi.NodeGetCapabilitiesResponse, error) {
-	return &csi.NodeGetCapabilitiesResponse{}, nil
+	staging := &csi.NodeServiceCapability_RPC{Type: csi.NodeServiceCapability_RPC_STAGE_UNSTAGE_VOLUME}
+	capability := &csi.NodeServiceCapability{Type: &csi.NodeServiceCapability_Rpc{Rpc: staging}}
+	return &csi.NodeGetCapabilitiesResponse{Capabilities: []*csi.NodeServiceCapability{capability}}, nil
+}
+
+func (plugin) NodeStageVolume(
+	_ context.Context, request *csi.NodeStageVolumeRequest,
+) (*csi.NodeStageVolumeResponse, error) {
+	if !filepath.IsLocal(request.VolumeId) || request.VolumeCapability.GetMount() == nil {
+		return nil, status.Error(codes.InvalidArgument, "a volume must be a directory below --data-dir")
+	}
+	if _, err := os.Stat(exportPath(request.VolumeId, *node)); err != nil {
+		return nil, status.Errorf(codes.NotFound, "no device of volume %s on %s", request.VolumeId, *node)
+	}
+	return &csi.NodeStageVolumeResponse{}, bind(volumePath(request.VolumeId), request.StagingTargetPath)
+}
+
+func (plugin) NodeUnstageVolume(
+	_ context.Context, request *csi.NodeUnstageVolumeRequest,
+) (*csi.NodeUnstageVolumeResponse, error) {
+	return &csi.NodeUnstageVolumeResponse{}, unmount(request.StagingTargetPath)
 }
 
 func (plugin) NodePublishVolume(
 	_ context.Context, request *csi.NodePublishVolumeRequest,
 ) (*csi.NodePublishVolumeResponse, error) {
-	if !filepath.IsLocal(request.VolumeId) || request.Readonly || request.VolumeCapability.GetMount() == nil {
-		return nil, status.Error(codes.InvalidArgument, "a volume must be a writable directory below --data-dir")
+	if request.Readonly {
+		return nil, status.Error(codes.InvalidArgument, "a volume must be writable")
 	}
-	return &csi.NodePublishVolumeResponse{}, bind(filepath.Join(*data, request.VolumeId), request.TargetPath)
+	if !isSame(volumePath(request.VolumeId), request.StagingTargetPath) {
+		return nil, status.Errorf(codes.FailedPrecondition, "volume %s is not staged", request.VolumeId)
+	}
+	return &csi.NodePublishVolumeResponse{}, bind(request.StagingTargetPath, request.TargetPath)
 }
 
 func (plugin) NodeUnpublishVolume(
 	_ context.Context, request *csi.NodeUnpublishVolumeRequest,
 ) (*csi.NodeUnpublishVolumeResponse, error) {
-	// After a reboot, the target is no mount point (EINVAL).
-	err := syscall.Unmount(request.TargetPath, 0)
-	if err != nil && !errors.Is(err, syscall.EINVAL) && !errors.Is(err, os.ErrNotExist) {
+	if err := unmount(request.TargetPath); err != nil {
 		return nil, err
 	}
 	return &csi.NodeUnpublishVolumeResponse{}, remove(request.TargetPath)
 }
 
+func unmount(target string) error {
+	// After a reboot, the target is no mount point (EINVAL).
+	if err := syscall.Unmount(target, 0); !errors.Is(err, syscall.EINVAL) && !errors.Is(err, os.ErrNotExist) {
+		return err
+	}
+	return nil
+}
+
+func isSame(one, other string) bool {
+	first, err := os.Stat(one)
+	if err != nil {
+		return false
+	}
+	second, err := os.Stat(other)
+	return err == nil && os.SameFile(first, second)
+}
+
 // bind mounts source on target only once: a restarted kubelet publishes every volume again.
 func bind(source, target string) error {
-	var found [2]os.FileInfo
-	for index, path := range []string{source, target} {
-		err := os.MkdirAll(path, 0o755)
-		if err != nil {
-			return err
-		}
-		if found[index], err = os.Stat(path); err != nil {
-			return err
-		}
-	}
-	if os.SameFile(found[0], found[1]) {
-		return nil
+	if err := os.MkdirAll(target, 0o755); err != nil || isSame(source, target) {
+		return err
 	}
 	return syscall.Mount(source, target, "", syscall.MS_BIND, "")
 }
@@ -134,14 +171,17 @@ func driverName() string {
 
 func main() {
 	flag.Parse()
+	if *central {
+		control()
+	}
 	server, socket := grpc.NewServer(), *address
 	if *endpoint == "" {
 		csi.RegisterIdentityServer(server, plugin{})
 		csi.RegisterNodeServer(server, plugin{})
 	} else {
-		driver := driverName()
-		socket = filepath.Join(*registry, driver+"-reg.sock")
-		registration.RegisterRegistrationServer(server, registrar{driver: driver})
+		name := driverName()
+		socket = filepath.Join(*registry, name+"-reg.sock")
+		registration.RegisterRegistrationServer(server, registrar{driver: name})
 	}
 	if err := remove(socket); err != nil {
 		log.Fatal(err)

@@ -1,0 +1,3 @@
+module kuberevive.invalid/lab/shop
+
+go 1.26

@@ -1,0 +1,6 @@
+---
+kind: go
+packages:
+  shop: .
+images:
+  shop: [shop]
