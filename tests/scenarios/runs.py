@@ -5,6 +5,7 @@ from __future__ import annotations
 import json
 import os
 import re
+import shlex
 import subprocess
 from dataclasses import dataclass
 from pathlib import Path
@@ -110,6 +111,8 @@ def command(
         "kuberevive_report_dir": str(folder),
         "kuberevive_allow": [each for each in allow if each != "backup.restore="],
     }
+    if story.layout == "shop":  # for a fence command: "{{ lab_power }} {{ inventory_hostname }}"
+        settings["lab_power"] = shlex.join([str(ROOT / "lab/lab"), "power", "--name", story.lab])
     settings |= {**backup_settings(story), **story.settings}
     argv = [str(ROOT / ".venv/bin/ansible-playbook"), "-i", str(inventory or story.inventory)]
     file = str(playbook) if isinstance(playbook, Path) else f"playbooks/{playbook}.yml"
@@ -129,11 +132,11 @@ def environment(debug: bool = False) -> dict[str, str]:
     return kept
 
 
-def lab(*arguments: str, timeout: float = 900) -> str:
-    """One command of the lab's; its answer."""
+def lab(*arguments: str, timeout: float = 900, accepted: tuple[int, ...] = (0,)) -> str:
+    """One command of the lab's; its answer. accepted: the exit codes that are no error."""
     argv = [str(ROOT / "lab/lab"), *arguments]
     done = subprocess.run(argv, capture_output=True, text=True, errors="replace", timeout=timeout, check=False)
-    if done.returncode != 0:
+    if done.returncode not in accepted:
         raise RuntimeError(f"lab {' '.join(arguments)}: rc {done.returncode}\n{done.stdout}{done.stderr}")
     return done.stdout
 

@@ -17,13 +17,21 @@ import (
 
 const (
 	ledgerPath = "/data/ledger"
+	lockPath   = "/data/db.pid"
 	account    = "/var/run/secrets/kubernetes.io/serviceaccount"
 	flushTime  = 2 * time.Second // a database that is killed sooner has not stopped cleanly
 )
 
 // database appends lines to its ledger: the time, its node, an ID of this process, a counter, and what happened.
-// It takes no lock, like a file system that two machines have mounted. So the ledger shows a second writer.
+// No lock keeps another machine out, so the ledger shows a second writer.
 func database(ended context.Context) {
+	// Like PostgreSQL, it replaces the lock file of a dead process, but not an empty one.
+	if lock, err := os.Stat(lockPath); err == nil && lock.Size() == 0 {
+		log.Fatalf("FATAL: lock file %q is empty", lockPath)
+	}
+	if err := os.WriteFile(lockPath, []byte("1\n"), 0o644); err != nil {
+		log.Fatal(err)
+	}
 	ledger, err := os.OpenFile(ledgerPath, os.O_WRONLY|os.O_APPEND|os.O_CREATE|os.O_SYNC, 0o644)
 	if err != nil {
 		log.Fatal(err)

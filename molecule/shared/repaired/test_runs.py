@@ -11,7 +11,7 @@ import pytest
 
 from scenarios.leaks import disguises, encryption_keys, left_on_nodes
 from scenarios.nodes import ask, ballast, digest, key_material
-from scenarios.runs import report_of
+from scenarios.runs import lab, report_of
 from scenarios.story import Story
 from scenarios.undo import of_killed_runs
 
@@ -106,6 +106,14 @@ def test_the_refusal_says_why(story: Story) -> None:
 def test_what_the_scenario_itself_proves(story: Story) -> None:
     for name, script in story.prove:
         ask(story, name, f"set -e\n{script}")  # otherwise only the last line could fail
+
+
+@pytest.mark.only.with_args(lambda story: story.layout == "shop")
+def test_the_shop_has_one_writer_and_all_lines_and_serves_if_it_is_called_healthy(story: Story) -> None:
+    if story.is_successful:
+        lab("shop", "--name", story.lab, "--wait", "120")
+    else:
+        lab("shop", "--name", story.lab, accepted=(0, 2))
 
 
 @pytest.mark.only.with_args(lambda story: story.ends == "refused" and not story.steps)
