@@ -16,6 +16,8 @@ from ._inspect.apiserver.apiserver import ApiserverFacts
 from ._inspect.backup import Backup
 from ._inspect.boot.boot import BootFacts
 from ._inspect.cold.cold_facts import ColdFacts
+from ._inspect.comparing.last_healthy import LastHealthy
+from ._inspect.comparing.views import Comparison, Subject
 from ._inspect.controllers.controllers import ControllersFacts
 from ._inspect.edits.history import History
 from ._inspect.encryption.encryption import EncryptionProof
@@ -178,6 +180,10 @@ class Cluster:
     services: Services = field(default_factory=Services)
     # Host -> whether anything advances there. Only measured if that decides about a wait.
     motions: dict[str, Motion] = field(default_factory=dict)
+    # (subject, host) -> how two views of the same things differ. Only compared if a fact calls for that.
+    comparisons: dict[tuple[Subject, str], Comparison] = field(default_factory=dict)
+    # What the last healthy runs have seen. Only read for a symptom without a cause, and no repair depends on it.
+    last_healthy: LastHealthy | None = None
     # The consents that only cover what a question has shown (_repair/binding.py). Only the planner reads them.
     bound: dict[str, frozenset[str]] = field(default_factory=dict)
     # A time service keeps the controller's clock right. Only asked if a node differs from that clock.

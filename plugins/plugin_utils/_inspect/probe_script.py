@@ -38,6 +38,8 @@ SECOND: dict[str, int] = {
     "cold_names": 30,
     "clients": 25,
     "packets": 40,
+    "proxy_age": 10,
+    "held": 20,
 }
 # Time limit for what the next boot will use, which only check-reboot reads.
 _NEXT_BOOT = {"boot": 90}
@@ -49,6 +51,7 @@ _MORE = {
     "host": ("kernel", "volumes", "etcd_unseen"),
     "clients": ("changes", "balancers"),
     "pki": ("identity",),
+    "proxy_age": ("packets",),
     "kubelet": ("churn",),
     "etcd": ("etcd_files", "etcd_content", "etcd_unseen"),
     "controllers": ("fields",),

@@ -19,7 +19,7 @@ KR_SERVING='?includeObject=Object&fieldSelector=spec.signerName%3Dkubernetes.io%
 #   tenant      of a Node's whole pods: tolerates KEY for each taint that an application names, evicted COUNT REASON
 #   unbound     of a whole pod without a node: pending NAMESPACE/NAME KIND/OWNER CREATED SCHEDULER REASON MESSAGE
 #   doomed      of a whole Namespace: doomed NAME DELETED TYPE MESSAGE for each condition that is True, or once with -
-#   waiting     for each unready pod of that Node: pod NAMESPACE/NAME UID STATUS CREATED KIND/OWNER; then once
+#   waiting     for each pod of that Node: uid UID; if unready: pod NAMESPACE/NAME UID STATUS CREATED KIND/OWNER; once
 #               ready SYSTEM-PODS OTHERS CREATED, where CREATED is of the newest started pod with its own address
 #   volume      of an attachment: volume NODE PERSISTENT-VOLUME
 #   request     pending certificate signing requests as JSON, only the three newest per requester
@@ -126,7 +126,7 @@ KR_ROWS='
   }
   function waiting(   about, owner, at, of) {
     about = meta(); at = word(about, "creationTimestamp"); split(cell[2], of, "/"); gsub(/ /, "_", cell[3])
-    owner = owned()
+    owner = owned(); print "uid", word(about, "uid")
     if (cell[3] ~ /^(Running|Completed)$/ && cell[6] != home && cell[6] ~ /^[0-9a-f]/ && at > newest) newest = at
     if (cell[3] == "Running" && of[1] == of[2]) readies[owner ~ /^(DaemonSet|Node)\//]++
     else if (cell[3] !~ /^(Completed|Evicted)$/ && waits++ < 500)

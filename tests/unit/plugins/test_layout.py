@@ -41,7 +41,7 @@ STAGES = (
 SUBJECTS = (
     *("common", "views", "edits", "workloads", "scheduling", "host", "functions", "controllers", "complaints"),
     *("apiserver", "pki", "kubelet", "runtime", "network", "etcd", "encryption", "addons", "pods", "nodes", "packets"),
-    *("paths", "rbac", "boot", "cold"),
+    *("paths", "rbac", "comparing", "boot", "cold"),
 )
 ACTIONS = sorted((ROOT / "plugins" / "action").glob("*.py"))
 

@@ -4,6 +4,7 @@ from __future__ import annotations
 
 import re
 from dataclasses import dataclass, field
+from ipaddress import IPv4Address
 
 from ..records import Section, to_int
 
@@ -14,6 +15,10 @@ _BAN = re.compile(r"(\S+) (.+) (\S+)")
 _AUDITED = re.compile(r"audit\((\d+)\.")
 # The clock of the log is never corrected, so it falls behind the uptime by up to this share.
 _DRIFT = 1e-4
+_MOST_ROUTES = 100
+_PASSING_MOUNT = re.compile(
+    r"^/(run|var/run|snap|proc|sys)/|/(pods|plugins|containers|overlay2?|tmpmounts|rootfs)(/|$)"
+)
 
 
 @dataclass(frozen=True)
@@ -76,6 +81,12 @@ class KernelFacts:
     protects_defaults: bool | None = None
     # None on a machine with its own kernel.
     is_container: bool | None = None
+    release: str = ""
+    # "default", "default6" or an IPv4 network -> its gateway and interface. Of many routes, only those without a
+    # gateway and the default ones. None if unknown.
+    routes: dict[str, str] | None = None
+    # The mount point of each disk and server -> its type, and "ro" or "rw" for a disk. None if unknown.
+    mounts: dict[str, str] | None = None
 
 
 def parse(section: Section, node_time: float) -> KernelFacts:
@@ -98,7 +109,29 @@ def parse(section: Section, node_time: float) -> KernelFacts:
         absent={module: home for module, __, home in (line.partition(" ") for line in section.all("module_absent"))},
         protects_defaults={"true": True, "false": False}.get(section.value("protects_kernel")),
         is_container=section.value("container") == "yes" or None,
+        release=section.value("release"),
+        routes=_routes(section) if section.value("release") else None,
+        mounts=_mounts(section) or None,
     )
+
+
+def _routes(section: Section) -> dict[str, str]:
+    """Parse the rows of /proc/net/route. A network plugin may add a route for each node."""
+    found = {"default6": f"dev {device}"} if (device := section.value("route6")) else {}
+    rows = [row for line in section.all("route") if len(row := line.split(" ")) == 4]
+    for device, *words in reversed(rows):  # the first one has the lowest metric
+        network, mask, gateway = (IPv4Address(bytes.fromhex(word)[::-1]) for word in words)
+        if len(rows) <= _MOST_ROUTES or not int(gateway) or not int(mask):
+            name = f"{network}/{int(mask).bit_count()}" if int(mask) else "default"
+            found[name] = f"via {gateway} dev {device}" if int(gateway) else f"dev {device}"
+    return found
+
+
+def _mounts(section: Section) -> dict[str, str]:
+    """Return the mounts of the node itself. Their sources are left out: the kernel renames disks at each boot."""
+    disks = ((row[0], " ".join(row[2:])) for line in section.all("mount") if (row := line.split(" "))[3:])
+    servers = ((row[0], row[1]) for line in section.all("remote") if (row := line.split(" "))[1:])
+    return {point: kind for point, kind in (*disks, *servers) if not _PASSING_MOUNT.search(point)}
 
 
 def silent_mounts(section: Section) -> tuple[SilentMount, ...]:

@@ -21,6 +21,12 @@ KR_KERNEL_STATE='
   BEGIN {
     for (n = split(keys, key, " "); n; n--)
       if ((value[key[n]] = first("/proc/sys/" key[n])) != "") val("sysctl", key[n] " " value[key[n]])
+    val("release", first("/proc/sys/kernel/osrelease"))
+    while ((getline line <"/proc/net/route") > 0)
+      if (split(line, word, " ") > 7 && word[8] ~ /^[0-9A-F]+$/ && word[8] != "FFFFFFFF" && routes++ < 2000)
+        val("route", word[1] " " word[2] " " word[8] " " word[3])
+    while ((getline line <"/proc/net/ipv6_route") > 0)
+      if (split(line, word, " ") > 9 && word[2] == "00" && word[10] != "lo") val("route6", word[10])
     split(first("/proc/uptime"), word, " "); uptime = word[1] + 0
     split(first("/proc/sys/fs/file-nr"), word, " "); used("files", word[1])
     split(first("/proc/loadavg"), word, "[ /]"); used("tasks", tasks = word[5])

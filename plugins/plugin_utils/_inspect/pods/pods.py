@@ -85,6 +85,8 @@ class Pods:
     # The path of the CNI file, if the file is newer than the network of every running pod.
     unused_network: str = ""
     placement: Placement = field(default_factory=Placement)
+    # The UIDs of the pods that have files on the node, and that the API server has not listed.
+    unlisted: tuple[str, ...] = ()
 
     @property
     def failing(self) -> tuple[StartError, ...]:
@@ -107,7 +109,10 @@ def parse(section: Section) -> Pods:
     rows = [] if why_unread(lists) else [line.split(" ") for each in lists for line in each.lines]
     pods = [row[1:] for row in rows if row[0] == "pod" and len(row) == 6]
     system, others, newest = next((row[1:] for row in rows if row[0] == "ready" and len(row) == 4), ("0", "0", "-"))
+    listed = {row[-1] for row in rows if row[0] == "uid"}
+    kept = (name.rpartition("_")[2] for name in section.all("kept_pod") if rows)
     return Pods(
+        unlisted=tuple(uid for uid in kept if "-" in uid and uid not in listed),
         is_listed=not why_unread(lists),
         unread=why_unread(lists) if bound else "",
         waiting=tuple(

@@ -14,6 +14,13 @@ kr_pods_network() {
   if [ -e "$kr_f" ] || [ "$kr_cni" -nt /var/lib/cni/results ]; then kr_val unused_network "$kr_cni"; fi
 }
 
+# kr_pods_kept: report the pods of the API that the kubelet has. Either directory alone may outlast its pod.
+kr_pods_kept() {
+  for kr_d in /var/log/pods/*_*-*-*-*-*; do
+    [ ! -d "$KUBELET_ROOT/pods/${kr_d##*_}" ] || kr_val kept_pod "${kr_d##*/}"
+  done
+}
+
 kr_pods() {
   kr_since kubelet || return 0
   read -r kr_up _ </proc/uptime
@@ -21,6 +28,7 @@ kr_pods() {
   kr_val pods_at "$kr_now"
   kr_pods_network
   kr_bound=$(kr_pods_bound)
+  kr_pods_kept
   kr_text bound "$kr_bound"
   if kr_pods_kept_off; then kr_out tenants kr_pods_tenants; fi
   case $kr_bound in *"${NL}condition DiskPressure "*) kr_out overgrown kr_pods_overgrown ;; esac

@@ -1,0 +1,170 @@
+"""The views of the API's objects: what the API has, and what a kubelet, kube-proxy or a cache has made of that."""
+
+from __future__ import annotations
+
+from collections.abc import Iterable, Iterator
+from urllib.parse import parse_qs
+
+from ..lists import Listed, why_unread
+from ..packets.netfilter import Act, Match
+from ..packets.packets import Kernel
+from .views import Views
+
+__all__ = [
+    "BOUND",
+    "ENDING",
+    "LEASE_FIELDS",
+    "POD_FIELDS",
+    "SERVICE_FIELDS",
+    "SERVICE_PATHS",
+    "lease_paths",
+    "of_cache",
+    "of_pods",
+    "of_services",
+    "pod_paths",
+]
+
+BOUND, ENDING = "bound", "being deleted"
+# The arguments of kr_fields. Nothing else of an object leaves the node.
+POD_FIELDS = """namespace=metadata.namespace name=metadata.name uid=metadata.uid ending=metadata.deletionTimestamp
+    mirror=metadata.annotations.kubernetes.io/config.mirror volume=spec.volumes.*.@"""
+SERVICE_FIELDS = """namespace=metadata.namespace name=metadata.name address=spec.clusterIP addresses=spec.clusterIPs
+    port=spec.ports.*.port proxy=metadata.labels.service.kubernetes.io/service-proxy-name
+    policy=spec.internalTrafficPolicy service=metadata.labels.kubernetes.io/service-name
+    external=spec.externalIPs external=status.loadBalancer.ingress.*.ip
+    endpoint=endpoints.*.addresses ready=endpoints.*.conditions.ready hint=endpoints.*.hints.@"""
+LEASE_FIELDS = "revision=metadata.resourceVersion"
+_WHOLE = "includeObject=Object"
+SERVICE_PATHS = (f"/api/v1/services?{_WHOLE}", f"/apis/discovery.k8s.io/v1/endpointslices?{_WHOLE}")
+_WITHOUT_DATA = {"name", "projected", "secret", "configMap", "downwardAPI", "image"}  # the keys of such volumes
+_SERVICE_CHAINS = ("KUBE-SERVICES", "services")
+
+_Row = dict[str, list[str]]
+
+
+def pod_paths(node: str) -> tuple[str, str]:
+    """Return the paths of the API's pods on a node, and of the kubelet's own list."""
+    bound = f"/api/v1/pods?{_WHOLE}&resourceVersion=0&fieldSelector=spec.nodeName%3D{node}"
+    return bound, f"/api/v1/nodes/{node}/proxy/pods"
+
+
+def lease_paths(node: str) -> tuple[str, str]:
+    """Return the paths at which an API server reads a node's lease from etcd, and from its cache."""
+    path = f"/apis/coordination.k8s.io/v1/namespaces/kube-node-lease/leases/{node}?{_WHOLE}"
+    return path, f"{path}&resourceVersion=0"
+
+
+def of_pods(bound: Listed, known: Listed) -> Views:
+    """Return the views of a node's pods. Static pods are left out. A pod that has volumes with data gets a note."""
+    if why := why_unread((bound, known)):
+        return Views(unread=why)
+    own, other = (
+        {_pod_name(pod): pod for pod in _rows(listed) if "-" in _first(pod, "uid") and "mirror" not in pod}
+        for listed in (known, bound)
+    )
+    states = ({name: ENDING if "ending" in pod else BOUND for name, pod in pods.items()} for pods in (own, other))
+    kinds = {name: sorted(set(pod.get("volume", ())) - _WITHOUT_DATA) for name, pod in own.items()}
+    return Views(next(states), next(states), notes={name: ", ".join(kind) for name, kind in kinds.items() if kind})
+
+
+def _pod_name(pod: _Row) -> str:
+    """Name a pod with a part of its UID, because the pods of a StatefulSet have the names of their predecessors."""
+    return f"{_name(pod)} ({_first(pod, 'uid')[:8]})"
+
+
+def of_cache(stored: Listed, cached: Listed) -> Views:
+    """Return the views of a lease."""
+    if why := why_unread((stored, cached)):
+        return Views(unread=why)
+    own, other = ("".join(_first(row, "revision") for row in _rows(listed)) for listed in (cached, stored))
+    return Views({"lease": own}, {"lease": other})
+
+
+def of_services(services: Listed, slices: Listed, kernel: Kernel) -> Views:
+    """Return the views of the addresses of Services and of their endpoints.
+
+    kube-proxy may leave out a Service without a ready endpoint, a second address family, and the endpoints of a Service
+    that prefers some. A node without its rules has no view: that is no stale one.
+    """
+    if why := why_unread((services, slices)) or "; ".join(kernel.gaps):
+        return Views(unread=why)
+    served, endpoints = _in_rules(kernel)
+    if "kube-proxy" not in kernel.agents or not served:
+        return Views()
+    by_service: dict[str, list[_Row]] = {}
+    for row in _rows(slices):
+        by_service.setdefault(f"{_first(row, 'namespace')}/{_first(row, 'service')}", []).append(row)
+    names, required = dict[str, str](), set[str]()
+    for service in _rows(services):
+        for thing, is_required in _wanted(service, by_service.get(_name(service), [])):
+            names[thing] = _name(service)
+            required |= {thing} if is_required else set()
+    own = [f"the Service address {_end(address, port)}" for address, port in served]
+    own += [f"the endpoint {address}" for address in endpoints]
+    return Views(dict.fromkeys(own, ""), dict.fromkeys(names, ""), frozenset(names.keys() - required), names)
+
+
+def _wanted(service: _Row, slices: list[_Row]) -> Iterator[tuple[str, bool]]:
+    """Yield what kube-proxy may have for a Service, and whether kube-proxy must have that."""
+    first = _first(service, "address")
+    alike = [row for row in slices if (":" in _first(row, "endpoint")) == (":" in first)]
+    is_served = "proxy" not in service and _first(service, "policy") != "Local" and bool(_addresses([service]))
+    is_served = is_served and any("ready" in row for row in alike)
+    for address in _addresses([service]):
+        for port in service.get("port", ()):
+            yield f"the Service address {_end(address, port)}", is_served and address == first
+    for address in service.get("external", ()):
+        yield from ((f"the Service address {_end(address, port)}", False) for port in service.get("port", ()))
+    for row in slices:
+        # kr_fields leaves out "false", so a slice with an unready endpoint does not tell which one that is.
+        is_used = is_served and row in alike and "hint" not in row
+        is_used = is_used and len(row.get("ready", ())) == len(row.get("endpoint", ()))
+        yield from ((f"the endpoint {address}", is_used) for address in row.get("endpoint", ()))
+
+
+def _in_rules(kernel: Kernel) -> tuple[set[tuple[str, str]], set[str]]:
+    """Return the addresses and ports that kube-proxy translates, and the addresses to which it translates them."""
+    served, endpoints = set[tuple[str, str]](), set[str]()
+    # kube-proxy gives these addresses to an interface. Other virtual servers are node ports, or of another program.
+    claimed = {own.address for own in kernel.own.addresses if own.device == "kube-ipvs0"}
+    for (__, address, port), backends in (kernel.virtual_servers or {}).items():
+        if address in claimed:
+            served.add((address, str(port)))
+            endpoints |= {backend.address for backend in backends}
+    for chain in kernel.chains:
+        is_own = chain.table == "kube-proxy"
+        if chain.name in _SERVICE_CHAINS and (is_own or chain.table == "nat"):
+            served |= {end for rule in chain.rules for end in _destinations(rule.steps)}
+        elif is_own or chain.name.startswith("KUBE-SEP-"):
+            acts = (step for rule in chain.rules for step in rule.steps if isinstance(step, Act))
+            endpoints |= {act.value for act in acts if act.kind == "dnat"}
+    return served, endpoints
+
+
+def _destinations(steps: Iterable[Match | Act]) -> Iterator[tuple[str, str]]:
+    """Yield the address and port that a rule asks for."""
+    matches = [step for step in steps if isinstance(step, Match) and not step.is_negated and len(step.rows) == 1]
+    values = {name: value for match in matches for name, value in zip(match.fields, match.rows[0], strict=True)}
+    if "daddr" in values and "dport" in values:
+        yield values["daddr"].partition("/")[0], values["dport"]
+
+
+def _addresses(services: Iterable[_Row]) -> list[str]:
+    given = (address for row in services for address in (*row.get("address", ()), *row.get("addresses", ())))
+    return [address for address in dict.fromkeys(given) if address != "None"]
+
+
+def _end(address: str, port: str) -> str:
+    return f"[{address}]:{port}" if ":" in address else f"{address}:{port}"
+
+
+def _rows(listed: Listed) -> list[_Row]:
+    return [parse_qs(line.removeprefix("row ")) for line in listed.lines if line.startswith("row ")]
+
+
+def _first(row: _Row, key: str) -> str:
+    return row.get(key, [""])[0]
+
+
+def _name(row: _Row) -> str:
+    return f"{_first(row, 'namespace')}/{_first(row, 'name')}"
