@@ -17,6 +17,7 @@ from ..plugin_utils._actions.offline import facts_to_save
 from ..plugin_utils._actions.step_base import StepBase
 from ..plugin_utils._report.private_file import private_file
 from ..plugin_utils._report.terminal import plain
+from ..plugin_utils._run.evidence_archive import archive_path
 from ..plugin_utils._run.options import check_options
 
 _BYTES = 1024 * 1024  # of one log
@@ -39,7 +40,7 @@ class ActionModule(StepBase):
                 return self._collected(folder)
             try:
                 self._add_facts(folder)
-                return _packed(folder)
+                return _packed(folder, archive_path(folder.parent, self.store.run_id))
             finally:  # also on a full disk, where the report needs the room
                 shutil.rmtree(folder, ignore_errors=True)
         except OSError as error:  # no reason not to repair the cluster
@@ -86,14 +87,13 @@ def _put(folder: Path, name: str, content: bytes) -> None:
         file.write(content)
 
 
-def _packed(folder: Path) -> dict[str, Any]:
-    """Write a tar archive of the files in `folder` beside it, and return the task's result."""
+def _packed(folder: Path, archive: Path) -> dict[str, Any]:
+    """Write the files in `folder` into the archive, and return the task's result."""
     if not folder.exists():
         return {"changed": False, "path": "", "msg": "no evidence was collected, because no node responds"}
     files = sorted(path for path in folder.rglob("*") if path.is_file())
     rows = [f"{path.stat().st_size:>10}  {path.relative_to(folder)}" for path in files]
     _put(folder, "INDEX", "\n".join(["     bytes  file", *rows, ""]).encode())
-    archive = folder.with_suffix(".tar.gz")
     with private_file(archive) as file, tarfile.open(archive, "w:gz", file) as packed:
         for path in sorted(folder.iterdir()):
             packed.add(path, arcname=f"{folder.name}/{path.name}")

@@ -27,6 +27,7 @@ from ..plugin_utils._report.own_kubeconfig import expired_kubeconfigs
 from ..plugin_utils._report.printed_plan import PrintedPlan
 from ..plugin_utils._report.progress import event
 from ..plugin_utils._run import proving, rerun
+from ..plugin_utils._run.evidence_archive import archive_path
 from ..plugin_utils._run.judgement import judge_and_plan
 from ..plugin_utils._run.options import check_options
 from ..plugin_utils._run.preload import preload
@@ -101,7 +102,13 @@ class ActionModule(StepBase):
             workloads=count_workloads(self, cluster) if is_end and not scope.check_mode else None,
             told=self.store.note(_TOLD),
             observed=observed,
+            evidence=self._evidence(),
         )
+
+    def _evidence(self) -> str:
+        """Return the archive that the playbook saves after a verdict without a cause, or ""."""
+        directory = self._task.args.get("report_dir") if self._task.args.get("saves_evidence") else ""
+        return str(archive_path(Path(str(directory)).expanduser(), self.store.run_id)) if directory else ""
 
     def _show(self, report: Report, scope: Scope) -> None:
         report.display()

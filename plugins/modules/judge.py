@@ -40,6 +40,12 @@ options:
   report_dir:
     description: Directory on the controller to write C(report.json) into; none by default.
     type: path
+  saves_evidence:
+    description: Whether the playbook saves an archive in O(report_dir) if RV(evidence) asks for it. The report then
+      names that archive.
+    type: bool
+    default: false
+    version_added: 1.4.0
 attributes:
   check_mode:
     description: Evaluates the predicted state in check mode.
@@ -152,6 +158,11 @@ keep_logs_of:
   type: list
   elements: str
   returned: always
+evidence:
+  description: With O(saves_evidence), the archive to save because no cause was found; otherwise empty.
+  type: str
+  returned: always
+  version_added: 1.4.0
 awaits_restore:
   description: Whether the cluster stays down until etcd is restored.
   type: bool

@@ -36,6 +36,7 @@ def result_of(judgement: Judgement, shown: Report, phases: Sequence[str]) -> dic
             {"code": o.code, "host": o.host, "why": o.why, "vital": bool(o.vital)} for o in shown.judgement.unknown
         ],
         "keep_logs_of": _log_sources(judgement, cluster),
+        "evidence": shown.evidence if shown.inquiry else "",
         "not_reached": [f.host for f in judgement.findings if f.code == "host.unreachable"],
         "done": len(shown.done),
         "phases": list(phases),

@@ -4,6 +4,7 @@ from __future__ import annotations
 
 from collections.abc import Collection, Sequence
 from dataclasses import dataclass
+from functools import cached_property
 from pathlib import Path
 
 from ansible import constants as C
@@ -11,11 +12,13 @@ from ansible.utils.color import stringc
 from ansible.utils.display import Display
 
 from .._diagnose.functions.census import Census
+from .._diagnose.inquiry import Inquiry, inquiry
 from .._diagnose.outlook import with_outlook
 from .._diagnose.site_findings import with_site_results
 from .._repair.step_report import StepReport, Wait
-from .._report import report
+from .._report import no_cause, report
 from .._report.colours import colour_of
+from .._report.node_ranges import NodeNames
 from .._report.page.page import as_html, as_markdown, page_of
 from .._report.printed_plan import PrintedPlan
 from .._report.report_text import as_text
@@ -80,6 +83,18 @@ class Report:
     told: PrintedPlan | None = None
     # At the end of --check: the judgement and the cluster without the predicted steps.
     observed: tuple[Judgement, Cluster] | None = None
+    # The archive that the run saves if it finds no cause.
+    evidence: str = ""
+
+    @cached_property
+    def inquiry(self) -> Inquiry | None:
+        """Return what the verdict knows about symptoms without a cause, or None if there is none."""
+        return inquiry(self.judgement, self.cluster) if self.show in ("diagnosis", "end") else None
+
+    @property
+    def _no_cause(self) -> no_cause.NoCause | None:
+        names = NodeNames(node.name for node in (*self.cluster.hosts, *self.cluster.unseen))
+        return no_cause.described(self.inquiry, names, self.evidence) if self.inquiry else None
 
     @property
     def end(self) -> tuple[str, str]:
@@ -101,6 +116,7 @@ class Report:
             again=self.again,
             told=self.told,
             workloads=self.workloads,
+            no_cause=self._no_cause,
         )
 
     def display(self) -> None:
@@ -123,6 +139,7 @@ class Report:
                 run_id=self.run_id,
                 repairs=is_end,
                 workloads=self.workloads,
+                no_cause=no_cause.as_data(self.inquiry, self.evidence),
             )
             if self.show != "nothing":
                 page = page_of(
@@ -136,6 +153,7 @@ class Report:
                     again=self.again,
                     observed=self._observed(),
                     workloads=self.workloads,
+                    no_cause=self._no_cause,
                     logs=logs if (directory / logs).exists() else "",
                 )
                 report.put(directory, "report.html", as_html(page))

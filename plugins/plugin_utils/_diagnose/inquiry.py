@@ -3,17 +3,81 @@
 from __future__ import annotations
 
 import importlib
-from collections.abc import Iterable
+from collections.abc import Collection, Iterable
+from dataclasses import dataclass
 from functools import cache
 from pathlib import Path
 
-from ..model import Cluster, Finding, once
+from ..model import LAYERS, Cluster, Finding, Judgement, once
 from .addons.faults import fault_of
-from .common.clues import MEANS, SYMPTOM_CODES, Clues, Means, joined
+from .common.clues import MEANS, SYMPTOM_CODES, Clues, Means, Part, joined
+from .common.node_gates import briefly
+from .common.sizes import grouped
+from .complaints.log_path import LogPath, path_of
 from .edits.components import COMPONENTS_OF
 from .edits.failure import failure_of
+from .engine import layers_of
+from .paths.paths import broken_at
+from .starting import makes_progress
+from .views.runtime_programs import broken_program
 
-__all__ = ["clues_of", "load_means", "symptoms"]
+__all__ = ["Inquiry", "clues_of", "inquiry", "load_means", "logs_to_read", "symptoms", "unsolved"]
+
+_FOLLOWED = 2  # symptoms with the same code: hundreds of nodes fail for the same reason
+
+
+@dataclass(frozen=True)
+class Inquiry:
+    """The symptoms of which no cause was found, and all that is known about them."""
+
+    symptoms: tuple[Finding, ...]
+    clues: Clues
+    # Each of them may still pass, because something makes progress.
+    is_starting: bool
+
+
+def inquiry(judgement: Judgement, cluster: Cluster) -> Inquiry | None:
+    """Return what the general means say about the unsolved symptoms, or None if there is none."""
+    if not (left := unsolved(judgement, cluster)):
+        return None
+    paths = _paths(judgement, cluster)
+    found_by_means = (clues_of(cluster, symptom) for symptom, __ in paths)
+    hosts = dict.fromkeys(host for __, path in paths for host in path.hosts)
+    clues = joined((*found_by_means, _passed(judgement, hosts)))
+    return Inquiry(tuple(left), clues, all(found.settling and makes_progress(found, cluster) for found in left))
+
+
+def _passed(judgement: Judgement, hosts: Collection[str]) -> Clues:
+    """Rule out the layers in which each check has given a good result on these hosts."""
+    layers = layers_of()
+    own = [outcome for outcome in judgement.outcomes if outcome.host in hosts and outcome.code in layers]
+    passed = {layers[outcome.code] for outcome in own if outcome.state == "ok"}
+    passed -= {layers[outcome.code] for outcome in own if outcome.state in ("found", "could_not_tell")}
+    names = ", ".join(layer for layer in LAYERS if layer in passed)
+    return Clues(ruled_out=(Part(f"the checks of {names}", f"pass on {briefly(list(hosts))}"),) if names else ())
+
+
+def unsolved(judgement: Judgement, cluster: Cluster) -> list[Finding]:
+    """Return the symptoms for which no repair is left to try or to allow."""
+    offers = (*judgement.steps, *judgement.undecided, *(no for no in judgement.refusals if no.consent or no.later))
+    untried = (offer for offer in offers if (offer.kind, offer.host) not in cluster.attempts)
+    covered = {(code, offer.host) for offer in untried for code in offer.codes}
+    return [found for found in symptoms(judgement.findings, cluster) if (found.code, found.host) not in covered]
+
+
+def logs_to_read(judgement: Judgement, cluster: Cluster) -> dict[str, set[str]]:
+    """Map each host on the path of an unsolved symptom, and each peer, to its failing pods."""
+    wanted: dict[str, set[str]] = {}
+    for __, path in _paths(judgement, cluster):
+        for host in (*path.hosts[:1], *path.peers, *path.hosts, *path.central):
+            wanted.setdefault(host, set()).update(path.pods_on(host))
+    return wanted
+
+
+def _paths(judgement: Judgement, cluster: Cluster) -> list[tuple[Finding, LogPath]]:
+    alike = grouped((found.code, found) for found in unsolved(judgement, cluster)).values()
+    chosen = (found for same in alike for found in same[:_FOLLOWED])
+    return [(found, path_of(found, clues_of(cluster, found).failing, judgement.findings, cluster)) for found in chosen]
 
 
 @cache
@@ -36,6 +100,10 @@ def _names_cause(finding: Finding, cluster: Cluster) -> bool:
     components = COMPONENTS_OF.get(finding.code, ())
     failures = (failure_of(cluster, cluster.node(finding.host), name) for name in components)
     if any(failure and failure.is_own and (failure.rule or failure.places) for failure in failures):
+        return True
+    if any(hop.command for __, hop in broken_at(cluster, finding.host, finding.code)):
+        return True
+    if finding.code == "kubelet.pods_stuck" and any(map(broken_program, finding.observed)):
         return True
     fault = fault_of(finding, cluster)
     return fault is not None and fault.cause is not None

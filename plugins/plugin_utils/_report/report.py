@@ -155,6 +155,7 @@ def save(
     run_id: str,
     repairs: bool = False,
     workloads: Census | None = None,
+    no_cause: dict[str, Any] | None = None,
 ) -> str:
     """Write report.json (docs/report.md) into the directory (atomically) and return its path."""
     state, ending = end(judgement, would, done, repairs)
@@ -175,6 +176,7 @@ def save(
         "accepted": to_plain(judgement.accepted),
         "functions": to_plain(table(cluster, judgement.findings)),
         "workloads": to_plain(workloads),
+        "no_cause": no_cause,
         "changes": to_plain(what_changed(judgement, cluster)),
         "paths": plain_paths(cluster),
         "could_not_tell": to_plain(judgement.unknown),

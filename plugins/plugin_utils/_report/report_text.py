@@ -19,6 +19,7 @@ from .consequences import with_consequences
 from .entries import PLAN, Entry, Section, Writer
 from .manual import see
 from .next_steps import first_of, next_steps
+from .no_cause import NoCause, as_screen
 from .printed_plan import PrintedPlan
 from .report import NOT_ATTEMPTED, SKIPPED, end, not_attempted, repairs_title, skipped, tone, verdict
 from .report_full import in_full
@@ -44,6 +45,7 @@ def as_text(
     told: PrintedPlan | None = None,
     is_last: bool = True,
     workloads: Census | None = None,
+    no_cause: NoCause | None = None,
 ) -> str:
     """Render the report for a terminal.
 
@@ -52,7 +54,7 @@ def as_text(
     again: the command that repairs this cluster (see rerun), shown with the consent that a refused repair needs.
     full: every finding of every node, with all its evidence.
     told: what the plan of this run has printed. is_last: no report follows, so this one has the verdict.
-    workloads: their count at the end of a run.
+    workloads: their count at the end of a run. no_cause: what is known about the unsolved symptoms.
     """
     writer = Writer(cluster, is_brief=True)
     if full:
@@ -79,6 +81,7 @@ def as_text(
         lines += [Line(""), *reboot_text.as_lines(judgement.outlook)]
     elif show == "diagnosis":
         lines += [Line(""), *map(Line, filled(plain(last_line(cluster)), columns))]
+    lines += as_screen(no_cause, columns, full=full) if no_cause else ()
     has_next = show != "plan" and not has_plan and end(judgement, would, done, repairs=show == "end")[1]
     if has_next:
         is_after_run = show == "end" and told is not None

@@ -7,6 +7,7 @@ from __future__ import annotations
 
 import gzip
 import json
+import os
 import re
 import tarfile
 import zlib
@@ -21,7 +22,7 @@ from ..codec import Misfit, from_untrusted, to_plain
 from ..model import LAYERS, Cluster, Node
 from .variables import VARIABLES
 
-__all__ = ["FORMAT", "Archive", "ArchiveError", "fact_files", "read_archive"]
+__all__ = ["FORMAT", "Archive", "ArchiveError", "archive_path", "fact_files", "read_archive"]
 
 FORMAT = 1  # Raise this for a change that older code would misread. Adding a field is not such a change
 _OF_CLUSTER, _OF_NODE = "cluster.json", "facts.json"
@@ -50,6 +51,12 @@ class Archive:
     stored: frozenset[str]
     # Host -> the facts that its archive is too old to have. They are empty in `cluster`.
     lacking: dict[str, list[str]]
+
+
+def archive_path(directory: Path, run_id: str) -> Path:
+    """Return where the run saves its next archive. The one from before its repairs has logs that are gone by now."""
+    first = directory / f"evidence-{run_id}.tar.gz"
+    return directory / f"evidence-{run_id}-end.tar.gz" if os.path.exists(first) else first
 
 
 def fact_files(cluster: Cluster, unread: Collection[str] = ()) -> Iterator[tuple[str, str]]:

@@ -12,7 +12,7 @@
 - name: Save the facts and the logs
   ansible.builtin.include_tasks: logs.yml
   when:
-    - kuberevive_save_evidence | kuberevive.cluster.typed('bool')
+    - kuberevive_save_evidence | kuberevive.cluster.typed('bool') or survey_judgement.evidence | length > 0
     - inventory_hostname in survey_judgement.keep_logs_of + ansible_play_batch[:1]
 
 - name: Delete the canary pods

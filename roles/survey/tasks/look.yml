@@ -12,5 +12,6 @@
     ask_pods: "{{ survey_look_asks | default(true) }}"
     wait: "{{ survey_look_wait | default(0) }}"
     report_dir: "{{ kuberevive_report_dir }}"
+    saves_evidence: "{{ kuberevive_evidence | kuberevive.cluster.typed('bool') }}"
   run_once: true
   register: survey_judgement

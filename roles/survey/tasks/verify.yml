@@ -40,6 +40,12 @@
     survey_show: end
     survey_look_age: 60 # nothing has changed since the last inspection above
 
+- name: Save the facts and the logs if no cause was found
+  ansible.builtin.include_tasks: logs.yml
+  when:
+    - survey_judgement.evidence | length > 0
+    - inventory_hostname in survey_judgement.keep_logs_of + ansible_play_batch[:1]
+
 - name: Delete the canary pods
   ansible.builtin.import_tasks: canary_end.yml
 

@@ -120,15 +120,15 @@ def match_last_line(name: str, log: Sequence[str]) -> Match | None:
     return found if found is not None and found.rule.name == name else None
 
 
-def cleaned(line: str) -> str:
-    """Return the message of a log line, without time, source location and wrapping."""
+def cleaned(line: str, most: int = _HEADLINE) -> str:
+    """Return the message of a log line, without time, source location and wrapping, in `most` characters."""
     text = tidy(line).strip()
     if wrapped := _WRAPPED.match(text):
         error = wrapped["error"] or wrapped["lines"] or ""
         is_plain = wrapped["what"] in ("command failed", "Error syncing pod, skipping")
         text = error if is_plain else f"{wrapped['what']}: {error}"
     text = unescaped(_ZAP_ERROR.sub(r"\1", text))
-    return excerpt(innermost(" ".join(_NOISE.sub("", text).split())), _HEADLINE)
+    return excerpt(innermost(" ".join(_NOISE.sub("", text).split())), most)
 
 
 def shape(text: str) -> str:

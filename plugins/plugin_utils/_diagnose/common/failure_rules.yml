@@ -916,6 +916,17 @@
   pattern: '^[EF]\d{4} |\blevel=(?:error|fatal)\b|"level":"(?:error|fatal)"|\[(?:ERROR|FATAL)\]'
   sample: "[ERROR] plugin/own: no pool"
 
+# Among the new lines of a failure, these only repeat that something fails.
+- name: only_an_echo
+  pattern:
+    - 'with CrashLoopBackOff: \\*"back-off |with ImagePullBackOff: \\*"Back-off pulling image \\*"[^"]*\\*"\\*""'
+    - '\.service: (?:Failed with result|Scheduled restart|Start request repeated|Found left-over|Unit process)'
+    - '^Failed to start \S+\.service|^This usually indicates unclean|\.service: Main process exited, code=exited'
+  sample: 'kubelet.service: Failed with result ''exit-code''.'
+- name: only_no_answer
+  pattern: 'connection refused|connection reset|: EOF|context canceled|[Ss]erver is currently unable to handle'
+  sample: 'Get "https://10.0.0.1:6443/api/v1/nodes": dial tcp 10.0.0.1:6443: connect: connection refused'
+
 # Details of an error.
 - name: server_in_url
   pattern: 'https://\[?(?P<host>(?<=\[)[0-9a-fA-F:.]+|[\w.-]+)\]?(?::(?P<port>\d+))?(?P<path>/[\w./-]*)?'

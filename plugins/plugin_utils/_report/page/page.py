@@ -25,6 +25,7 @@ from ..calendar.calendar import calendar
 from ..consequences import walk
 from ..entries import PLAN, Section, Writer
 from ..next_steps import next_steps
+from ..no_cause import NoCause
 from ..reboot_text import RebootRow, as_rows
 from ..report import end, not_attempted, repairs_title, tone, verdict
 from ..terminal import command, plain
@@ -96,6 +97,7 @@ class Page:
     # The answers of check-reboot.
     reboot: tuple[RebootRow, ...] = ()
     accepted: Section | None = None
+    no_cause: NoCause | None = None
 
 
 def page_of(
@@ -111,6 +113,7 @@ def page_of(
     logs: str = "",
     observed: tuple[Judgement, Cluster] | None = None,
     workloads: Census | None = None,
+    no_cause: NoCause | None = None,
 ) -> Page:
     """Collect everything that the report shows.
 
@@ -159,6 +162,7 @@ def page_of(
         certificates=expiries(rows, writer.names) if rows else None,
         logs=logs,
         workloads=workloads,
+        no_cause=no_cause,
         accepted=writer.accepted(judgement),
         reboot=as_rows(judgement.outlook, writer.names) if isinstance(judgement, RebootJudgement) else (),
     )

@@ -1,0 +1,1 @@
+"""What the programs of a node have logged, grouped into distinct messages. Only read for a symptom without a cause."""
