@@ -78,9 +78,11 @@ plugin_routing:
     network_pod: {redirect: kuberevive.cluster.step}
     network_revert: {redirect: kuberevive.cluster.step}
     node_delete: {redirect: kuberevive.cluster.step}
+    node_fence: {redirect: kuberevive.cluster.step}
     node_mark: {redirect: kuberevive.cluster.step}
     node_rebuild: {redirect: kuberevive.cluster.step}
     node_register: {redirect: kuberevive.cluster.step}
+    node_unfence: {redirect: kuberevive.cluster.step}
     object_change: {redirect: kuberevive.cluster.step}
     packet_path: {redirect: kuberevive.cluster.step}
     pod_addresses: {redirect: kuberevive.cluster.step}

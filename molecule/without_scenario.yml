@@ -119,3 +119,5 @@
 - reason: Only the run that made the repair reports it. The scenario packets-lost checks that run's output.
   codes:
     - cold.repair_not_lasting
+- reason: A consequence of a dead node in worker-freed, and what is left when that node returns at its end.
+  codes: [node.pods_stranded, node.out_of_service]

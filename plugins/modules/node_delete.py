@@ -9,9 +9,9 @@ module: node_delete
 short_description: Delete the Node object of a node that will not come back
 version_added: 1.0.0
 description:
-  - Its pods are then started on other nodes, and its volumes are detached after a few minutes. The object is kept as a
-    file in the run directory. The C(ClusterStatus) of kubeadm (up to 1.21) also loses the node, because C(kubeadm join)
-    would query its etcd.
+  - Its pods are then started on other nodes. If it holds volumes or pods of StatefulSets, these are freed first, with
+    the proof that M(kuberevive.cluster.node_fence) needs. The object is kept as a file in the run directory. The
+    C(ClusterStatus) of kubeadm (up to 1.21) also loses the node, because C(kubeadm join) would query its etcd.
   - Needs the consents C(host.gone=HOST) and C(node.gone=HOST). Refused if the node is reachable, or if its kubelet
     renews its lease.
   - "C(rollback.yml) never undoes this repair: the object is in the run directory; a kubelet creates its own when it

@@ -24,6 +24,7 @@ from ._inspect.encryption.encryption import EncryptionProof
 from ._inspect.etcd.etcd import EtcdFacts
 from ._inspect.etcd.etcd_cluster_match import addresses, remote
 from ._inspect.etcd.salvage import Salvage
+from ._inspect.fencing.silent import SilentNode
 from ._inspect.functions.questions import Asked, Services
 from ._inspect.host.host import HostFacts
 from ._inspect.host.motion import Motion
@@ -115,6 +116,8 @@ class Node:
     boot: BootFacts | None = None
     # What a cold start of the cluster needs; check-reboot reads it on one control plane node.
     cold: ColdFacts | None = None
+    # What this master has read about silent nodes since its inspection, by the name of their Node.
+    silent: dict[str, SilentNode] | None = None
 
     def seen(self, layer: str) -> datetime | None:
         """Return the time at which the layer was read."""

@@ -14,7 +14,7 @@ from ansible_collections.kuberevive.cluster.plugins.plugin_utils._repair.binding
     bind,
     is_bound,
     is_covered,
-    name_of,
+    is_named,
     parsed,
 )
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._repair.consents import meaning, names_in, removals
@@ -157,7 +157,7 @@ def _wanted(result: Result, asked: _Asked) -> dict[str, list[_Request]]:
     digests, found = parsed(known), dict[str, list[_Request]]()
     for each, reason in (*refused, *stopped):
         bound = names_in(each.get("bound_consent") or each["consent"])
-        if not all(name_of(name) in known or is_covered(name, digests) for name in bound):
+        if not all(is_named(name, known) or is_covered(name, digests) for name in bound):
             repair = each["kind"], each["host"], each["consent"]
             request = _Request(f"{each['host']}: {reason}", each.get("diff", ()), bound, repair)
             same = (other for other in found if set(names_in(other)) == set(names_in(each["consent"])))

@@ -43,7 +43,7 @@ _ORDER = """
     etcd.etcd_cluster apiserver.health_probes host.host kubelet.kubelet kubelet.kubelet_credential
     kubelet.kubelet_flags kubelet.kubelet_serving kubelet.mirror_pods nodes.node_names nodes.nodes pki.pki
     pki.pki_files pki.pki_identity pki.pki_loaded pki.pki_trust pods.pod_needs pods.pods rbac.rbac nodes.rebuild
-    nodes.roles runtime.runtime kubelet.static_pods apiserver.webhooks paths.packets
+    nodes.stranded nodes.roles runtime.runtime kubelet.static_pods apiserver.webhooks paths.packets
     scheduling.scheduling host.kernel host.trial paths.paths runtime.churn boot.boot cold.cold cold.lasting
 """
 _MODULES = [f"{__package__}.{name}_checks" for name in _ORDER.split()]

@@ -10,8 +10,8 @@ import hashlib
 import re
 from collections.abc import Collection, Iterable
 
-from ..model import Cluster
-from .consents import OF_THE_HOST, is_of_the_cluster, names_in
+from ..model import Cluster, Refusal
+from .consents import OF_THE_HOST, ONLY_BOUND, is_of_the_cluster, names_in
 
 __all__ = [
     "Bound",
@@ -22,8 +22,10 @@ __all__ = [
     "hunks_of",
     "is_bound",
     "is_covered",
+    "is_named",
     "name_of",
     "parsed",
+    "to_give",
 ]
 
 # NAME@HOST -> all digests that were allowed for it.
@@ -82,6 +84,17 @@ def is_covered(consent: str, given: Bound) -> bool:
     )
 
 
+def is_named(consent: str, given: Collection[str]) -> bool:
+    """Tell whether the plain name of one consent is among those given, and is enough."""
+    return name_of(consent) in given and consent.partition("=")[0] not in ONLY_BOUND
+
+
+def to_give(refusal: Refusal) -> str:
+    """Return the consents that answer the refusal: their names, and the bound form where a name is not enough."""
+    bound = {name_of(form): form for form in names_in(refusal.bound_consent)}
+    return " ".join(name if is_named(name, (name,)) else bound.get(name, name) for name in names_in(refusal.consent))
+
+
 def allows_unshown(cluster: Cluster, name: str, kind: str, host: str) -> bool:
     """Tell whether a step may do what only its node can show. A yes to a repair that it waits for is not enough."""
     is_plain = name not in for_host(cluster.bound, host)
@@ -91,7 +104,9 @@ def allows_unshown(cluster: Cluster, name: str, kind: str, host: str) -> bool:
 def parsed(consents: Collection[str]) -> Bound:
     """Collect the bound ones among the consents, unless their plain name is there, too."""
     found: Bound = {}
-    for key, __, digests in (each.rpartition(":") for each in consents if name_of(each) not in consents):
+    for key, __, digests in (
+        each.rpartition(":") for each in consents if is_bound(each) and not is_named(each, consents)
+    ):
         found[key] = found.get(key, frozenset()) | frozenset(digests.split("."))
     return found
 

@@ -9,6 +9,7 @@ __all__ = [
     "APPLY",
     "CONSENTS",
     "OF_THE_HOST",
+    "ONLY_BOUND",
     "RUN_ID",
     "is_of_the_cluster",
     "meaning",
@@ -170,7 +171,17 @@ CONSENTS: dict[str, str] = {
     ),
     "node.gone=HOST": (
         "delete the Node object of a node that `host.gone=HOST` names, so that its pods are started elsewhere and its "
-        "volumes are detached. If the machine still runs somewhere, two pods may write to the same volume"
+        "volumes are detached. If it holds such a volume or a pod of a StatefulSet, that also needs a proof that the "
+        "machine is off"
+    ),
+    "node.free_pods=HOST": (
+        "remove the pods of a silent node and detach their volumes, so that they start elsewhere, if SSH or the fence "
+        "command proves that the node writes no more. Pods without a controller, and the data in emptyDir, do not come "
+        "back"
+    ),
+    "node.is_off=HOST": (
+        "you have seen that this machine is off, and it stays off until its listed pods run elsewhere. If it is only "
+        "cut off, two pods write to one volume and destroy its data. This only counts in its bound form, never by name"
     ),
     "node.rebuild=HOST": (
         "make a machine that was reset or installed again a part of the cluster, although somebody may have taken it "
@@ -296,6 +307,8 @@ OF_THE_HOST = frozenset(
         *("host.clock_set", "runtime.cgroup_driver", "runtime.database_corrupted"),
     )
 )
+# Each of these is a statement about the present, which nobody can make in advance.
+ONLY_BOUND = frozenset(("node.is_off",))
 _KNOWN = "|".join(re.escape(name.partition("=")[0]) for name in CONSENTS)
 
 

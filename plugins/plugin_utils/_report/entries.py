@@ -9,6 +9,7 @@ from typing import NamedTuple
 from .._diagnose.cold.answers import RebootJudgement
 from .._diagnose.common.log_lines import tidy
 from .._diagnose.common.sizes import counted, grouped
+from .._repair.binding import to_give
 from .._repair.consents import meaning, names_in
 from .._repair.step_report import StepReport
 from .._run import rerun
@@ -210,7 +211,7 @@ class Writer:
         entries = []
         for same in _by_repair(refusals):
             entry = self._entry(_codes(same), ((each.host, each.reason) for each in same), tone="warning")
-            entries.append(self._asking(entry._replace(diff=self._diffs(same)), names_in(same[0].consent), again))
+            entries.append(self._asking(entry._replace(diff=self._diffs(same)), names_in(to_give(same[0])), again))
         return Section("Refused:", entries) if entries else None
 
     def _diffs(self, refusals: Collection[Refusal]) -> tuple[str, ...]:

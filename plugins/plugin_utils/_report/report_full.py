@@ -7,6 +7,7 @@ from dataclasses import replace
 from pathlib import Path
 
 from .._diagnose.common.sizes import counted, grouped
+from .._repair.binding import to_give
 from .._repair.consents import meaning, names_in
 from .._repair.step_report import StepReport
 from .._run import rerun
@@ -133,7 +134,7 @@ def _refused(refusals: Collection[Refusal], cluster: Cluster, again: Collection[
     for refusal in refusals:
         yield Line(f"  {refusal.host}: {refusal.reason} ({', '.join(refusal.codes)})", "warning")
         yield from (Line(f"      {line}") for line in refusal.diff)
-        yield from _allowing(refusal.consent, cluster, again)
+        yield from _allowing(to_give(refusal), cluster, again)
 
 
 def _allowing(consent: str, cluster: Cluster, again: Collection[str]) -> Iterator[Line]:

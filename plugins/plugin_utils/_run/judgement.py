@@ -18,6 +18,7 @@ from .._diagnose.engine import causes, judge
 from .._diagnose.next_boot import judge_next_boot
 from .._inspect.boot.boot import BOOT
 from .._inspect.controllers.controllers import after_renewal
+from .._inspect.fencing.power import FENCE_COMMAND
 from .._inspect.site.definitions import is_checks_variable
 from .._repair import registry
 from .._repair.binding import is_bound, parsed
@@ -88,7 +89,8 @@ def findings_before_and_after(cluster: Cluster, step: Step) -> tuple[list[Findin
 
 def settings_of(templar: Any, variables: Mapping[str, Any]) -> dict[str, Any]:
     """Return the operator's kuberevive_* variables as plain values."""
-    names = [n for n in variables if n.startswith("kuberevive_") and not is_checks_variable(n)]
+    # Commands belong to their hosts, and may have passwords.
+    names = [n for n in variables if n.startswith("kuberevive_") and not is_checks_variable(n) and n != FENCE_COMMAND]
     return {name: to_plain(setting(templar, variables, name)) for name in names}
 
 

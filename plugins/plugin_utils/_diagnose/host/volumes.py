@@ -21,6 +21,7 @@ __all__ = [
     "Volume",
     "carriers",
     "consent_for",
+    "is_data",
     "is_kubelet_on",
     "is_reporting",
     "misplaced",
@@ -145,6 +146,12 @@ def volumes_of(cluster: Cluster, host: str) -> tuple[Volume, ...]:
         found.append(Volume("unrecorded", "", pods))
     plumbing = (*_PLUMBING, node.host.images, node.kubelet.root if node.kubelet else "")
     return tuple(volume for volume in found if volume.path not in _MACHINE and not _is_in_any(volume.path, plumbing))
+
+
+def is_data(path: str) -> bool:
+    """Tell whether a pod may keep its data in this directory of a node, as far as the path shows."""
+    path = normpath(path)
+    return path not in _MACHINE and not _is_in_any(path, (*_PLUMBING, "/etc", "/usr/share", "/var/run"))
 
 
 @once

@@ -21,6 +21,7 @@ from ..views.lists import why_unlisted
 from ..views.node_names import hosts_named, names_unseen
 from ..views.rbac import is_by_kubeadm, started_empty
 from .role_marks import has_role, marks_for
+from .stranded import stranded
 
 __all__ = ["node_not_ready"]
 
@@ -269,11 +270,12 @@ def node_gone(node: Node, cluster: Cluster) -> Iterator[Verdict]:
     reported_by=lease_reporter,
 )
 def pods_terminating(node: Node, cluster: Cluster) -> Iterator[Verdict]:
-    """Pods stay Terminating on a silent kubelet, which holds their volumes and StatefulSets.
+    """Pods stay Terminating on a silent kubelet. Those that keep others from starting are `node.pods_stranded`.
 
     Repair: reported only, with the command for a machine that is known to be off. Finalizers are never removed.
     """
     handled = {there.name for there in left_objects(cluster).values()}
+    handled |= {name for name, held in stranded(cluster).items() if held.can_be_freed or held.bound or held.writers}
     facts = facts_of(node, ControllersFacts)
     lost = [n for n in facts.nodes if n.terminating and n.ready == "Unknown" and n.name not in handled]
     if not lost:

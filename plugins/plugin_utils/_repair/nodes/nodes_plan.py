@@ -6,12 +6,17 @@ from collections.abc import Mapping
 from typing import TypedDict
 
 from ..._diagnose.nodes.role_marks import marks_for
+from ..._diagnose.nodes.stranded import Stranded, may_hold, stranded
 from ..._diagnose.views.gone_hosts import left_objects
-from ..._diagnose.views.leases import Pulse, heartbeats, names_of
+from ..._diagnose.views.leases import heartbeats, names_of
 from ..._diagnose.views.rbac import is_by_kubeadm, started_empty
 from ..._diagnose.views.witnesses import witnesses
+from ..._inspect.controllers.controllers import NodeObject
+from ..._inspect.fencing.silent import SilentNode
 from ..._inspect.kubelet.kubelet import KubeletFacts
 from ...model import Cluster, Finding, Node, facts_of
+from ..fencing.fencing import clear_some, renewed
+from ..fencing.fencing_plan import FenceArgs
 from ..kubelet.kubelet_start_plan import plan_own_start
 from ..rbac.rbac_plan import admin_args
 from ..registry import Planned, Refuse, Restarts, StepKind, Undoing
@@ -102,7 +107,7 @@ Refused unless an API server says, directly before, that no Node has that name.
 ).register()
 
 
-class DeleteArgs(TypedDict):
+class DeleteArgs(FenceArgs):
     # By name, when the kubelet last renewed its lease.
     nodes: dict[str, str]
 
@@ -124,15 +129,22 @@ def _plan_delete(node: Node, cluster: Cluster, findings: tuple[Finding, ...]) ->
             " if the machine is off for ever",
             " ".join(consents.values()),
         )
-    nodes = {left[host].name: _renewed(pulses[host]) for host in chosen}
-    args: DeleteArgs = {"nodes": nodes}
-    sh = admin_args(node)
-    return Planned(f"delete the Node object of {', '.join(chosen)}", args, consents[chosen[0]], sh=sh)
+    holding = {host: held for host in chosen if (held := _holding(left[host], cluster))}
+    chosen = [host for host in chosen if host not in holding]
+    cleared = [] if chosen else clear_some([(holding[host], consents[host]) for host in holding], cluster, node.name)
+    chosen += [host for host in holding if any(fence["node"] == left[host].name for fence, __ in cleared)]
+    nodes = {left[host].name: renewed(cluster, left[host].name) for host in chosen}
+    args: DeleteArgs = {"nodes": nodes, "fences": [fence for fence, __ in cleared]}
+    used = dict.fromkeys((consents[chosen[0]], *(consent for __, consent in cleared)))
+    return Planned(f"delete the Node object of {', '.join(chosen)}", args, " ".join(used), sh=admin_args(node))
 
 
-def _renewed(pulse: Pulse | None) -> str:
-    """Return when the lease was renewed, to the second in the API's format, or "-"."""
-    return f"{pulse.lease.renewed:%Y-%m-%dT%H:%M:%S}" if pulse is not None and pulse.lease.renewed is not None else "-"
+def _holding(there: NodeObject, cluster: Cluster) -> Stranded | None:
+    """Return the node with its facts if it holds anything that could get a second writer, or if that is unknown."""
+    if not may_hold(there):
+        return None
+    held = stranded(cluster).get(there.name) or Stranded(there, None, SilentNode("they were not read"))
+    return held if held.facts.unread or held.writers or held.attachments else None
 
 
 StepKind[DeleteArgs](
@@ -145,7 +157,8 @@ StepKind[DeleteArgs](
     undo=Undoing("never", "the object is in the run directory; a kubelet creates its own when it starts"),
     doc="""Delete the Node object of a node that will not come back.
 
-Its pods are then started on other nodes, and its volumes are detached after a few minutes. The object is kept as a file
+Its pods are then started on other nodes. If it holds volumes or pods of StatefulSets, these are freed first, with the
+proof that M(kuberevive.cluster.node_fence) needs. The object is kept as a file
 in the run directory. The C(ClusterStatus) of kubeadm (up to 1.21) also loses the node, because C(kubeadm join) would
 query its etcd.
 

@@ -17,6 +17,7 @@ from builders.sealed import sealed_answer
 
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._actions.step_base import StepBase
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._inspect.controllers.controllers import NodeObject
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._inspect.fencing.silent import SilentNode
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._repair.nodes.node_delete_apply import apply, without
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._repair.plan import plan
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._transport.answer import Answer
@@ -37,7 +38,8 @@ def decided(
     each = {"controllers": told, "pki": parsed_pki(kubeadm="1.36.0"), **facts}
     away = Node("m3", ("masters",), NOW, reachable=False, why="no route to host", login="10.77.0.13")
     known = cluster(m1=each, m2=each)
-    subject: Cluster = replace(known, nodes=(*known.nodes, away), allow=frozenset(allow))
+    first = replace(known.nodes[0], silent={there.name: SilentNode()} if there else None)  # freed by now
+    subject: Cluster = replace(known, nodes=(first, *known.nodes[1:], away), allow=frozenset(allow))
     findings = tuple(f for f in judge(subject, ("controllers",))[0] if f.code in ("node.gone", "host.unreachable"))
     return (findings, *plan(subject, findings))
 

@@ -1,0 +1,190 @@
+"""What the API has of nodes whose kubelets are silent, as nodes_held.sh lists it."""
+
+from __future__ import annotations
+
+import re
+from collections.abc import Iterator, Sequence
+from dataclasses import dataclass, field
+from typing import NamedTuple
+from urllib.parse import parse_qs, parse_qsl
+
+from ..lists import Listed, read_lists, why_unread
+from .power import Power
+from .running import Running
+
+__all__ = ["OUT_OF_SERVICE", "HeldPod", "HeldVolume", "Sign", "SilentNode", "parse"]
+
+OUT_OF_SERVICE = "node.kubernetes.io/out-of-service"
+_Row = dict[str, list[str]]
+_SHARED_LISTS = 6  # those before the two lists of each node
+_TOLERATION = ("key", "operator", "effect", "seconds")  # in the order of the API
+_OWN_TO_POD = {"name", "configMap", "secret", "projected", "downwardAPI", "emptyDir", "gitRepo", "image", "csi"}
+_FENCING_GROUP = re.compile(r"remediation\.medik8s\.io|poison-pill\.medik8s\.io")
+_FENCING_IMAGE = re.compile(
+    r"node-healthcheck|(self-node|fence-agents|machine-deletion)-remediation|poison-pill|kube-fencing|fencing-agent"
+    r"|(piraeus|linstor)-ha-controller|/(stork|podmon)[:@]"
+)
+
+
+class HeldVolume(NamedTuple):
+    """A bound PersistentVolume."""
+
+    name: str
+    # NAMESPACE/NAME
+    claim: str
+    # No other node can have it.
+    is_local: bool = False
+    # It is a directory of whichever node its pod runs on.
+    is_host_path: bool = False
+
+
+class HeldPod(NamedTuple):
+    """A pod that has not ended, and is not static."""
+
+    # NAMESPACE/NAME
+    name: str
+    uid: str
+    # The kind of its controller; empty for a bare pod.
+    owner: str = ""
+    is_terminating: bool = False
+    volumes: tuple[HeldVolume, ...] = ()
+    # It has a claim, or mounts shared storage without one.
+    has_storage: bool = False
+    host_paths: tuple[str, ...] = ()
+    # It tolerates the out-of-service taint for ever.
+    is_tolerant: bool = False
+    # Its Deployment has the strategy Recreate, and so waits for its end.
+    is_awaited: bool = False
+
+
+class Sign(NamedTuple):
+    """Something that has answered at the address of a silent node."""
+
+    text: str
+    # A cloud's network or a router may answer ARP for a machine that is off.
+    is_arp: bool = False
+
+
+@dataclass(frozen=True)
+class SilentNode:
+    """A Node whose kubelet does not report, and what is known of its machine."""
+
+    # Why the API could not be read; all else is empty then.
+    unread: str = ""
+    # As the kubelet last reported them.
+    boot: str = ""
+    system_uuid: str = ""
+    version: str = ""
+    # The value of its out-of-service taint; None without that taint.
+    taint: str | None = None
+    pods: tuple[HeldPod, ...] = ()
+    # The name of each VolumeAttachment -> its PersistentVolume.
+    attachments: dict[str, str] = field(default_factory=dict)
+    # The installed programs that fence nodes or free their pods.
+    operators: tuple[str, ...] = ()
+    # The rest is only read if the node holds something.
+    # The addresses at which other nodes have looked for the machine.
+    addresses: tuple[str, ...] = ()
+    # None: no node could look.
+    signs: tuple[Sign, ...] | None = None
+    power: Power = field(default_factory=Power)
+    # None: the host does not answer over SSH.
+    running: Running | None = None
+
+
+def parse(text: str, names: Sequence[str], others: frozenset[str]) -> dict[str, SilentNode]:
+    """Parse the lists for these Nodes. `others` has the names of all Nodes."""
+    lists = read_lists(text, _SHARED_LISTS + 2 * len(names))
+    attachments, volumes, deployments, daemonsets, groups, longhorn = map(_rows, lists[:_SHARED_LISTS])
+    shared_why = why_unread(lists[:5]) or ("" if lists[5].code == 404 else lists[5].why)
+    operators = tuple(dict.fromkeys(_operators([*deployments, *daemonsets], groups, longhorn)))
+    recreating = {_name(row) for row in deployments if row.get("strategy") == ["Recreate"]}
+    found = {}
+    for number, name in enumerate(names):
+        node_list, pod_list = lists[_SHARED_LISTS + 2 * number :][:2]
+        if why := shared_why or why_unread((node_list, pod_list)) or ("" if node_list.lines else "no such Node"):
+            found[name] = SilentNode(why)
+            continue
+        node = _rows(node_list)[0]
+        own, foreign = {name, *node.get("hostname", ())}, others - {name}
+        by_claim = {volume.claim: volume for volume in (_volume(row, own, foreign) for row in volumes)}
+        pods = (_pod(line.partition(" ")[2], by_claim, recreating) for line in pod_list.lines)
+        found[name] = SilentNode(
+            boot=_one(node, "boot"),
+            system_uuid=_one(node, "uuid"),
+            version=_one(node, "version"),
+            taint=_one(node, "value") if OUT_OF_SERVICE in node.get("taint", ()) else None,
+            pods=tuple(pod for pod in pods if pod is not None),
+            attachments={
+                _one(row, "name"): _one(row, "volume") or _one(row, "name")
+                for row in attachments
+                if row.get("node") == [name]
+            },
+            operators=operators,
+        )
+    return found
+
+
+def _rows(listed: Listed) -> list[_Row]:
+    return [parse_qs(line.partition(" ")[2]) for line in listed.lines]
+
+
+def _one(row: _Row, name: str) -> str:
+    return row.get(name, [""])[0]
+
+
+def _name(row: _Row) -> str:
+    return f"{_one(row, 'space')}/{_one(row, 'name')}"
+
+
+def _operators(workloads: list[_Row], groups: list[_Row], longhorn: list[_Row]) -> Iterator[str]:
+    """Yield the fencing operators, known by their images, their API groups or their settings."""
+    for row in workloads:
+        if row.get("replicas") != ["0"] and any(map(_FENCING_IMAGE.search, row.get("image", ()))):
+            yield _name(row)
+    yield from (_one(row, "group") for row in groups if _FENCING_GROUP.search(_one(row, "group")))
+    if any(_one(row, "value").startswith("delete-") for row in longhorn):
+        yield "Longhorn, by its setting node-down-pod-deletion-policy"
+
+
+def _volume(row: _Row, own_names: set[str], other_nodes: frozenset[str]) -> HeldVolume:
+    places = set(row.get("place", ()))
+    is_local = bool(places & own_names and not places & other_nodes) or bool("local" in row and len(places) == 1)
+    claim = f"{_one(row, 'space')}/{_one(row, 'claim')}"
+    return HeldVolume(_one(row, "name"), claim, is_local, not is_local and "path" in row)
+
+
+def _pod(query: str, by_claim: dict[str, HeldVolume], recreating: set[str]) -> HeldPod | None:
+    row = parse_qs(query)
+    if _one(row, "phase") in ("Succeeded", "Failed") or _one(row, "owner") == "Node" or "mirror" in row:
+        return None
+    space, owner = _one(row, "space"), _one(row, "owner")
+    claims = (f"{space}/{claim}" for claim in row.get("claim", ()))
+    return HeldPod(
+        name=_name(row),
+        uid=_one(row, "uid"),
+        owner=owner,
+        is_terminating="deleted" in row,
+        volumes=tuple(by_claim[claim] for claim in claims if claim in by_claim),
+        has_storage=bool(set(row.get("type", ())) - _OWN_TO_POD - {"hostPath", "ephemeral"}),
+        host_paths=tuple(row.get("path", ())),
+        is_tolerant=any(map(_tolerates, _tolerations(query))),
+        is_awaited=owner == "ReplicaSet" and f"{space}/{_one(row, 'parent').rpartition('-')[0]}" in recreating,
+    )
+
+
+def _tolerations(query: str) -> list[dict[str, str]]:
+    """Group the fields of a pod's tolerations. A toleration begins where the order of the fields begins again."""
+    found: list[dict[str, str]] = []
+    last = len(_TOLERATION)
+    for name, value in parse_qsl(query):
+        if name in _TOLERATION:
+            if _TOLERATION.index(name) <= last:
+                found.append({})
+            found[-1][name], last = value, _TOLERATION.index(name)
+    return found
+
+
+def _tolerates(toleration: dict[str, str]) -> bool:
+    is_named = toleration.get("key", OUT_OF_SERVICE) == OUT_OF_SERVICE and toleration.get("operator") == "Exists"
+    return is_named and toleration.get("effect", "NoExecute") == "NoExecute" and "seconds" not in toleration
