@@ -38,6 +38,7 @@ SECOND: dict[str, int] = {
     "cold_names": 30,
     "clients": 25,
     "packets": 40,
+    "messages": 40,
     "proxy_age": 10,
     "held": 20,
 }
