@@ -20,6 +20,7 @@
     - node.canary_failed
     - node.logs_unavailable
     - pki.tokens_rejected
+    - workload.node_at_fault
 - reason: Only arises during or after a repair, or because the operator asks for something.
   codes:
     - etcd.replacement_unfinished

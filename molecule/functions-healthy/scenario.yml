@@ -10,6 +10,6 @@ breaks:
 settle: 45 # then that coredns has crashed twice
 shows:
   - 'works\s[^:]*send\s+large\s+packets[^:]*reach\s+a\s+NodePort[^:]*resolve\s+outside\s+names'
-  - '4 of 6 workloads are ready'
+  - '4 of 6 workloads run'
   - 'Deployment team/coredns, 0 of 1 pods: (CrashLoopBackOff|Error) on w1'
   - 'Deployment team/homeless, 0 of 1 pods: not scheduled'

@@ -14,8 +14,8 @@ from ansible import context
 from ansible.plugins.action import ActionBase
 from ansible.utils.display import Display
 
+from ..plugin_utils._actions.awaiting import await_applications
 from ..plugin_utils._actions.evaluate import evaluate
-from ..plugin_utils._actions.functions.counting import count_workloads
 from ..plugin_utils._actions.judge_result import result_of
 from ..plugin_utils._actions.motion import note_stillness
 from ..plugin_utils._actions.reads.read import Scope
@@ -81,11 +81,13 @@ class ActionModule(StepBase):
             judgement, cluster = evaluate(self, scope)
         if awaited:
             self.store.add_wait(Wait(self.host, began, datetime.now(timezone.utc), f"waited because {awaited}"))
+        if seconds:
+            judgement, cluster = await_applications(self, scope, scaled(seconds), judgement, cluster)
         note_stillness(self.store, judgement, cluster)
         return judgement, cluster
 
     def _report(self, judgement: Judgement, cluster: Cluster, scope: Scope) -> Report:
-        """Collect what the report shows. --check cannot predict how many workloads are ready."""
+        """Collect what the report shows."""
         is_end, done, observed = scope.purpose == "end", list(self.store.steps()), None
         if is_end and cluster.predicted:
             observed = judge_and_plan(self.store, scope.groups, scope.settings, False, scope.inside)
@@ -99,7 +101,6 @@ class ActionModule(StepBase):
             done=done,
             would=len(done) if scope.check_mode else 0,
             waits=list(self.store.waits()),
-            workloads=count_workloads(self, cluster) if is_end and not scope.check_mode else None,
             told=self.store.note(_TOLD),
             observed=observed,
             evidence=self._evidence(),

@@ -13,6 +13,7 @@ from typing import TYPE_CHECKING, Any, Concatenate, Generic, Literal, ParamSpec,
 
 from ._inspect.addons.addon_facts import AddonFacts
 from ._inspect.apiserver.apiserver import ApiserverFacts
+from ._inspect.applications.applications import Applications
 from ._inspect.backup import Backup
 from ._inspect.boot.boot import BootFacts
 from ._inspect.cold.cold_facts import ColdFacts
@@ -199,6 +200,10 @@ class Cluster:
     prechecks: dict[tuple[str, str], Precheck] = field(default_factory=dict)
     # Host -> the results of the site's own checks. Only the report reads them.
     site_results: dict[str, list[SiteResult]] = field(default_factory=dict)
+    # The workloads, with the facts of those that do not run; None if they were not read, or are outdated.
+    applications: Applications | None = None
+    # Each URL that must work, without its query -> why it does not, or "".
+    urls: dict[str, str] = field(default_factory=dict)
     # The facts come from an evidence archive, so `now` is the time at which that was saved.
     is_from_archive: bool = False
     # The run asks what the nodes will be after their next boot, not what they are now.
@@ -374,6 +379,8 @@ class Finding:
 
     # KIND/NAMESPACE/NAME or KIND/NAME, if the finding is about an object. `host` is then the node that has read it.
     object: str = ""
+    # The pods (NAMESPACE/NAME) and workloads (KIND/NAMESPACE/NAME) that do not run because of this finding.
+    explains: tuple[str, ...] = field(default=(), metadata=INTERNAL)
 
     @property
     def place(self) -> str:

@@ -23,6 +23,7 @@ sent=$(cat)
 for host; do [ ! -f "${0%/*}/nodes/$host.txt" ] || break; done
 case $sent in
   *KR_LOCK=* | *"kr_prune() {"*) echo @done ;; # nobody else repairs these nodes, and they keep no backups
+  *"/apis/apps/v1/statefulsets?"*) cat "${0%/*}/workloads.txt" ;;
   *"kr_read_lists() {"*) echo @done ;; # no list of pods was captured
   *"kr_is_booting() {"*) echo @done ;; # nothing advances on a captured node
   *"kr_step() {"*) REPAIR ;;
@@ -67,6 +68,7 @@ def replayed(
     head = f"#!/bin/bash\nclock={shlex.quote(clock)} log={shlex.quote(str(log or ''))}"
     (folder / "ssh").write_text(head + _SSH.replace("REPAIR", repair), encoding="utf-8")
     (folder / "ssh").chmod(0o755)
+    (folder / "workloads.txt").write_text("@code=200\n" * 50 + "@done\n", encoding="utf-8")  # none was captured
     (folder / "nodes").mkdir(exist_ok=True)
     given = situation if isinstance(situation, tuple) else of_today(situation) if today else _files(situation)
     for answer in given:

@@ -30,8 +30,11 @@ INHERITED = "KUBEREVIVE_INHERITED_LAB"
 NO_UNDO = "KUBEREVIVE_NO_UNDO"  # set if another scenario of make test-release undoes the same repairs
 ENDS = ("healthy", "refused", "partly")  # all repaired | nothing changed but by steps | what can be reached is repaired
 
-# That a function fails may follow from any fault, as long as the finding names its cause.
-SYMPTOMS = ("node.pod_network_broken", "node.logs_unavailable", "node.canary_failed", "network.service_rules_missing")
+# That a function or a workload fails may follow from any fault, as long as the finding names its cause.
+SYMPTOMS = (
+    *("node.pod_network_broken", "node.logs_unavailable", "node.canary_failed", "network.service_rules_missing"),
+    *("workload.down", "workload.node_at_fault"),
+)
 
 
 @dataclass(frozen=True)

@@ -11,7 +11,6 @@ from ansible import constants as C
 from ansible.utils.color import stringc
 from ansible.utils.display import Display
 
-from .._diagnose.functions.census import Census
 from .._diagnose.inquiry import Inquiry, inquiry
 from .._diagnose.outlook import with_outlook
 from .._diagnose.site_findings import with_site_results
@@ -78,7 +77,6 @@ class Report:
     # The number of steps that --check has predicted.
     would: int = 0
     waits: Sequence[Wait] = ()
-    workloads: Census | None = None
     # The plan that was printed before.
     told: PrintedPlan | None = None
     # At the end of --check: the judgement and the cluster without the predicted steps.
@@ -115,7 +113,6 @@ class Report:
             done=self.done,
             again=self.again,
             told=self.told,
-            workloads=self.workloads,
             no_cause=self._no_cause,
         )
 
@@ -138,7 +135,6 @@ class Report:
                 done=self.done,
                 run_id=self.run_id,
                 repairs=is_end,
-                workloads=self.workloads,
                 no_cause=no_cause.as_data(self.inquiry, self.evidence),
             )
             if self.show != "nothing":
@@ -152,7 +148,6 @@ class Report:
                     inside=self.inside,
                     again=self.again,
                     observed=self._observed(),
-                    workloads=self.workloads,
                     no_cause=self._no_cause,
                     logs=logs if (directory / logs).exists() else "",
                 )

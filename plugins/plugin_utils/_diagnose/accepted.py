@@ -7,6 +7,7 @@ from dataclasses import replace
 from typing import TypedDict
 
 from ..model import Cluster, Finding, Judgement
+from .applications.required import URLS, WORKLOADS
 from .common.checklist import CHECKS
 from .common.functions import SYMPTOMS, broken_by
 from .engine import load
@@ -15,9 +16,15 @@ __all__ = ["ACCEPT", "Acceptance", "marked", "set_aside", "why_never"]
 
 ACCEPT = "kuberevive_accept"
 _UNREAD = ("host.unreachable", "host.distribution")
+_REQUIRED = {"workload.required_down": WORKLOADS, "workload.url_failed": URLS}
 
 
-class Acceptance(TypedDict):
+class _Limits(TypedDict, total=False):
+    # The workloads to which the entry is limited.
+    workloads: list[str]
+
+
+class Acceptance(_Limits):
     """One entry of kuberevive_accept."""
 
     code: str
@@ -35,6 +42,8 @@ def why_never(code: str) -> str:
         return "it says that a function of the cluster fails"
     if code in _UNREAD:
         return "it says that a node was not inspected; for a worker that is off, set kuberevive_expected_down"
+    if code in _REQUIRED:
+        return f"it is about something that you require: remove that from {_REQUIRED[code]}"
     is_vital = any(check.vital and code in (check.code, *check.also) for check in CHECKS)
     return "it is the finding of a vital check" if is_vital else ""
 
@@ -46,7 +55,7 @@ def marked(findings: Iterable[Finding], cluster: Cluster) -> tuple[Finding, ...]
 
 
 def _marked(finding: Finding, entries: Iterable[Acceptance], cluster: Cluster) -> Finding:
-    own = [entry for entry in entries if entry["code"] == finding.code and _names(entry, finding.host, cluster)]
+    own = [entry for entry in entries if entry["code"] == finding.code and _names(entry, finding, cluster)]
     if not own or finding.accepted:
         return finding
     last = max(own, key=lambda entry: entry["until"] or "9999")
@@ -60,7 +69,10 @@ def _marked(finding: Finding, entries: Iterable[Acceptance], cluster: Cluster) -
     return replace(finding, accepted=last["reason"] + (last["until"] and f", until {last['until']}"))
 
 
-def _names(entry: Acceptance, host: str, cluster: Cluster) -> bool:
+def _names(entry: Acceptance, finding: Finding, cluster: Cluster) -> bool:
+    host, spellings = finding.host, (finding.object, finding.object.partition("/")[2])
+    if "workloads" in entry and set(spellings).isdisjoint(entry["workloads"]):
+        return False
     roles = (role for node in (*cluster.hosts, *cluster.unseen) if node.name == host for role in node.groups)
     return not {"all", host, *roles}.isdisjoint(entry["hosts"])
 

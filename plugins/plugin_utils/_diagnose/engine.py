@@ -8,6 +8,7 @@ from dataclasses import dataclass, replace
 
 from .._inspect.distributions import foreign
 from ..model import LAYERS, Cluster, Finding, Node, Outcome, once
+from .applications.following import with_workload_causes
 from .causes import link
 from .common.checklist import (
     CHECKS,
@@ -45,6 +46,7 @@ _ORDER = """
     pki.pki_files pki.pki_identity pki.pki_loaded pki.pki_trust pods.pod_needs pods.pods rbac.rbac nodes.rebuild
     nodes.stranded nodes.roles runtime.runtime kubelet.static_pods apiserver.webhooks paths.packets
     scheduling.scheduling host.kernel host.trial paths.paths runtime.churn boot.boot cold.cold cold.lasting
+    applications.applications
 """
 _MODULES = [f"{__package__}.{name}_checks" for name in _ORDER.split()]
 
@@ -91,7 +93,8 @@ def judge(cluster: Cluster, layers: Iterable[str] = LAYERS) -> tuple[tuple[Findi
                 outcomes.append(_outcome(each, node, verdict))
                 if isinstance(verdict, Found):
                     findings.append(_finding(each, node, verdict))
-    linked = with_headlines(link(with_hops(tuple(findings), cluster), cluster, causes()), cluster)
+    followed = with_workload_causes(with_hops(tuple(findings), cluster), cluster)
+    linked = with_headlines(link(followed, cluster, causes()), cluster)
     return with_changes(linked, cluster), explained(_uncovered(outcomes), findings, cluster, layers_of())
 
 
@@ -176,6 +179,7 @@ def _finding(each: Check, node: Node, found: Found) -> Finding:
         quoted=found.quoted,
         differences=found.differences,
         object=found.object,
+        explains=found.explains,
     )
 
 

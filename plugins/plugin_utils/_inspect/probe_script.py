@@ -35,6 +35,7 @@ SECOND: dict[str, int] = {
     "stored": 30,
     "addon_node": 20,
     "addon_objects": 30,
+    "pod_runs": 30,
     "cold_names": 30,
     "clients": 25,
     "packets": 40,
@@ -51,6 +52,7 @@ DISCOVERY = 15
 _MORE = {
     "host": ("kernel", "volumes", "etcd_unseen"),
     "clients": ("changes", "balancers"),
+    "pod_runs": ("changes",),
     "pki": ("identity",),
     "proxy_age": ("packets",),
     "kubelet": ("churn",),

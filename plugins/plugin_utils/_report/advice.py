@@ -6,6 +6,8 @@ import shlex
 from typing import NamedTuple
 
 from .._diagnose.addons.faults import fault_of, network_fault
+from .._diagnose.applications.accounts import accounts
+from .._diagnose.applications.following import CODES
 from .._diagnose.complaints.following import advice_on
 from .._diagnose.edits.components import unit_of
 from .._diagnose.edits.failure import RUNTIME, broken, failure_of
@@ -123,6 +125,10 @@ _ADVICE = {
     "addon.proxy_server_": Advice("correct its server", "kubectl -n kube-system edit configmap kube-proxy"),
     "node.daemon_pod_down": Advice("remove the cause of the warnings about that pod", _EVENTS),
     "node.storage_driver_missing": Advice("install that driver, or start its pod there", "kubectl describe csinodes"),
+    "workload.": Advice(
+        "remove the cause of the error that is quoted above, or of the warnings about its pods", _EVENTS
+    ),
+    "workload.url_failed": Advice("check what serves that URL, and the way to it", "kubectl get ingresses,services -A"),
     "cold.": Advice(
         "make the change that is named above, so that the start no longer waits for itself",
         "kubectl get validatingwebhookconfigurations,mutatingwebhookconfigurations,daemonsets,services -A",
@@ -142,6 +148,10 @@ def advice_for(finding: Finding, cluster: Cluster) -> Advice:
             return Advice(*testimony.advice, is_exact=True)
     if node is not None and (exact := _for_addon(finding, node, cluster)):
         return exact
+    if finding.code in CODES and (account := accounts(cluster).get(finding.object)) and account.pod:
+        space, pod = account.pod.name.split("/")
+        shows = ("logs", pod, "--all-containers") if account.error.is_logged else ("describe", "pod", pod)
+        return Advice(usual.text, shlex.join(("kubectl", "-n", space, *shows)))
     if finding.code == "kubelet.pods_stuck" and node is not None:
         remedy = next((each.advice for each in obstacles(node, cluster)), "") if node.kubelet is not None else ""
         failures = filter(None, (failure_of(cluster, node, name) for name in broken(cluster, node)))

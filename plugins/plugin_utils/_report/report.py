@@ -7,10 +7,11 @@ from collections.abc import Collection, Iterable
 from pathlib import Path
 from typing import Any
 
+from .._diagnose.applications.census import census
+from .._diagnose.applications.following import CODES as OF_WORKLOADS
 from .._diagnose.cold.answers import RebootJudgement
 from .._diagnose.common.node_gates import briefly, expected_down
 from .._diagnose.common.sizes import counted, grouped
-from .._diagnose.functions.census import Census
 from .._diagnose.functions.table import table
 from .._diagnose.views.backups import last_backup
 from .._diagnose.views.coverage import coverage
@@ -154,7 +155,6 @@ def save(
     done: Collection[StepReport],
     run_id: str,
     repairs: bool = False,
-    workloads: Census | None = None,
     no_cause: dict[str, Any] | None = None,
 ) -> str:
     """Write report.json (docs/report.md) into the directory (atomically) and return its path."""
@@ -175,7 +175,7 @@ def save(
         "findings": [{**to_plain(f), "playbook": playbook_for(f.repair)} for f in judgement.findings],
         "accepted": to_plain(judgement.accepted),
         "functions": to_plain(table(cluster, judgement.findings)),
-        "workloads": to_plain(workloads),
+        "workloads": to_plain(census(judgement, cluster)),
         "no_cause": no_cause,
         "changes": to_plain(what_changed(judgement, cluster)),
         "paths": plain_paths(cluster),
@@ -240,7 +240,7 @@ def _root_causes(judgement: Judgement) -> str:
     hosts: dict[str, list[str]] = {}
     for root, consequences in with_consequences(judgement.findings):
         if any(finding.severity == "critical" for finding in (root, *consequences)):
-            hosts.setdefault(root.code, []).append(root.host)
+            hosts.setdefault(root.code, []).append(root.place if root.code in OF_WORKLOADS else root.host)
     return _first_few([f"{code} on {_first_few(on, ', ')}" for code, on in hosts.items()])
 
 
@@ -269,7 +269,9 @@ def tone(judgement: Judgement) -> Tone:
 
 def verdict(judgement: Judgement, cluster: Cluster) -> str:
     """Return the "Verdict:" line that sums up the report."""
-    return f"Verdict: {'predicted: ' if cluster.predicted else ''}{_verdict(judgement, cluster)}"
+    workloads = census(judgement, cluster)
+    count = f" {workloads.sentence}." if workloads is not None and workloads.total else ""
+    return f"Verdict: {'predicted: ' if cluster.predicted else ''}{_verdict(judgement, cluster)}{count}"
 
 
 def _verdict(judgement: Judgement, cluster: Cluster) -> str:

@@ -5,9 +5,9 @@ from __future__ import annotations
 from collections.abc import Collection, Iterator
 from dataclasses import replace
 
+from .._diagnose.applications.census import Census, census
 from .._diagnose.cold.answers import RebootJudgement
 from .._diagnose.common.log_lines import tidy
-from .._diagnose.functions.census import Census
 from .._diagnose.functions.table import Row, table
 from .._repair.step_report import StepReport
 from .._run import rerun
@@ -44,7 +44,6 @@ def as_text(
     columns: int = WIDTH,
     told: PrintedPlan | None = None,
     is_last: bool = True,
-    workloads: Census | None = None,
     no_cause: NoCause | None = None,
 ) -> str:
     """Render the report for a terminal.
@@ -54,7 +53,6 @@ def as_text(
     again: the command that repairs this cluster (see rerun), shown with the consent that a refused repair needs.
     full: every finding of every node, with all its evidence.
     told: what the plan of this run has printed. is_last: no report follows, so this one has the verdict.
-    workloads: their count at the end of a run. no_cause: what is known about the unsolved symptoms.
     """
     writer = Writer(cluster, is_brief=True)
     if full:
@@ -73,7 +71,7 @@ def as_text(
         lines = [*_lines(accepted, columns), *lines]
     if show != "plan" and not cluster.predicted and not cluster.asks_next_boot:
         lines += _functions(table(cluster, judgement.findings), columns, full=full)
-    if workloads is not None:
+    if show != "plan" and (workloads := census(judgement, cluster)) and (workloads.not_ready or workloads.unread):
         lines += _lines(_of_workloads(workloads, None if full else _WORKLOADS), columns)
     has_plan = show == "diagnosis" and any(not inside or step.host in inside for step in judgement.steps)
     would = sum(step.state == "would" for step in done)
@@ -111,12 +109,12 @@ def _functions(rows: Collection[Row], columns: int, *, full: bool) -> Iterator[L
 
 
 def _of_workloads(workloads: Census, most: int | None) -> Section:
-    """Return the count of the workloads, and the first of those that are not ready."""
+    """Return the first of the workloads that do not run, or why none is known. The verdict has their count."""
     shown = workloads.not_ready[:most]
-    entries = [Entry(f"{each.kind} {each.name}, {each.ready} of {each.wanted} pods: {each.reason}") for each in shown]
+    entries = [Entry(workload.line) for workload in shown]
     if more := workloads.total - workloads.ready - len(shown):
         entries.append(Entry(f"and {more:,} more: kubectl get deployments,statefulsets,daemonsets -A"))
-    return Section(plain(workloads.sentence) + (". Not ready:" if entries else "."), entries)
+    return Section("Workloads that do not run:" if entries else f"{plain(workloads.sentence)}.", entries)
 
 
 def _before(

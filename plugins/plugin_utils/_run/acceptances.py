@@ -10,11 +10,12 @@ from datetime import date
 
 from .._diagnose.accepted import Acceptance
 from .._typed.values import listed
+from .requirements import read_workloads
 
 __all__ = ["read_acceptances"]
 
-_KEYS = ("code", "hosts", "reason", "until")
-_FORM = "a list of entries with code, hosts, reason and, if you like, until"
+_KEYS = ("code", "hosts", "reason", "until", "host", "workloads", "workload")
+_FORM = "a list of entries with code, hosts or workloads, reason and, if you like, until"
 
 
 def read_acceptances(value: object) -> list[Acceptance]:
@@ -36,7 +37,7 @@ def read_acceptances(value: object) -> list[Acceptance]:
 def _entry(entry: object) -> Acceptance:
     if not isinstance(entry, Mapping):
         raise ValueError("this is no map")
-    if unknown := [key for key in entry if key not in (*_KEYS, "host")]:
+    if unknown := [key for key in entry if key not in _KEYS]:
         raise ValueError(f"{unknown[0]} is no key")
     named = [entry[key] for key in ("hosts", "host") if entry.get(key) is not None]
     names = (name for given in named for name in (given if isinstance(given, list | tuple) else [given]))
@@ -46,6 +47,8 @@ def _entry(entry: object) -> Acceptance:
         reason=" ".join(str(entry.get("reason") or "").split()),
         until=_day(entry.get("until")),
     )
+    if workloads := [name for key in _KEYS[-2:] for name in read_workloads(entry.get(key) or [])]:
+        read["workloads"], read["hosts"] = workloads, read["hosts"] or ["all"]
     if missing := [key for key in _KEYS[:3] if not read.get(key)]:
         raise ValueError(f"{missing[0]} is missing")
     return read

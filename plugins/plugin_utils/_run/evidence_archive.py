@@ -34,7 +34,9 @@ _FOLDER = re.compile(r"evidence-([0-9]{8}T[0-9]{6}Z-[0-9a-f]{8})")
 # The fields of Cluster that cluster.json lacks: the nodes have files of their own, and the others are derived.
 _APART = ("nodes", "etcd_only", "before_boot", "is_from_archive")
 # The beginnings of variables with the operator's own paths and URLs, which may have credentials. No check reads them.
-_PRIVATE = tuple(f"kuberevive_{name}" for name in ("backup", "inventory", "known_hosts", "kubeconfig", "report_dir"))
+_PRIVATE = tuple(
+    f"kuberevive_{name}" for name in ("backup", "inventory", "known_hosts", "kubeconfig", "report_dir", "required_urls")
+)
 
 
 class ArchiveError(Exception):

@@ -7,6 +7,7 @@ from collections.abc import Collection, Iterable, Iterator, Mapping
 from contextlib import suppress
 
 from .._diagnose.accepted import ACCEPT, Acceptance, why_never
+from .._diagnose.applications.required import URLS, WORKLOADS
 from .._diagnose.common.node_gates import EXPECTED_DOWN, briefly, gone_consent
 from .._diagnose.common.object_edits import CHANGE
 from .._diagnose.common.sizes import grouped
@@ -45,6 +46,8 @@ OF_THE_RUN = (
     TIME_FACTOR,
     EXPECTED_DOWN,
     ACCEPT,
+    WORKLOADS,
+    URLS,
 )
 
 
@@ -181,7 +184,7 @@ def _variables(own: Mapping[str, Mapping[str, object]]) -> list[str]:
     for name in OF_THE_RUN:
         hosts = grouped((str(values[name]) if values.get(name) else "not set", host) for host, values in own.items())
         if len(hosts) > 1:
-            given = "; ".join(f"{briefly(those)}: {value}" for value, those in hosts.items())
+            given = "; ".join(briefly(those) + ("" if name == URLS else f": {value}") for value, those in hosts.items())
             found.append(
                 f"{name} applies to the whole run, but the hosts have different values ({given}): "
                 "set it with -e or in the group all"

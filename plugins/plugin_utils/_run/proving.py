@@ -83,12 +83,13 @@ def _is_untried(step: Step, cluster: Cluster) -> bool:
 
 
 def late_steps(judgement: Judgement, cluster: Cluster) -> list[Step]:
-    """Return the steps against the causes of failed functions, idle nodes and failed steps.
+    """Return the steps against the causes of failed functions, idle nodes, workloads that are down, and failed steps.
 
     A fault may not have shown in the inspection of its phase. Only a partial repair is made twice.
     """
     known = {each.id: each for each in judgement.findings}
     chain = {each.id for each in judgement.critical if shown_by(each) or broken_by(each) or each.code in _IDLE}
+    chain |= {finding.id for finding in judgement.findings if finding.explains}
     while causes := {known[each].cause for each in chain} & known.keys() - chain:
         chain |= causes
     stopped = {host for (kind, host), state in cluster.attempts.items() if state != "done" and kind not in _NO_OBSTACLE}

@@ -7,6 +7,7 @@ from dataclasses import replace
 from datetime import datetime
 from typing import Any
 
+from .._diagnose.applications.following import CODES as OF_WORKLOADS
 from .._diagnose.causes import causes_of
 from .._diagnose.edits.components import COMPONENTS_OF
 from .._diagnose.edits.failure import RUNTIME
@@ -38,7 +39,7 @@ __all__ = [
 
 # Critical findings that are no reason to stop waiting: the others may recover without that node, and pods start after a
 # repair.
-NO_OBSTACLE = ("host.unreachable", "addon.not_ready")
+NO_OBSTACLE = ("host.unreachable", "addon.not_ready", *OF_WORKLOADS)
 _WATCHED = 10  # nodes besides the control plane
 # The findings of a component or a node that is down, with the programs that have to come up.
 _PROGRAMS = {

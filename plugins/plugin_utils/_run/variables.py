@@ -16,6 +16,7 @@ from .._repair.consents import CONSENTS, names_in
 from .._transport.time_factor import TIME_FACTOR, factor_of
 from .._typed.values import DAYS, SECONDS, amount, listed, truth, whole
 from .acceptances import read_acceptances
+from .requirements import read_urls, read_workloads
 
 __all__ = ["READERS", "VARIABLES", "consents_in", "listed", "misspelt", "nearest", "setting", "typed", "wrong"]
 
@@ -32,6 +33,8 @@ VARIABLES = {
         "count": "backup_keep_days backup_keep_weeks keep_runs",
         "factor": "time_factor",
         "acceptances": "accept",
+        "workloads": "required_workloads",
+        "urls": "required_urls",
         # This kind has no reader: load_site_checks validates the definitions.
         "checks": "checks",
         "text": "backup backup_endpoint backup_key break_lock etcd_snapshot fresh_snapshot inventory known_hosts "
@@ -75,6 +78,8 @@ READERS: dict[str, Callable[[object], Any]] = {
     "count": whole,
     "factor": factor_of,
     "acceptances": read_acceptances,
+    "workloads": read_workloads,
+    "urls": read_urls,
     "text": _text,
 }
 
@@ -100,7 +105,8 @@ def wrong(name: str, value: object) -> str:
     except ValueError as error:
         if name == TIME_FACTOR:
             return str(error)
-        return f"{name} must be {error}" + ("" if VARIABLES[name] == "acceptances" else f", not {value!r}")
+        names_entry = VARIABLES[name] in ("acceptances", "workloads", "urls")
+        return f"{name} must be {error}" + ("" if names_entry else f", not {value!r}")
     return ""
 
 

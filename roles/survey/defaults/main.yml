@@ -20,8 +20,11 @@ kuberevive_canary_pods: true # noqa: var-naming[no-role-prefix]
 kuberevive_etcd_compare: false # noqa: var-naming[no-role-prefix]
 # Workers that are off or not Ready on purpose. They are not inspected, repaired or reported.
 kuberevive_expected_down: [] # noqa: var-naming[no-role-prefix]
-# Known findings, each with code, hosts, reason and an optional last day: see docs/report.md.
+# Known findings, each with code, hosts or workloads, reason and an optional last day: see docs/report.md.
 kuberevive_accept: [] # noqa: var-naming[no-role-prefix]
+# Workloads that must run, and URLs that must answer: see docs/applications.md.
+kuberevive_required_workloads: [] # noqa: var-naming[no-role-prefix]
+kuberevive_required_urls: [] # noqa: var-naming[no-role-prefix]
 # With rollback.yml: repairs that are undone although the node would lack something afterwards.
 kuberevive_undo: [] # noqa: var-naming[no-role-prefix]
 # For how many runs a node keeps the saved files.

@@ -54,9 +54,19 @@ argument_specs:
         type: list
         elements: str
       kuberevive_accept:
-        description: Known findings, each with code, hosts, reason and an optional last day (until). They start no repair and raise no alert.
+        description: Known findings, each with code, hosts or workloads, reason and an optional last day (until). They start no repair and raise no alert.
         type: list
         elements: dict
+        default: []
+      kuberevive_required_workloads:
+        description: Workloads that must run, whoever is at fault, as KIND/NAMESPACE/NAME or NAMESPACE/NAME.
+        type: list
+        elements: str
+        default: []
+      kuberevive_required_urls:
+        description: URLs that must answer with success. They are requested from the machine that runs the playbooks.
+        type: list
+        elements: str
         default: []
       kuberevive_expected_down:
         description: Workers that are off or not Ready on purpose. They are not inspected, repaired or reported.

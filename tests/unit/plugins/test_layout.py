@@ -40,6 +40,7 @@ STAGES = (
 # The folders of _diagnose. Each imports only those before it; the files at its top may import all.
 SUBJECTS = (
     *("common", "views", "edits", "workloads", "scheduling", "host", "functions", "controllers", "complaints"),
+    "applications",
     *("apiserver", "pki", "kubelet", "runtime", "network", "etcd", "encryption", "addons", "pods", "nodes", "packets"),
     *("paths", "rbac", "comparing", "boot", "cold"),
 )

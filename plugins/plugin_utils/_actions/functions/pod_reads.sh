@@ -19,6 +19,7 @@ kr_short_rows() {
       row = substr($0, 1, RSTART)
       row = row field("\"namespace\":\"[^\"]*\"") field("\"uid\":\"[^\"]*\"") field("\"generateName\":\"[^\"]*\"")
       row = row field("\"externalTrafficPolicy\":\"[A-Za-z]*\"")
+      row = row field("\"controller\":true") field("\"type\":\"Completed\"")
       if (match($0, /\\nnodePortAddresses:[][0-9a-z .:\/,"\\-]*/)) {
         networks = substr($0, RSTART + 20, RLENGTH - 20); gsub(/[^0-9a-f.:\/]+/, " ", networks)
         row = row ",\"nodePortAddresses\":\"" networks "\""

@@ -71,6 +71,7 @@ class Found:
     quoted: tuple[str, ...] = ()
     differences: tuple[int, ...] = ()
     object: str = ""
+    explains: tuple[str, ...] = ()
 
 
 Verdict = Ok | NotApplicable | CouldNotTell | Found

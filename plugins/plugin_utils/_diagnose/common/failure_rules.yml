@@ -927,6 +927,16 @@
   pattern: 'connection refused|connection reset|: EOF|context canceled|[Ss]erver is currently unable to handle'
   sample: 'Get "https://10.0.0.1:6443/api/v1/nodes": dial tcp 10.0.0.1:6443: connect: connection refused'
 
+# In the log of an application, whose format is unknown.
+- name: error_of_an_application
+  pattern: '(?i)\b(?:fatal|panic|error|failed|cannot|could not|unable to|denied|refused)\b|\w+(?:Exception|Error)\b'
+  sample: "FATAL:  could not open file \"global/pg_filenode.map\""
+- name: application_lacks_server
+  pattern: >-
+    (?i)connection (?:refused|timed out)|no route to host|no such host|name or service not known|name resolution|could not
+    (?:connect|resolve|translate host)|UnknownHostException|E(?:CONNREFUSED|NOTFOUND|TIMEDOUT|AI_AGAIN)\b|bad address
+  sample: 'could not translate host name "db" to address: Temporary failure in name resolution'
+
 # Details of an error.
 - name: server_in_url
   pattern: 'https://\[?(?P<host>(?<=\[)[0-9a-fA-F:.]+|[\w.-]+)\]?(?::(?P<port>\d+))?(?P<path>/[\w./-]*)?'

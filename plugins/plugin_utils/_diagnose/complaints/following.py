@@ -10,9 +10,9 @@ from ...model import Cluster, Finding
 from ..controllers.controllers import COMPONENTS
 from .complaints import Complaint, complaint_behind, complaints_of
 from .denials import lost_default
-from .errors import Forbidden, Refused, Undecryptable, Unreachable
+from .errors import Error, Forbidden, Refused, Undecryptable, Unreachable
 
-__all__ = ["advice_on", "with_error_causes", "with_headlines"]
+__all__ = ["advice_on", "causes_of_pods_error", "with_error_causes", "with_headlines"]
 
 _OF_KEYS = ("key_differs", "config_not_loaded", "mixed_keys", "records_unreadable")
 _OF_PATH = ("network.address_taken@any", "network.packets_lost@any", "network.service_rules_missing@any")
@@ -69,6 +69,15 @@ def with_error_causes(finding: Finding, cluster: Cluster, causes: tuple[str, ...
     if isinstance(error, Unreachable) and finding.code in _OF_A_CLIENT:
         return (*causes, *_OF_PATH)
     return causes
+
+
+def causes_of_pods_error(error: Error | None) -> tuple[str, ...]:
+    """Return the findings that can explain this error of an application's pod."""
+    if isinstance(error, Refused):
+        return (*_OF_POD_REFUSAL.get(error.why, ()), *_OF_REFUSAL[error.why])
+    if isinstance(error, Undecryptable):
+        return tuple(f"apiserver.encryption_{code}@master" for code in _OF_KEYS)
+    return _OF_PATH if isinstance(error, Unreachable) else ()
 
 
 def _of_own_apiserver(host: str, cluster: Cluster) -> Iterator[str]:

@@ -14,9 +14,9 @@ from typing import Any
 from jinja2 import Environment, FileSystemLoader, StrictUndefined
 from markupsafe import Markup
 
+from ..._diagnose.applications.census import Census, census
 from ..._diagnose.cold.answers import RebootJudgement
 from ..._diagnose.common.log_lines import tidy
-from ..._diagnose.functions.census import Census
 from ..._diagnose.functions.table import Row, table
 from ..._repair.step_report import StepReport, Wait
 from ..._run import rerun
@@ -112,7 +112,6 @@ def page_of(
     again: Collection[str] = rerun.DEFAULT,
     logs: str = "",
     observed: tuple[Judgement, Cluster] | None = None,
-    workloads: Census | None = None,
     no_cause: NoCause | None = None,
 ) -> Page:
     """Collect everything that the report shows.
@@ -161,7 +160,7 @@ def page_of(
         timeline=timeline(done or (), waits),
         certificates=expiries(rows, writer.names) if rows else None,
         logs=logs,
-        workloads=workloads,
+        workloads=census(judgement, cluster),
         no_cause=no_cause,
         accepted=writer.accepted(judgement),
         reboot=as_rows(judgement.outlook, writer.names) if isinstance(judgement, RebootJudgement) else (),

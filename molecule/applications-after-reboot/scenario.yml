@@ -1,0 +1,19 @@
+---
+says: >-
+  An application has crashed since its node lost power, for a reason that no rule knows. It is reported with its last error, and those that
+  were broken before are not.
+profile: v1.31
+layout: shop
+topology: 1+1
+breaks:
+  - {fault: workload.broken_by_teams}
+  - {fault: workload.key_in_memory}
+settle: 60
+settings: {kuberevive_settle_seconds: 60}
+finds: {workload.down: [m1]}
+evidence: {workload.down: the pod ran until w1 went down}
+leaves: {workload.down: [m1]}
+ends: refused
+shows:
+  - 'since\s+the\s+boot\s+of\s+w1:\s+the\s+ledger\s+is\s+sealed'
+  - 'Verdict: 1 critical[^.]*\. 9 of 17 workloads run'

@@ -1,0 +1,17 @@
+---
+says: >-
+  Teams have broken their applications in seven ways, and then their node lost its power. They are listed as their own matter, and the
+  cluster is healthy.
+profile: v1.31
+layout: shop
+topology: 1+1
+breaks:
+  - {fault: workload.broken_by_teams}
+  - {fault: node.rebooted, at: [w1]}
+settle: 60
+shows:
+  - 'Verdict: healthy[^.]*\. 9 of 16 workloads run'
+  - 'Deployment team/crashes, 0 of 1 pods: \w+ on w1, since [^;]*;\s+its\s+own\s+matter'
+  - 'DaemonSet team/unready, 0 of 1 pods: runs, but is not ready on w1, since [^;]*;\s+its\s+own\s+matter'
+prove:
+  - {at: m1, sh: "kubectl --kubeconfig /etc/kubernetes/admin.conf -n team get pod/gave-up pod/done"}

@@ -1,0 +1,38 @@
+"""Wait at the end of a run while applications are coming back."""
+
+from __future__ import annotations
+
+import time
+from datetime import datetime, timezone
+
+from .._repair.step_report import Wait
+from .._run.applications_wait import ApplicationsWait
+from ..model import Cluster, Judgement
+from .evaluate import evaluate
+from .reads.applications_read import READ_AT
+from .reads.read import Scope
+from .step_base import StepBase
+
+__all__ = ["await_applications"]
+
+_PAUSE = 3  # seconds between two reads
+
+
+def await_applications(
+    work: StepBase, scope: Scope, seconds: int, judgement: Judgement, cluster: Cluster
+) -> tuple[Judgement, Cluster]:
+    """Read the workloads again until none is worth waiting for, and return the last evaluation."""
+    began = datetime.now(timezone.utc)
+    repairs = (step.ended for step in work.store.steps() if step.ended and step.state == "done")
+    wait = ApplicationsWait(int(began.timestamp()), seconds, max((int(at.timestamp()) for at in repairs), default=0))
+    told: list[str] = []
+    while reason := wait.reason(judgement, cluster):
+        if reason not in told:
+            told.append(reason)
+            work.say("wait", f"waiting while applications make progress, because {reason}")
+        time.sleep(_PAUSE)
+        work.store.put_note(READ_AT, None)
+        judgement, cluster = evaluate(work, scope)
+    if told:
+        work.store.add_wait(Wait(work.host, began, datetime.now(timezone.utc), f"waited because {told[-1]}"))
+    return judgement, cluster

@@ -1,0 +1,128 @@
+"""Read the workloads on one control plane node, and the past of the pods that do not run on their own nodes."""
+
+from __future__ import annotations
+
+import os
+from collections.abc import Collection, Iterator, Sequence
+from dataclasses import replace
+from datetime import datetime, timezone
+from functools import partial
+from typing import Literal
+
+from ansible.errors import AnsibleError
+
+from ..._diagnose.addons.suspects import reader
+from ..._diagnose.applications.accounts import accounts
+from ..._diagnose.applications.outages import kubelet_started
+from ..._diagnose.applications.required import required_workloads
+from ..._diagnose.applications.silence import host_of, off_on_purpose, silent_nodes, why_stale
+from ..._diagnose.common.sizes import grouped
+from ..._diagnose.views.leases import lease_reporter, names_of
+from ..._inspect.addons.addon_facts import AddonFacts, ApiObject, with_objects
+from ..._inspect.applications import pod_runs
+from ..._inspect.applications.applications import Applications, NodeRuns
+from ..._inspect.applications.gathering import Api, Question, gather
+from ..._inspect.lists import Listed, read_lists
+from ..._repair.apiserver.apiserver_plan import asking_args
+from ..._run.proving import LAST_PHASE
+from ..._run.store import RunStore
+from ...model import Cluster, Node
+from ..look import in_parallel
+from .addons_read import whole_objects
+from .read import ClusterRead, Known, Reader
+from .sections import MOST_NODES, ask_sections
+
+__all__ = ["READ_AT", "list_workloads"]
+
+READ_AT = "applications-read"  # the note of when the newest read began; without it, the next evaluation reads again
+_DOWN = "applications-down"  # the note of Applications.down_before
+_LIMIT = 90  # seconds
+_AT_ONCE = 100  # whole objects that a node blanks within the time of one section
+_OTHERS = 10  # nodes that are only asked for their boots
+_HOUR = 3600
+
+
+def list_workloads(work: Reader, cluster: Cluster, names: Collection[str] | None = ()) -> Applications:
+    """Return what the API says of the workloads that do not run, and of those with these names; None stands for all.
+
+    A name is that of the object alone, without its kind and namespace.
+    """
+    master = reader(cluster) or lease_reporter(cluster)
+    if (why := why_stale(cluster)) or master is None:
+        return Applications(unread=why)
+    api = Api(partial(_tables, work, master), partial(_objects, work, cluster, master))
+    return gather(api, Question(silent_nodes(cluster), off_on_purpose(cluster), names))
+
+
+def _tables(work: Reader, master: Node, paths: Sequence[str]) -> list[Listed]:
+    args = {**asking_args(master), "do": "lists", "confs": master.layout.admin_confs, "paths": paths}
+    try:
+        return read_lists("\n".join(work.pipe("pod_reads.sh", args, _LIMIT, master.name).rest), len(paths))
+    except AnsibleError as error:
+        return [Listed(0, said=str(error))] * len(paths)
+
+
+def _objects(work: Reader, cluster: Cluster, master: Node, paths: Sequence[str]) -> dict[str, tuple[ApiObject, ...]]:
+    facts = AddonFacts()
+    for some in (paths[first : first + _AT_ONCE] for first in range(0, len(paths), _AT_ONCE)):
+        given = {"PATHS": whole_objects(some), "BRIEF": "yes"}
+        answer = ask_sections(work, cluster, master.name, ["addon_objects"], given)
+        facts = with_objects(facts, some, answer["addon_objects"])
+    return facts.objects
+
+
+def _to_ask(facts: Applications, cluster: Cluster) -> dict[str, list[str]]:
+    """Map the nodes of the pods to their UIDs. Add the nodes that may have booted when one of the failures began."""
+    pods = [pod for workload in facts.workloads for pod in workload.pods]
+    uids = grouped((pod.node, pod.uid) for pod in sorted(pods, key=lambda pod: pod.phase != "Running") if pod.node)
+    began = [*(pod.created for pod in pods), *(w.changed for w in facts.workloads if w.is_examined and not w.pods)]
+    latest = sorted(cluster.nodes, key=kubelet_started, reverse=True)[:_OTHERS]
+    others = [names_of(host)[0] for host in latest if began and kubelet_started(host) > min(began) - _HOUR]
+    return {node: uids.get(node, []) for node in (*list(uids)[:MOST_NODES], *others)}
+
+
+def _runs(work: Reader, store: RunStore, cluster: Cluster, uids: dict[str, list[str]]) -> dict[str, NodeRuns]:
+    """Ask each of these nodes that was inspected."""
+    found = ((host_of(node, cluster), node) for node in uids)
+    nodes = {host.name: node for host, node in found if host and host.host is not None}
+    parent = os.getpid()
+
+    def ask(host: str) -> None:
+        if os.getpid() != parent:
+            work.after_fork()
+        answer = ask_sections(work, cluster, host, ["pod_runs"], {"UIDS": " ".join(uids[nodes[host]])})
+        store.put_note(f"pod-runs-{host}", pod_runs.parse(answer["pod_runs"]))
+
+    in_parallel(list(nodes), ask)
+    return {node: store.note(f"pod-runs-{host}") for host, node in nodes.items()}
+
+
+def _due(known: Known) -> Iterator[Literal["read", "forget"]]:
+    """Read for the operator and for the last phase. Between other phases, only if a finding explains a workload."""
+    scope, cluster, at = known.scope, known.observed, known.store.note(READ_AT)
+    if scope.purpose in ("wait", "trial") or cluster.asks_next_boot:
+        return
+    is_changed = any(step.state in ("done", "failed") for step in known.store.steps(since=at))
+    if at is not None and not is_changed and not any(node.seen_at and node.seen_at > at for node in cluster.nodes):
+        return
+    is_wanted = scope.asks_pods and not set(scope.phases) - {LAST_PHASE}
+    if is_wanted or (cluster.applications and any(finding.explains for finding in known.judgement.findings)):
+        yield "read"
+    elif is_changed and cluster.applications:
+        yield "forget"
+
+
+def _read(work: Reader, known: Known, due: Sequence[Literal["read", "forget"]]) -> Applications | None:
+    store, cluster = known.store, known.observed
+    if "forget" in due:
+        return None
+    store.put_note(READ_AT, datetime.now(timezone.utc))
+    facts = list_workloads(work, cluster, {name.rpartition("/")[2] for name in required_workloads(cluster.settings)})
+    down = store.note(_DOWN) or {}
+    facts = replace(facts, nodes=_runs(work, store, cluster, _to_ask(facts, cluster)), down_before=down)
+    judged = accounts(replace(cluster, applications=facts, now=datetime.now(timezone.utc)))
+    store.put_note(_DOWN, {name: account.since for name, account in judged.items() if account.outage} | down)
+    return facts
+
+
+ClusterRead("applications", 35, "the workloads", _due, _read).register()

@@ -1,0 +1,1 @@
+"""Account for each workload that does not run: since when, with which error, and whose fault that is."""

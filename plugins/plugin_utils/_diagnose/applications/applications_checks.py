@@ -1,0 +1,163 @@
+"""Checks of the applications: those that an outage or a node has taken down, and those that the operator requires."""
+
+from __future__ import annotations
+
+from collections.abc import Iterator
+from dataclasses import replace
+from urllib.parse import urlsplit
+
+from ..._inspect.applications.applications import Applications, Workload
+from ...model import Cluster, Node
+from ..common.checklist import CouldNotTell, Found, NotApplicable, Ok, Verdict, check
+from ..common.failure_rules import first_of
+from ..common.node_gates import briefly
+from ..views.leases import lease_reporter
+from ..workloads.roles import DNS, NETWORK, PROXY, role_of
+from .accounts import Account, accounts
+from .progress import next_try, worth_waiting_until
+from .required import WORKLOADS, is_named, required_workloads
+from .silence import silent_nodes, why_stale
+from .wording import how_many, since_when, state_of, time_of, title_of
+
+__all__: list[str] = []
+
+_UNKNOWN = "it is unknown whether the applications run"
+
+
+@check(
+    "workload.down",
+    on="masters",
+    layer="controllers",
+    needs=(),
+    at_boot="cured",
+    reported_by=lease_reporter,
+    also={"workload.node_at_fault": ()},
+)
+def _down(__: Node, cluster: Cluster) -> Iterator[Verdict]:
+    """A Deployment, StatefulSet, DaemonSet or bare pod has lacked a ready pod [since an outage](applications.md).
+
+    Repair: repair its cause; a recovery waits while it makes progress. Otherwise reported with its last error.
+
+    `workload.node_at_fault`: The node of such a pod does not report, or fails with a pod that works elsewhere or has
+    worked until the boot.
+
+    Repair: repair its cause; otherwise reported with the error.
+    """
+    facts = cluster.applications
+    if facts is None or cluster.asks_next_boot or why_stale(cluster):
+        yield NotApplicable("the workloads were not read")  # another check says why
+        return
+    if facts.unread:
+        yield CouldNotTell(f"the workloads could not be read: {facts.unread}", vital=_UNKNOWN)
+        return
+    judged = [account for account in accounts(cluster).values() if _is_judged_here(account, cluster)]
+    down = [account for account in judged if account.outage or account.faulty_node]
+    yield from (_found(account, cluster) for account in down)
+    if doubted := [account for account in judged if account.doubt and account not in down]:
+        names = briefly([title_of(account.workload) for account in doubted])
+        yield CouldNotTell(f"{names} may be down since an outage: {doubted[0].doubt}", vital=_UNKNOWN)
+    elif not down:
+        yield Ok()
+
+
+def _is_judged_here(account: Account, cluster: Cluster) -> bool:
+    """Leave out what other checks judge: required workloads, essential add-ons, and the daemons of a silent node."""
+    workload = account.workload
+    if role_of(workload.name) in (DNS, PROXY, NETWORK) or _is_required(workload, cluster):
+        return False
+    nodes = set(workload.unready_on)
+    return not (workload.kind == "DaemonSet" and nodes and nodes <= silent_nodes(cluster).keys())
+
+
+def _is_required(workload: Workload, cluster: Cluster) -> bool:
+    return any(is_named(workload, name) for name in required_workloads(cluster.settings))
+
+
+def _found(account: Account, cluster: Cluster) -> Found:
+    workload, error = account.workload, account.error
+    because = f"because of the node {account.faulty_node}" if account.faulty_node else ""
+    when = f"since {account.outage}" if account.outage and not because else ""
+    lack = " ".join(filter(None, (title_of(workload), how_many(workload), because, when)))
+    return Found(
+        "critical",
+        f"{lack}: {error.text or state_of(account, cluster)}",
+        ("; ".join(_evidence(account, cluster)),),  # the terminal lists the evidence of all workloads together
+        settling=worth_waiting_until(account, cluster, asked=int(cluster.now.timestamp())) > cluster.now.timestamp(),
+        code="workload.node_at_fault" if account.faulty_node else "workload.down",
+        about=workload.name,
+        object=workload.object,
+    )
+
+
+def _evidence(account: Account, cluster: Cluster) -> Iterator[str]:
+    pod = account.pod
+    state = ", ".join(filter(None, (state_of(account, cluster), since_when(account, cluster))))
+    yield f"{pod.name}: {state}" if pod else f"{account.workload.name}: {state}"
+    yield from (
+        clause for clause in (account.error.ending, *account.evidence) if clause not in ("", account.error.text)
+    )
+    if account.faulty_node and (known := first_of(account.error.text, "node")):
+        yield known.rule.advice
+    if pod is not None and (due := next_try(pod, cluster)) > cluster.now.timestamp():
+        yield f"the kubelet tries again at about {time_of(due):%H:%M:%S} UTC"
+
+
+@check(
+    "workload.required_down", on="masters", layer="controllers", needs=(), at_boot="cured", reported_by=lease_reporter
+)
+def _required(__: Node, cluster: Cluster) -> Iterator[Verdict]:
+    """A workload in [`kuberevive_required_workloads`](applications.md#what-must-work) does not run or does not exist,
+    whoever is at fault.
+
+    Repair: repair its cause; a recovery waits while it makes progress. Otherwise reported with its last error.
+    """
+    facts, names = cluster.applications, required_workloads(cluster.settings)
+    if not names or facts is None or cluster.asks_next_boot:
+        yield NotApplicable("no workload is required, or the workloads were not read")
+    elif why := why_stale(cluster) or facts.unread:
+        yield CouldNotTell(f"the required workloads could not be read: {why}", vital=f"{WORKLOADS} has them")
+    else:
+        found = dict.fromkeys(failure for name in names for failure in _failures(name, facts, cluster))
+        yield from found or [Ok()]
+
+
+def _failures(name: str, facts: Applications, cluster: Cluster) -> Iterator[Found]:
+    """Yield a finding for each workload with this name that does not work, or one if there is none."""
+    code, named = "workload.required_down", [workload for workload in facts.workloads if is_named(workload, name)]
+    if not named:
+        alike = [w.object for w in facts.workloads if w.name.rpartition("/")[2] == name.rpartition("/")[2]]
+        hint = f"the cluster has {briefly(alike)}" if alike else f"create it again, or correct {WORKLOADS}"
+        yield Found(
+            "critical", f"the required workload {name} does not exist", (f"{name}: {hint}",), about=name, object=name
+        )
+    for workload in named:
+        account = accounts(cluster).get(workload.object)
+        if not workload.wanted:
+            summary = f"the required {title_of(workload)} wants no pod: it is scaled to zero, or selects no node"
+            yield Found("critical", summary, about=workload.name, object=workload.object)
+        elif account is not None and not _rolls_out(account, cluster):
+            found = _found(account, cluster)
+            yield replace(found, code=code, summary=f"the required {found.summary}")
+
+
+def _rolls_out(account: Account, cluster: Cluster) -> bool:
+    """Tell whether the workload serves while further pods are on their way, without an outage or an error."""
+    is_starting = worth_waiting_until(account, cluster) > cluster.now.timestamp() and not account.error.ending
+    has_error = account.error.text and not (account.pod and account.pod.status == "Running")
+    return account.workload.ready > 0 and account.is_own and is_starting and not has_error
+
+
+@check("workload.url_failed", on="masters", layer="controllers", needs=(), at_boot="cured", reported_by=lease_reporter)
+def _urls(__: Node, cluster: Cluster) -> Iterator[Verdict]:
+    """A URL in [`kuberevive_required_urls`](applications.md#what-must-work) does not answer with success.
+
+    Repair: reported only. A recovery waits for a minute after its last repair.
+    """
+    failed = {url: error for url, error in cluster.urls.items() if error}
+    for url, error in failed.items():
+        evidence = ("requested from the machine that runs Kuberevive",)
+        yield Found(
+            "critical", f"the required URL {url} fails: {error}", evidence, object=f"url/{urlsplit(url).netloc}"
+        )
+    if not failed:
+        yield Ok() if cluster.urls else NotApplicable("no URL is required")

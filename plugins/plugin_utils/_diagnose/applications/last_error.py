@@ -1,0 +1,71 @@
+"""The error with which a pod last failed. Pure."""
+
+from __future__ import annotations
+
+from dataclasses import dataclass
+
+from ..._inspect.applications.applications import Container, NodeRuns, Pod
+from ..._inspect.pods.pods import Pods
+from ..common.failure_rules import cleaned, search
+from ..common.log_lines import innermost
+
+__all__ = ["LastError", "last_error"]
+
+_NO_ERROR = ("CrashLoopBackOff", "ContainerCreating", "PodInitializing")  # reasons for which a container waits
+_NO_NEWS = ("BackOff", "DNSConfigForming", "NodeNotReady")  # reasons of events
+_CUT_OFF = ("Unknown", "ContainerStatusUnknown")  # how a container ends that its node has lost
+
+
+@dataclass(frozen=True)
+class LastError:
+    """An error, and who has reported it."""
+
+    text: str = ""
+    # True if the application itself has logged it. The others are those of the kubelet or a controller.
+    is_logged: bool = False
+    # "the container web has ended with exit code 1"
+    ending: str = ""
+
+
+def last_error(pod: Pod, runs: NodeRuns | None, of_node: Pods | None) -> LastError:
+    """Return the most direct error of the pod. Its text is empty if the pod is only on its way."""
+    if pod.message or pod.reason:
+        return LastError(": ".join(filter(None, (pod.reason, pod.message))))
+    failing = [container for container in pod.containers if not container.is_ready]
+    for container in failing:
+        if container.waits and container.waits not in _NO_ERROR:
+            return LastError(_of_kubelet(pod, of_node) or f"{container.waits}: {innermost(container.message)}")
+        if (crash := _crash(pod, container, runs)) is not None:
+            return crash
+    known = [event for event in pod.events if event.reason not in _NO_NEWS]
+    started = max((container.running_since for container in pod.containers), default=0)
+    event = next((event for event in known if event.last >= started), None)
+    if event is not None and event.reason == "Unhealthy":
+        said = next(filter(None, (_logged(pod, container, runs, errors_only=True) for container in failing)), "")
+        return LastError(said, is_logged=True, ending=event.message) if said else LastError(event.message)
+    return LastError(("" if started else _of_kubelet(pod, of_node)) or (innermost(event.message) if event else ""))
+
+
+def _of_kubelet(pod: Pod, of_node: Pods | None) -> str:
+    return next((innermost(error.said) for error in (of_node.errors if of_node else ()) if error.pod == pod.name), "")
+
+
+def _crash(pod: Pod, container: Container, runs: NodeRuns | None) -> LastError | None:
+    """Return how the container has ended by itself, or None if it runs, or if only a boot has ended it."""
+    ending = container.ending
+    booted = runs.boots[-1].began if runs and runs.boots else 0
+    if ending is None or container.running_since or ending.reason in _CUT_OFF or 0 < ending.began < booted:
+        return None
+    how = "was killed for lack of memory" if ending.reason == "OOMKilled" else f"ends with exit code {ending.exit_code}"
+    how = f"the container {container.name} {how}"
+    if ending.reason in ("StartError", "ContainerCannotRun"):
+        return LastError(innermost(ending.message), ending=how)
+    said = "" if ending.reason == "OOMKilled" else _logged(pod, container, runs, errors_only=False) or ending.message
+    return LastError(said or how, is_logged=bool(said), ending=how)
+
+
+def _logged(pod: Pod, container: Container, runs: NodeRuns | None, *, errors_only: bool) -> str:
+    """Return the container's last line that looks like an error, or else its last line."""
+    lines = [line.text for line in (runs.words.get(f"{pod.uid}/{container.name}", ()) if runs else ())]
+    errors = [line for line in lines if search(line, "fatal", "level_is_error", "error_of_an_application")]
+    return next(map(cleaned, reversed(errors or ([] if errors_only else lines))), "")

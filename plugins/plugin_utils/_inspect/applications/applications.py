@@ -1,0 +1,217 @@
+"""The value of Cluster.applications. Times are epoch seconds, and 0 means that a time is not known."""
+
+from __future__ import annotations
+
+from dataclasses import dataclass, field
+
+from ..text.logs import Line
+
+__all__ = [
+    "Applications",
+    "Attachment",
+    "Boot",
+    "Claim",
+    "Container",
+    "Ending",
+    "Event",
+    "NodeRuns",
+    "Pod",
+    "Volume",
+    "Workload",
+]
+
+
+@dataclass(frozen=True)
+class Event:
+    """A warning that Kubernetes has recorded about an object."""
+
+    reason: str
+    message: str
+    last: int = 0
+
+
+@dataclass(frozen=True)
+class Ending:
+    """How a run of a container has ended."""
+
+    # Error, OOMKilled, Completed, Unknown, StartError
+    reason: str = ""
+    exit_code: int = 0
+    message: str = ""
+    began: int = 0
+    ended: int = 0
+
+
+@dataclass(frozen=True)
+class Container:
+    """A container of a pod, as the API has its status."""
+
+    name: str
+    # As the pod's specification names it.
+    image: str
+    image_id: str = ""
+    is_init: bool = False
+    # Also true for an init container that has completed.
+    is_ready: bool = False
+    restarts: int = 0
+    # Since when it runs; 0 if it does not.
+    running_since: int = 0
+    # Why it waits, such as CrashLoopBackOff or ImagePullBackOff, and the kubelet's message.
+    waits: str = ""
+    message: str = ""
+    # Its last run that has ended.
+    ending: Ending | None = None
+
+
+@dataclass(frozen=True)
+class Pod:
+    """A pod that is not ready, or whose node does not report."""
+
+    # NAMESPACE/NAME
+    name: str
+    uid: str
+    # The name of the Node object; empty if the pod is not scheduled.
+    node: str = ""
+    # As kubectl shows it.
+    status: str = ""
+    phase: str = ""
+    restart_policy: str = "Always"
+    # Why the kubelet has rejected or evicted the pod (NodeAffinity, Evicted), or why it is not scheduled.
+    reason: str = ""
+    message: str = ""
+    created: int = 0
+    # When its kubelet has accepted it.
+    accepted: int = 0
+    # When its grace period ends, if it is being deleted.
+    deleted: int = 0
+    # When its condition Ready last became false. A container that crashes renews this time with each start.
+    unready_since: int = 0
+    # KIND/NAME of its controller; empty for a bare pod.
+    owner: str = ""
+    # The hash of its template.
+    revision: str = ""
+    containers: tuple[Container, ...] = ()
+    # NAMESPACE/NAME of its PersistentVolumeClaims, and of the Secrets in its volumes and variables.
+    claims: tuple[str, ...] = ()
+    secrets: tuple[str, ...] = ()
+    # The newest first. Only read if no container has an error to show.
+    events: tuple[Event, ...] = ()
+
+
+@dataclass(frozen=True)
+class Workload:
+    """A Deployment, StatefulSet or DaemonSet, or a pod that belongs to none of these and to no Job."""
+
+    # Deployment | StatefulSet | DaemonSet | Pod
+    kind: str
+    # NAMESPACE/NAME
+    name: str
+    # Pods. One on a node that does not report is not ready, whatever its status says.
+    ready: int
+    wanted: int
+    # Whether the fields below were read. They are not if the workload runs, or if there are too many that do not.
+    is_examined: bool = False
+    # When somebody last wrote its specification, other than to restart or scale it.
+    changed: int = 0
+    # Since when a Deployment has been unavailable, or its rollout overdue.
+    unavailable_since: int = 0
+    # A few of its pods that are not ready.
+    pods: tuple[Pod, ...] = ()
+    # The nodes of all its pods that are not ready, once for each pod; "" stands for no node.
+    unready_on: tuple[str, ...] = ()
+    # The hash of a template -> the nodes on which a pod of that template is ready.
+    ready_on: dict[str, tuple[str, ...]] = field(default_factory=dict)
+    # Why its controller creates no pod.
+    events: tuple[Event, ...] = ()
+
+    @property
+    def object(self) -> str:
+        """Return kind/NAMESPACE/NAME, by which findings and the operator name the workload."""
+        return f"{self.kind.lower()}/{self.name}"
+
+    @property
+    def runs(self) -> bool:
+        """Tell whether the workload has all the ready pods that it wants."""
+        return self.ready >= self.wanted
+
+
+@dataclass(frozen=True)
+class Claim:
+    """A PersistentVolumeClaim."""
+
+    phase: str
+    # The name of its PersistentVolume.
+    volume: str = ""
+    created: int = 0
+
+
+@dataclass(frozen=True)
+class Volume:
+    """A PersistentVolume."""
+
+    # The name of the CSI driver, or else the kind of source, such as local or nfs.
+    driver: str
+    handle: str = ""
+    access_modes: tuple[str, ...] = ()
+    # Of a local or hostPath volume: its path, and the values of its node affinity.
+    path: str = ""
+    nodes: tuple[str, ...] = ()
+
+
+@dataclass(frozen=True)
+class Attachment:
+    """A VolumeAttachment."""
+
+    name: str
+    volume: str
+    node: str
+    is_attached: bool
+    attach_error: str = ""
+    detach_error: str = ""
+    created: int = 0
+    deleted: int = 0
+
+
+@dataclass(frozen=True)
+class Boot:
+    """One boot of a node."""
+
+    began: int
+    # The last sign of life that the boot before has left.
+    after: int = 0
+
+
+@dataclass(frozen=True)
+class NodeRuns:
+    """What a node knows about the past of some of its pods."""
+
+    unread: str = ""
+    # The oldest first. Without a journal on disk, only the last one is known.
+    boots: tuple[Boot, ...] = ()
+    # UID/CONTAINER -> the times of its last starts, the oldest first.
+    starts: dict[str, tuple[int, ...]] = field(default_factory=dict)
+    # UID/CONTAINER -> the end of its newest log that has a line.
+    words: dict[str, tuple[Line, ...]] = field(default_factory=dict)
+
+
+@dataclass(frozen=True)
+class Applications:
+    """All workloads of the cluster: a count of those that run, and the facts of the others."""
+
+    # Why nothing is known.
+    unread: str = ""
+    # The workloads that want a pod.
+    total: int = 0
+    # Those that do not run, and those that were asked for by name.
+    workloads: tuple[Workload, ...] = ()
+    # Of the pods in `workloads`, by NAMESPACE/NAME. None: the claim does not exist. A claim that is left out is unread.
+    claims: dict[str, Claim | None] = field(default_factory=dict)
+    # The volumes of those claims, by name, and their attachments.
+    volumes: dict[str, Volume] = field(default_factory=dict)
+    attachments: tuple[Attachment, ...] = ()
+    # The images of those pods that a workload which runs has, too.
+    images_that_run: tuple[str, ...] = ()
+    # By the name of the Node object.
+    nodes: dict[str, NodeRuns] = field(default_factory=dict)
+    # Workload.object -> since when it has been down, if an earlier read of this run has put that down to an outage.
+    down_before: dict[str, int] = field(default_factory=dict)

@@ -1,0 +1,36 @@
+# shellcheck shell=sh
+# Section pod_runs: when this node booted, and the starts and last words of the containers of KR_SET_UIDS.
+kr_section_pod_runs() {
+  kr_boots
+  # The kubelet makes a file for the termination message of each start, and keeps it as long as the pod.
+  kr_pick "$KUBELET_TEXT" root-dir /var/lib/kubelet
+  kr_pods_at=$KR_PICK/pods
+  kr_out starts kr_pod_starts
+  if kr_newest 1; then kr_out alive kr_last_alive; fi
+  for kr_uid in ${KR_SET_UIDS:-}; do
+    for kr_d in /var/log/pods/*_"$kr_uid"/*; do
+      # shellcheck disable=SC2012 # names made by kubelet, by time
+      for kr_f in $(ls -1t "$kr_d"/*.log 2>/dev/null | head -n 2); do
+        kr_out "$kr_uid/${kr_d##*/}/${kr_f##*/}" kr_pod_words "$kr_f"
+      done
+    done
+  done
+}
+
+kr_pod_words() { kr_limit 3 tail -n 200 "$1" | tr -d '\000' | kr_last_words | tail -n 12; }
+
+# kr_file_times DIRECTORY…: print TIME PATH for each file, the newest first.
+kr_file_times() { kr_limit 5 find "$@" -type f -exec stat -c '%Y %n' {} + 2>/dev/null | sort -rn; }
+
+# kr_pod_starts: print UID/CONTAINER and the times of its starts. 3,000 of them are ten days in a crash loop.
+kr_pod_starts() {
+  for kr_uid in ${KR_SET_UIDS:-}; do set -- "$@" "$kr_pods_at/$kr_uid/containers"; done
+  [ $# = 0 ] || kr_file_times "$@" | awk -F '[ /]' '
+    count[name = $(NF - 3) "/" $(NF - 1)]++ < 3000 { starts[name] = " " $1 starts[name] }
+    END { for (name in starts) print name starts[name] }'
+}
+
+# kr_last_alive: print the time of the last start or log line of any container before the boot at KR_SINCE.
+kr_last_alive() {
+  kr_file_times "$kr_pods_at"/*/containers /var/log/pods/ | awk -v booted="$KR_SINCE" '$1 < booted && !n++ { print $1 }'
+}

@@ -1,0 +1,212 @@
+"""An API server's workloads, pods and volumes, and what their nodes remember, for a captured healthy cluster.
+
+Times are seconds before the capture. The stand-in answers with tables as kube-apiserver does, selectors included.
+"""
+
+from __future__ import annotations
+
+import json
+import re
+from dataclasses import replace
+from datetime import datetime, timezone
+from urllib.parse import parse_qs, urlsplit
+
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._diagnose.applications import required, silence
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._inspect.applications import applications as facts
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._inspect.applications import gathering
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._inspect.lists import Listed
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._inspect.text.logs import Line
+from builders.captured import captured, changed
+
+__all__ = ["DAY", "HOUR", "NOW", "Site", "booted", "crash_loop", "crashing", "quiet_cluster", "silenced", "waiting"]
+
+HOUR, DAY = 3600, 86400
+NOW = int(captured("current", "healthy").now.timestamp())
+_LONG_AGO = 90 * DAY
+_PATH = re.compile(r"/(?:api|apis/[^/]+)/v1(?:/namespaces/([^/]+))?/([^/]+)(?:/(.+))?")
+
+
+def _at(ago):
+    return f"{datetime.fromtimestamp(NOW - ago, timezone.utc):%Y-%m-%dT%H:%M:%SZ}"
+
+
+def quiet_cluster():
+    """The captured cluster, in which nothing has started for months."""
+    cluster = captured("current", "healthy")
+    for node in cluster.nodes:
+        cluster = changed(cluster, node.name, "kubelet", active_for=_LONG_AGO)
+        cluster = changed(cluster, node.name, "apiserver", started=NOW - _LONG_AGO) if node.is_master else cluster
+    return cluster
+
+
+def silenced(cluster, lease, ago):
+    """The cluster with that lease last renewed then."""
+    for master in cluster.masters:
+        old = datetime.fromtimestamp(NOW - ago, timezone.utc)
+        leases = tuple(replace(one, renewed=old) if one.name == lease else one for one in master.controllers.leases)
+        cluster = changed(cluster, master.name, "controllers", leases=leases)
+    return cluster
+
+
+def booted(ago, off_for=60):
+    """A boot, after the node was off for so long."""
+    return facts.Boot(NOW - ago, NOW - ago - off_for)
+
+
+def crash_loop(first, last=0, runs=1):
+    """The starts of a container that ends after `runs` seconds each time."""
+    starts, pause = [first], 0
+    while (following := starts[-1] - runs - pause - 1) > last:
+        starts.append(following)
+        pause = min(300, max(10, 2 * pause))
+    return starts
+
+
+def crashing(starts, runs=1, code=1, reason="Error"):
+    """The fields of a pod whose container is in back-off after these starts."""
+    ended = {"reason": reason, "exitCode": code, "startedAt": _at(starts[-1]), "finishedAt": _at(starts[-1] - runs)}
+    state = {"state": {"waiting": {"reason": "CrashLoopBackOff", "message": "back-off 5m0s restarting"}}}
+    container = {**state, "lastState": {"terminated": ended}, "restartCount": len(starts) - 1}
+    return {"status": "CrashLoopBackOff", "container": container, "unready": starts[-1] - runs, "starts": starts}
+
+
+def waiting(reason, since, message="", starts=()):
+    """The fields of a pod whose container has waited since then, perhaps after runs that a boot has ended."""
+    container = {"state": {"waiting": {"reason": reason, "message": message}}}
+    if starts:
+        lost = {"reason": "Unknown", "exitCode": 255, "startedAt": _at(starts[-1]), "finishedAt": _at(since)}
+        container["lastState"] = {"terminated": lost}
+    phase = "Running" if starts else "Pending"
+    return {"status": reason, "container": container, "unready": since, "starts": starts, "phase": phase}
+
+
+class Site:
+    """The objects, and the records of the nodes."""
+
+    def __init__(self):
+        self.objects = {}  # resource -> (cells, object)
+        self.boots, self.starts, self.words = {}, {}, {}
+        self.asked, self.failing = [], ""
+
+    def add(self, resource, name, cells=(), **fields):
+        """Any object, by NAMESPACE/NAME or NAME."""
+        space, __, own = name.rpartition("/")
+        about = {"name": own, **({"namespace": space} if space else {}), "uid": f"{resource}-{space}-{own}"}
+        whole = {**fields, "metadata": about | fields.get("metadata", {})}
+        self.objects.setdefault(resource, []).append(([own, *cells], whole))
+        return whole
+
+    def workload(self, kind, name, *pods, wanted=None, ready=None, changed=_LONG_AGO, unavailable=None, refused=""):
+        """A workload with these pods, each as the arguments of pod()."""
+        own, wanted = name.partition("/")[2], len(pods) if wanted is None else wanted
+        ready = sum("unready" not in pod for pod in pods) if ready is None else ready
+        cells = {
+            "Deployment": [f"{ready}/{wanted}", wanted, ready, "9d", "app", f"{own}:1", f"app={own}"],
+            "StatefulSet": [f"{ready}/{wanted}", "9d", "app", f"{own}:1"],
+            "DaemonSet": [wanted, wanted, ready, wanted, ready, "<none>", "9d", "app", f"{own}:1", f"app={own}"],
+        }[kind]
+        writes = [{"time": _at(changed), "fieldsV1": {"f:spec": {"f:template": {"f:spec": {"f:containers": {}}}}}}]
+        conditions = []
+        if unavailable is not None:
+            conditions.append({"type": "Available", "status": "False", "lastTransitionTime": _at(unavailable)})
+        if refused:
+            conditions.append({"type": "ReplicaFailure", "status": "True", "message": refused})
+        about = {"creationTimestamp": _at(max(changed, _LONG_AGO)), "managedFields": writes}
+        self.add(f"{kind.lower()}s", name, cells, metadata=about, status={"conditions": conditions})
+        for number, pod in enumerate(pods):
+            labels = {"app": own, "pod-template-hash" if kind == "Deployment" else "controller-revision-hash": "5d4"}
+            labels |= {"statefulset.kubernetes.io/pod-name": f"{own}-{number}"} if kind == "StatefulSet" else {}
+            prefix = f"{own}-5d4-" if kind == "Deployment" else f"{own}-"
+            about = {"labels": labels, "generateName": prefix}
+            self.pod(f"{name}-{number}", about=about, owner=kind, image=f"{own}:1", **{"created": changed, **pod})
+        return self
+
+    def pod(self, name, *, node="w1", status="Running", phase="Running", created=_LONG_AGO, unready=None, **more):
+        """A pod. It is ready unless `unready` says since when it is not."""
+        about = {"creationTimestamp": _at(created), **more.get("about", {})}
+        if "owner" in more:
+            about["ownerReferences"] = [{"kind": more["owner"], "name": "x", "controller": True}]
+        running = {"state": {"running": {"startedAt": _at((more.get("starts") or [created])[-1])}}}
+        container = {"name": "app", "ready": unready is None, **more.get("container", running)}
+        condition = {"type": "Ready", "status": str(unready is None), "lastTransitionTime": _at(unready or 0)}
+        state = {"phase": phase, "conditions": [condition], "containerStatuses": [container] if node else []}
+        state |= {"startTime": _at(more.get("accepted", created))} if node else {}
+        spec = {"nodeName": node, "containers": [{"name": "app", "image": more.get("image", "own:1")}]}
+        spec |= {"restartPolicy": more.get("policy", "Always"), "volumes": more.get("volumes", [])}
+        cells = [f"{int(unready is None)}/1", status, "0", "9d", "<none>", node or "<none>", "<none>", "<none>"]
+        whole = self.add("pods", name, cells, metadata=about, spec=spec, status=state | more.get("state", {}))
+        uid = whole["metadata"]["uid"]
+        self.starts[f"{uid}/app"] = tuple(NOW - ago for ago in more.get("starts", ()))
+        self.words[f"{uid}/app"] = tuple(Line(None, text) for text in more.get("log", ()))
+        for number, (reason, message, ago) in enumerate(more.get("events", ())):
+            event = {"reason": reason, "message": message, "lastTimestamp": _at(ago), "type": "Warning"}
+            self.add("events", f"{name}.{number}", involvedObject={"uid": uid}, **event)
+        return self
+
+    def selected(self, path):
+        """The cells and the object of each row that the path selects."""
+        url = urlsplit(path)
+        (space, resource, name), query = _PATH.fullmatch(url.path).groups(), parse_qs(url.query)
+        terms = {key: query[key][0].split(",") if key in query else () for key in ("labelSelector", "fieldSelector")}
+        return [
+            (cells, whole)
+            for cells, whole in self.objects.get(resource, ())
+            if space in (None, whole["metadata"].get("namespace")) and name in (None, cells[0])
+            if all(_has_label(whole["metadata"].get("labels", {}), term) for term in terms["labelSelector"])
+            if all(_has_field(whole, term) for term in terms["fieldSelector"])
+        ]
+
+    def table(self, path):
+        """The answer of kube-apiserver."""
+        rows = []
+        for cells, whole in self.selected(path):
+            ended = whole.get("status", {}).get("phase") in ("Failed", "Succeeded") and "containers" in whole["spec"]
+            conditions = {"conditions": [{"type": "Completed", "status": "True"}]} if ended else {}
+            part = whole if "includeObject=Object" in path else {"metadata": whole["metadata"]}
+            rows.append({"cells": cells, **conditions, "object": None if "includeObject=None" in path else part})
+        return json.dumps({"kind": "Table", "metadata": {}, "rows": rows}, separators=(",", ":"))
+
+    def short_rows(self, path):
+        """What pod_reads.sh makes of that answer."""
+        self.asked.append(path)
+        if self.failing and self.failing in path:
+            return Listed(403)
+        rows = []
+        for row in json.loads(self.table(path))["rows"]:
+            about = (row["object"] or {}).get("metadata", {})
+            short = {key: about[key] for key in ("namespace", "uid", "generateName", "labels") if key in about}
+            short |= {"controller": True} if "ownerReferences" in about else {}
+            rows.append({"cells": row["cells"], **short, **({"type": "Completed"} if "conditions" in row else {})})
+        return Listed(200, tuple(map(json.dumps, rows)))
+
+    def read(self, cluster=None, **settings):
+        """The cluster with these applications, and with these of the operator's variables."""
+        cluster = cluster or quiet_cluster()
+        cluster = replace(cluster, settings={f"kuberevive_{name}": value for name, value in settings.items()})
+        names = {name.rpartition("/")[2] for name in required.required_workloads(cluster.settings)}
+        question = gathering.Question(silence.silent_nodes(cluster), silence.off_on_purpose(cluster), names)
+        found = gathering.gather(gathering.Api(lambda paths: [*map(self.short_rows, paths)], self._wholes), question)
+        first = [facts.Boot(NOW - _LONG_AGO)]
+        nodes = {
+            node.name: facts.NodeRuns("", tuple(self.boots.get(node.name, first)), self.starts, self.words)
+            for node in cluster.nodes
+            if node.reachable
+        }
+        return replace(cluster, applications=replace(found, nodes=nodes))
+
+    def _wholes(self, paths):
+        self.asked += paths
+        readable = (path for path in paths if not (self.failing and self.failing in path))
+        return {path: [whole for __, whole in self.selected(path)] for path in readable}
+
+
+def _has_label(labels, term):
+    key, __, value = term.partition("=")
+    return key[1:] not in labels if key.startswith("!") else labels.get(key) == value if value else key in labels
+
+
+def _has_field(whole, term):
+    path, operator, value = re.split("(!?=)", term)
+    for key in path.split("."):
+        whole = whole.get(key, "")
+    return (whole == value) == (operator == "=")

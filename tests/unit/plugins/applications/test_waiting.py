@@ -1,0 +1,69 @@
+"""How long a recovery waits for applications."""
+
+from __future__ import annotations
+
+from dataclasses import replace
+from datetime import timedelta
+
+import pytest
+from builders.applications import DAY, HOUR, NOW, Site, booted, crash_loop, crashing, quiet_cluster, waiting
+
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._run.applications_wait import ApplicationsWait
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._run.judgement import judged
+
+
+def after_boot(ago, **pods):
+    site = Site()
+    site.boots["w1"] = [booted(ago)]
+    for name, pod in pods.items():
+        site.workload("Deployment", f"shop/{name}", pod)
+    return site.read()
+
+
+def reason(wait, cluster, later=0):
+    return wait.reason(judged(cluster), replace(cluster, now=cluster.now + timedelta(seconds=later)))
+
+
+@pytest.mark.parametrize(
+    ("boot", "pod", "repaired", "says"),
+    [
+        (60, waiting("ContainerCreating", 50, starts=[DAY]), 0, "is not ready (ContainerCreating on w1)"),
+        (HOUR, waiting("ContainerCreating", HOUR - 10, starts=[DAY]), 0, ""),
+        (HOUR, waiting("ContainerCreating", HOUR - 10, starts=[DAY]), NOW - 20, "is not ready"),
+        (200, {"unready": 190, "starts": [DAY, 180]}, 0, "runs, but is not ready"),
+        (200, crashing([DAY, *crash_loop(180)]), 0, "is in back-off"),
+        (3 * HOUR, crashing([DAY, *crash_loop(3 * HOUR - 20, 100)]), 0, ""),
+        (3 * HOUR, crashing([DAY, *crash_loop(3 * HOUR - 20, 100)]), NOW - 20, "is in back-off"),
+        (60, waiting("ImagePullBackOff", DAY, "no such tag"), NOW - 20, ""),
+    ],
+)
+def test_a_pod_is_waited_for_while_it_has_a_reason_to_come_up(boot, pod, repaired, says):
+    said = reason(ApplicationsWait(NOW, 240, repaired), after_boot(boot, web=pod))
+    assert says in said if says else not said
+
+
+def test_a_back_off_is_waited_for_once_and_only_if_it_ends_in_time():
+    cluster = after_boot(400, web=crashing([DAY, *crash_loop(380)]))
+    assert "the kubelet tries again at about" in judged(cluster).findings[0].evidence[-1]
+    assert reason(ApplicationsWait(NOW, 300, 0), cluster)
+    assert not reason(ApplicationsWait(NOW, 60, 0), cluster)
+    assert not reason(ApplicationsWait(NOW - 100, 900, 0), cluster)  # it has failed again since the wait began
+
+
+def test_the_limit_begins_anew_when_a_workload_comes_up_but_not_when_it_flaps():
+    starting, wait = waiting("ContainerCreating", 50, starts=[DAY]), ApplicationsWait(NOW, 60, 0)
+    both, one = after_boot(60, db=starting, web=starting), after_boot(60, db={}, web=starting)
+    steps = ((both, 0), (one, 50), (both, 70), (one, 100), (one, 111))
+    assert [bool(reason(wait, cluster, later)) for cluster, later in steps] == [True, True, True, True, False]
+
+
+def test_a_container_that_is_ready_after_a_crash_has_to_outlast_its_last_run():
+    wait, ready = ApplicationsWait(NOW, 240, 0), after_boot(200, web={})
+    assert reason(wait, after_boot(200, web=crashing([DAY, *crash_loop(180, 20, runs=20)], runs=20)))
+    assert [bool(reason(wait, ready, later)) for later in (10, 30, 36)] == [True, True, False]
+
+
+@pytest.mark.parametrize(("repaired", "waits"), [(NOW - 10, True), (0, False)])
+def test_a_url_is_only_waited_for_after_a_repair(repaired, waits):
+    cluster = replace(quiet_cluster(), urls={"http://shop.example": "refused"})
+    assert bool(reason(ApplicationsWait(NOW, 240, repaired), cluster)) is waits
