@@ -10,7 +10,7 @@ for option; do
     case $option in
     --tests)
         packages="$packages age etcd-server etcd-client dash busybox shellcheck prometheus systemd"
-        packages="$packages chromium fonts-dejavu-core netplan.io"
+        packages="$packages chromium fonts-dejavu-core netplan.io nut-server nut-client postgresql-15"
         ;;
     --vm) packages="$packages qemu-system-x86" ;;
     *) echo "setup-host: the options are --tests and --vm, not $option" >&2 && exit 1 ;;

@@ -29,6 +29,7 @@ nav:
       - report.md
       - certificate-report.md
       - reboot.md
+      - shutdown.md
       - scheduled.md
       - compatibility.md
       - safety.md

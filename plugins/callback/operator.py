@@ -35,7 +35,7 @@ from ..plugin_utils._report.terminal import Tone
 from ..plugin_utils._run.task_results import parts
 
 # The result of these actions is about the whole cluster, so it is printed without a host.
-_OF_ALL_HOSTS = (".cluster_nodes", ".backup")
+_OF_ALL_HOSTS = (".cluster_nodes", ".backup", ".shutdown")
 _OURS = "kuberevive.cluster."
 
 
@@ -118,7 +118,7 @@ class CallbackModule(AnsiblesOwn):  # type: ignore[misc]  # Ansible has no type 
             text = f"{done['state']}: {done['msg']}{backup}"
             self._say(layer_of(done["kind"]), host, text, seconds, "critical")
         elif str(task.action) != "ansible.builtin.fail":  # `fail` only sets the exit code after the report
-            where = "" if str(task.action).endswith(".backup") else host
+            where = "" if str(task.action).endswith((".backup", ".shutdown")) else host
             self._say("", where, _sentence(task, data, data.get("msg") or "failed"), tone="critical")
 
     def v2_runner_on_unreachable(self, result: Any) -> None:

@@ -76,7 +76,19 @@ def read(command: Command, words: Sequence[str]) -> Request:
     own.allow = _consents(own.allow, options.get("extra_vars", []))
     if command.name == "rollback" and own.run is None and "extra_vars" not in options:
         raise UsageError("name the run with --run ID: kuberevive runs lists them")
+    if command.name == "shutdown" and own.within is not None:
+        _check_deadline(own.within, addresses)
     return Request(command, own, addresses, options, flags)
+
+
+def _check_deadline(within: str, addresses: Sequence[str]) -> None:
+    if not within.strip():  # as from an unset variable of a script
+        raise UsageError("--within needs a time, such as 120s")
+    if addresses:
+        raise UsageError(
+            "--within needs an inventory (-i), because the search for the nodes may take all the time: "
+            "kuberevive make-inventory writes one"
+        )
 
 
 def _refuse(message: str) -> NoReturn:
@@ -96,7 +108,8 @@ def _parser(command: Command) -> argparse.ArgumentParser:
     parser.set_defaults(run=None, output=None, repair=False, evidence=None, save_evidence=False)
     add = parser.add_argument
     add("--allow", action="append", default=[], metavar="NAME", help="consent to a repair that the report names")
-    add("--yes", "-y", action="store_true", help="never ask; this gives no consent")
+    yes = "switch the cluster off without asking" if command.name == "shutdown" else "never ask; this gives no consent"
+    add("--yes", "-y", action="store_true", help=yes)
     add("--json", action="store_true", help="print the result as JSON, and all else to stderr")
     add("--accept-host-keys", action="store_true", help="trust SSH host keys that are not known yet")
     if command.name == "diagnose":
@@ -106,6 +119,10 @@ def _parser(command: Command) -> argparse.ArgumentParser:
         add("--run", metavar="ID", help="the run to undo, as kuberevive runs lists it")
     if command.name == "check-reboot":
         add("--repair", action="store_true", help="make what works now last; restarts nothing")
+    if command.name == "shutdown":
+        add("--within", metavar="TIME", help="be off by then, such as 120s; checks nothing, and needs --yes")
+        add("--back-on", metavar="DAY", help="check the certificates for this day: 2027-03-01, or 14d")
+        add("--force", action="store_true", help="skip the checks and the backup, and stop despite warnings")
     if command.output:
         add("--output", "-o", metavar="FILE", help="the file to write")
     return parser

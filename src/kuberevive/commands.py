@@ -51,6 +51,7 @@ COMMANDS = {
         Command("list-backups", "list the backups"),
         Command("verify-backup", "read a backup, and repeat its trial"),
         Command("restore-cluster", "restore a lost control plane from a backup", True),
+        Command("shutdown", "stop the cluster in order, and switch it off"),
         Command("sync-encryption-config", "repair encryption at rest", True),
         Command("repair-access", "repair default roles and bindings, and webhooks", True),
         Command("recreate-rbac", "the same as repair-access", True),

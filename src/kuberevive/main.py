@@ -8,6 +8,7 @@ import os
 import signal
 import sys
 import tempfile
+import time
 from collections.abc import Sequence
 from contextlib import suppress
 from pathlib import Path
@@ -64,6 +65,7 @@ def main(argv: Sequence[str] | None = None) -> int:
 
 def _run(command: Command, words: Sequence[str]) -> dict[str, Any]:
     """Run a subcommand, and return the outcome that --json prints."""
+    began = time.time()
     from ansible.errors import AnsibleError  # noqa: PLC0415
 
     try:  # not earlier, because importing Ansible checks the locale and reads its configuration
@@ -71,6 +73,7 @@ def _run(command: Command, words: Sequence[str]) -> dict[str, Any]:
         from kuberevive.backup_key import offer_key  # noqa: PLC0415
         from kuberevive.dialogue import Terminal, repair  # noqa: PLC0415
         from kuberevive.playbooks import LISTING, Playbooks  # noqa: PLC0415
+        from kuberevive.shutdown import shut_down  # noqa: PLC0415
     except AnsibleError as error:
         raise UsageError(f"Ansible cannot start: {error}") from None
 
@@ -83,10 +86,12 @@ def _run(command: Command, words: Sequence[str]) -> dict[str, Any]:
     is_preview = any(request.options.get(name) for name in ("check", *LISTING))
     may_ask, terminal = os.isatty(0) and not own.yes and not is_preview, Terminal(2 if own.json else 1)
     with tempfile.TemporaryDirectory(prefix="kuberevive-") as directory:
-        playbooks = Playbooks(request, Path(directory))
+        playbooks = Playbooks(request, Path(directory), began)
         found = playbooks.find_nodes() if request.addresses else None
         if found and (found.exit_code or command.name == "make-inventory"):
             result = found
+        elif command.name == "shutdown":
+            result = shut_down(playbooks, terminal, may_ask=may_ask)
         elif command.repairs and may_ask:
             has_tags = any(set(request.options.get(name) or ()) - {"all"} for name in ("tags", "skip_tags"))
             has_canaries = command.playbook == "recover-power-loss"

@@ -52,8 +52,8 @@ class Result:
 class Playbooks:
     """Runs the playbooks of one request. directory must be private, and used by this call only."""
 
-    def __init__(self, request: Request, directory: Path) -> None:
-        self._request, self._directory = request, directory
+    def __init__(self, request: Request, directory: Path, began: float = 0) -> None:
+        self._request, self._directory, self._began = request, directory, began
         self._options = dict(request.options)
         self._passwords: dict[str, str] = {}
         self._runs = 0
@@ -82,6 +82,10 @@ class Playbooks:
         own = self._request.own
         found = {"kuberevive_run": own.run, self._request.command.output: own.output}
         found["kuberevive_save_evidence"] = "true" if own.save_evidence else None
+        if self._request.command.name == "shutdown":
+            found |= {"kuberevive_shutdown_within": own.within, "kuberevive_shutdown_back_on": own.back_on}
+            found["kuberevive_shutdown_confirm"] = "true" if own.yes else None
+            found["kuberevive_shutdown_force"] = "true" if own.force else None
         return {name: value for name, value in found.items() if value is not None}
 
     def _run(self, playbook: str, options: dict[str, Any], values: dict[str, Any], allow: Sequence[str]) -> Result:
@@ -97,7 +101,7 @@ class Playbooks:
             extra_vars.append(f"@{consents}")
         typed = {**request.options, "args": [request.command.playbook], "allow": repeated}
         given = environment(os.environ, constants.CONFIG_FILE, request.own.accept_host_keys)
-        given[call.VARIABLE] = call.Call("kuberevive", request.addresses, typed, str(results)).encoded()
+        given[call.VARIABLE] = call.Call("kuberevive", request.addresses, typed, str(results), self._began).encoded()
         argv = [
             # pipx and uv keep ansible-playbook off the PATH. -P prevents imports from the current directory.
             *(sys.executable, "-P", "-m", "ansible", "playbook", f"kuberevive.cluster.{playbook.replace('-', '_')}"),

@@ -23,6 +23,8 @@ class Call:
     options: dict[str, Any]
     # The file for the callback `results`.
     results: str
+    # When the command was started, in epoch seconds. A deadline counts from there.
+    began: float = 0
 
     def encoded(self) -> str:
         """Return the call as JSON, for the environment variable."""

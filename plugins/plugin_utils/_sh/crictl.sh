@@ -7,5 +7,12 @@ kr_cri_answers() { kr_have crictl && kr_cri version >/dev/null 2>&1; }
 kr_cri_running() { kr_cri ps -q --name "^$1\$" --state Running --label io.kubernetes.pod.namespace=kube-system; }
 kr_cri_stop() { kr_cri stop -t 30 "$1" >/dev/null; }
 kr_cri_containers() { kr_cri pods -q && kr_cri ps -aq; }
+kr_cri_of_pods() { kr_cri ps -q --state Running; }
+kr_cri_describe() { kr_cri inspect "$1" | tr -d '\n'; echo; }
+kr_cri_exec() {
+  kr_most=$1
+  shift
+  kr_limit "$kr_most" crictl --runtime-endpoint "unix://$KR_ARG_SOCKET" exec "$@" </dev/null
+}
 kr_cri_images() { kr_cri images | awk 'NR > 1 { print $1 ":" $2 }'; }
 kr_cri_pull() { kr_limit 600 crictl --runtime-endpoint "unix://$KR_ARG_SOCKET" pull "$1" </dev/null; }

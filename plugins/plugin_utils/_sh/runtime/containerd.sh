@@ -62,6 +62,22 @@ kr_rt_stop() {
   kr_wait 30 "the container to exit after TERM" kr_ctr_ended "$1" || kr_ctr 40 tasks kill -s KILL "$1" >/dev/null 2>&1
 }
 kr_rt_containers() { kr_ctr 30 containers ls -q; }
+kr_rt_of_pods() {
+  kr_tasks=$(kr_ctr 10 tasks ls) &&
+    kr_listed=$(kr_ctr 10 containers ls -q 'labels."io.cri-containerd.kind"==container') || return 1
+  printf '%s\n' "$kr_listed" "$kr_tasks" | awk 'NF == 1 { own[$1] } $3 == "RUNNING" && $1 in own { print $1, $2 }'
+}
+# Only the CRI plugin's own record has the stop signal of the image. crictl does not show it.
+kr_rt_describe() {
+  printf '{"pid":%s,"cri":%s}\n' "$2" "$(kr_ctr 10 containers info "$1" | awk -F '"' '
+    $2 == "io.cri-containerd.container.metadata" { is_next = 1 }
+    is_next && tolower($2) == "value" { print $4; exit }' | base64 -d)"
+}
+kr_rt_exec() {
+  kr_most=$1
+  shift
+  kr_ctr "$kr_most" tasks exec --exec-id "kuberevive-$$" "$@"
+}
 kr_rt_start() { kr_ctr 60 run -d --null-io "$(kr_ctr_name "$1")" "$2"; }
 kr_rt_runs() { kr_ctr_tasks | grep -qxF -e "$1"; }
 kr_rt_run() { kr_ctr 30 run --rm "$(kr_ctr_name "$1")" "$2" "$3" "$4"; }

@@ -21,6 +21,13 @@ kr_rt_running() {
 }
 kr_rt_stop() { kr_docker 40 stop -t 30 "$1" >/dev/null; }
 kr_rt_containers() { kr_docker 30 ps -aq --no-trunc; }
+kr_rt_of_pods() { kr_docker 10 ps -q --no-trunc -f label=io.kubernetes.docker.type=container; }
+kr_rt_describe() { kr_docker 10 inspect --format '{{json .}}' "$1"; }
+kr_rt_exec() {
+  kr_most=$1
+  shift
+  kr_docker "$kr_most" exec "$@"
+}
 kr_rt_start() { kr_docker 60 run -d --network none --name "$2" "$1"; }
 kr_rt_runs() { [ -n "$(kr_docker 20 ps -q --filter "name=^/$1\$" 2>/dev/null)" ]; }
 kr_rt_run() { kr_docker 30 run --rm --network none --name "$2" --entrypoint "$3" "$1" "$4"; }

@@ -17,6 +17,12 @@ kr_rt_running() { kr_cri_running "$1"; }
 kr_rt_stop() { kr_cri_stop "$1"; }
 # kr_rt_containers: print the IDs of all containers and sandboxes, running or not.
 kr_rt_containers() { kr_cri_containers; }
+# kr_rt_of_pods: print a line for each running container of a pod: its ID, and what else kr_rt_describe needs.
+kr_rt_of_pods() { kr_cri_of_pods; }
+# kr_rt_describe ID…: print the runtime's record of that container as one line of JSON. It has the pod's secrets.
+kr_rt_describe() { kr_cri_describe "$1"; }
+# kr_rt_exec SECONDS ID COMMAND…: run a command in a container, with the user and the variables of that container.
+kr_rt_exec() { kr_cri_exec "$@"; }
 # kr_rt_start IMAGE NAME: start a container of our own in the background, without a network.
 kr_rt_start() { false; }
 # kr_rt_runs NAME: succeed if our container is running.
