@@ -4,7 +4,7 @@ from __future__ import annotations
 
 import json
 import time
-from collections.abc import Collection, Iterator
+from collections.abc import Callable, Collection, Iterator
 from contextlib import contextmanager, suppress
 from dataclasses import replace
 from typing import Any
@@ -42,13 +42,21 @@ def on_a_lab(story: Story, keep: bool = False) -> Iterator[dict[str, Any]]:
             lab("down", "--name", story.lab)
 
 
-def repaired(story: Story, most_runs: int = 5) -> tuple[list[Run], tuple[str, ...]]:
+def asked_for(run: Run) -> tuple[str, ...]:
+    """The consents that its refusals name, and the steps that stopped."""
+    asking = (*run.report["refused"], *run.report["done"])
+    return tuple(dict.fromkeys(name for each in asking for name in each["consent"].split()))
+
+
+def repaired(
+    story: Story, most_runs: int = 5, answers: Callable[[Run], tuple[str, ...]] = asked_for
+) -> tuple[list[Run], tuple[str, ...]]:
     """Run recover-power-loss.yml as an operator would. Return the runs, and the operator's other actions.
 
     It is run again while its report asks for a consent, or has a plan and differs from the one before. The operator
     runs fsck where a corrupted file system is critical. If no node has an image any more, the operator imports the
     images on one of them: the lab has no registry. Where the report says that curl is missing, the operator installs
-    it. Where it only says to wait, the operator waits.
+    it. Where it only says to wait, the operator waits. answers: the consents that the operator gives.
     """
     runs: list[Run] = []
     imported: tuple[str, ...] = ()
@@ -56,7 +64,7 @@ def repaired(story: Story, most_runs: int = 5) -> tuple[list[Run], tuple[str, ..
     installed: list[str] = []
     for number in range(1, most_runs + 1):
         runs.append(run := play(story, "recover-power-loss", f"repair-{number}"))
-        asked = [name for name in asked_for(run) if name not in story.allow]
+        asked = [name for name in answers(run) if name not in story.allow]
         corrupted = [host for code, host in roots(run) if code == _CORRUPTED and host not in checked]
         lacking = sorted(
             {host for each in run.report["could_not_tell"] if each["lacks"] == "curl" for host in each["on"]}
@@ -89,12 +97,6 @@ def repaired(story: Story, most_runs: int = 5) -> tuple[list[Run], tuple[str, ..
 
 def _outcome(run: Run) -> object:
     return roots(run), sorted((step["kind"], step["host"], step["state"]) for step in run.report["done"])
-
-
-def asked_for(run: Run) -> tuple[str, ...]:
-    """The consents that its refusals name, and the steps that stopped."""
-    asking = (*run.report["refused"], *run.report["done"])
-    return tuple(dict.fromkeys(name for each in asking for name in each["consent"].split()))
 
 
 def roots(run: Run) -> list[tuple[str, str]]:
