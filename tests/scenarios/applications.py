@@ -24,7 +24,7 @@ from kr_lab import power
 from kr_lab.host import LabError, remove_tree, say
 from kr_lab.layouts import stored
 from kr_lab.node import is_on
-from kr_lab.shop import judge
+from kr_lab.shop import Verdict, judge
 from kr_lab.state import load
 from scenarios.outages import OUTAGES, Outage, Site
 from scenarios.recovery import on_a_lab, repaired
@@ -82,11 +82,11 @@ def played(seed: int, numbers: Sequence[int]) -> Iterator[Outcome]:
                 number = waiting.pop(0)
                 site = Site(load(story.lab), random.Random(f"{seed}/{number}"))
                 try:
-                    outage = OUTAGES[number - 1][0](site)
+                    outage, before = _broken(site, number)
                 except LabError as error:  # it gets no row, so the next call plays it
                     say(f"{number:2} was not played: {error}")
                     break
-                outcome = _outcome_of(story, site, number, outage)
+                outcome = _outcome_of(story, site, number, outage, before)
                 _keep_output(story, f"outage-{seed}-{number}")
                 yield outcome
                 is_reusable = outage.reuse == "always" or (outage.reuse == "repaired" and outcome.serves)
@@ -94,18 +94,23 @@ def played(seed: int, numbers: Sequence[int]) -> Iterator[Outcome]:
                     break
 
 
-def _outcome_of(story: Story, site: Site, number: int, outage: Outage) -> Outcome:
+def _broken(site: Site, number: int) -> tuple[Outage, Verdict]:
+    """Let the outage happen. Raise LabError unless the shop stays down, with all of its data."""
+    outage = OUTAGES[number - 1][0](site)
     time.sleep(_SETTLE)
-    before = judge(site.lab)
-    assert not before.is_harmed, f"outage {number} itself has done harm:\n{before.text()}"
-    if not before.down:
-        return Outcome(number, outage.says, broken=False)
+    verdict = judge(site.lab)
+    if verdict.is_harmed or not verdict.down:
+        raise LabError(f"{outage.says}, but:\n{verdict.text()}")
+    return outage, verdict
+
+
+def _outcome_of(story: Story, site: Site, number: int, outage: Outage, before: Verdict) -> Outcome:
     settings = {"kuberevive_settle_seconds": 120, **outage.settings}
     if outage.has_fence:
         settings["kuberevive_fence_command"] = "{{ lab_power }} {{ inventory_hostname }}"
     story = replace(story, settings=settings, allow=outage.allow)
     seen = play(story, "diagnose", "diagnosis", "-e", "kuberevive_save_evidence=true")
-    if not judge(site.lab).down:
+    if not judge(site.lab).down:  # it has ended by itself
         return Outcome(number, outage.says, broken=False)
     off = [node.name for node in site.lab.nodes if not is_on(site.lab, node)]
     answers = partial(true_consents, off=off, is_gone=outage.is_gone)

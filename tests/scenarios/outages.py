@@ -193,7 +193,9 @@ def _volume_record_empty(site: Site) -> Outage:
     # The kubelet of 1.31 gets over such a file at its start, so the damage comes while it runs.
     site.sh("w2", "truncate -c -s 0 /var/lib/kubelet/pods/*/volumes/kubernetes.io~csi/*/vol_data.json")
     site.api("delete pod db-0 --wait=false")
-    return Outage("vol_data.json of the database is empty when its pod is evicted", ("w2", r"vol_data\.json"), "repaired")
+    return Outage(
+        "vol_data.json of the database is empty when its pod is evicted", ("w2", r"vol_data\.json"), "repaired"
+    )
 
 
 def _volume_detached(site: Site) -> Outage:
@@ -202,14 +204,6 @@ def _volume_detached(site: Site) -> Outage:
     site.start("w2")
     site.until_back("w2")
     return Outage("the storage detached the volume at the cut, but Kubernetes says attached", ("w2", "no device"))
-
-
-def _attachment_lost(site: Site) -> Outage:
-    site.cut("w2")
-    site.api("delete volumeattachment --all")
-    site.start("w2")
-    site.until_back("w2")
-    return Outage("the VolumeAttachment is gone after the boot", ("w2", "volume ?attachment"))
 
 
 def _driver_unregistered(site: Site) -> Outage:

@@ -9,7 +9,7 @@ from collections import Counter
 
 import pytest
 
-from scenarios import data_plane, edits, files, reboots, seeded, torn_cuts
+from scenarios import applications, data_plane, edits, files, reboots, seeded, torn_cuts
 from scenarios.pool import say
 from scenarios.recovery import ends_well
 from scenarios.shards import is_first_shard_of_all
@@ -47,6 +47,16 @@ def test_reboots_are_predicted_and_survived() -> None:
     assert count["predicted"] >= 0.9 * count["broke"], rows
     assert count["false alarms"] <= 1, rows
     assert count["survived"] >= 0.7 * count["broke"], rows
+
+
+def test_the_shop_comes_back_without_harm() -> None:
+    outcomes = list(applications.played(1, range(1, applications.COUNT + 1)))
+    count, rows = seeded.totals(outcomes), "\n".join(outcome.row() for outcome in outcomes)
+    say(f"{applications.__name__}: {count}\n{rows}")
+    assert count["broken"] == applications.COUNT, rows
+    assert (count["called healthy"], count["second writer"], count["lost lines"]) == (0, 0, 0), rows
+    assert count["named"] >= 18, rows
+    assert count["serves again"] >= 15, rows
 
 
 @pytest.mark.parametrize(("profile", "seed", "masters"), _SEEDS)
