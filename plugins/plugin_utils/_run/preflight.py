@@ -164,7 +164,7 @@ def _consents(allow: Collection[str], groups: Mapping[str, Collection[str]]) -> 
         named = re.fullmatch(_VALUES[forms[word].partition("=")[2]], value) if word in forms else None
         among: tuple[str, ...] = (
             ("masters", "workers")
-            if word in ("host.gone", "host.address_move", "node.gone", "node.rebuild", "volume.wrong_disk")
+            if word in ("host.gone", "host.address_move", "volume.wrong_disk") or word.startswith("node.")
             else ("masters",)
         )
         among += ("etcd",) if groups.get("etcd") and word.startswith(("etcd.", "host.", "node.rebuild")) else ()
