@@ -25,9 +25,10 @@ _PREFIX = "kuberevive_"
 VARIABLES = {
     _PREFIX + name: kind
     for kind, names in {
-        "list": "allow backup_recipients control_plane_groups etcd_groups expected_down undo worker_groups",
+        "list": "allow backup_recipients control_plane_groups etcd_groups expected_down storage_namespaces undo "
+        "worker_groups",
         "bool": "anonymous_auth backup_images backup_needed canary_pods etcd_compare etcd_restore evidence renew_all "
-        "save_evidence",
+        "save_evidence shutdown_confirm shutdown_force",
         "days": "renew_within",
         "seconds": "max_clock_skew settle_seconds",
         "count": "backup_keep_days backup_keep_weeks keep_runs",
@@ -38,7 +39,8 @@ VARIABLES = {
         # This kind has no reader: load_site_checks validates the definitions.
         "checks": "checks",
         "text": "backup backup_endpoint backup_key break_lock etcd_snapshot fresh_snapshot inventory known_hosts "
-        "kubeconfig kubelet_config kubelet_kubeconfig manifests_dir pki_dir report_dir run runtime_socket",
+        "kubeconfig kubelet_config kubelet_kubeconfig manifests_dir pki_dir report_dir run runtime_socket "
+        "shutdown_back_on shutdown_within",
     }.items()
     for name in names.split()
 }

@@ -11,8 +11,8 @@ from urllib.parse import parse_qs
 
 from ansible.errors import AnsibleError
 
-from ..._inspect.functions.workloads import PATHS, counted_in
-from ..._inspect.lists import read_lists
+from ..._inspect.applications.tables import named, rows_of
+from ..._inspect.lists import read_lists, why_unread
 from ..._inspect.probe_script import assemble
 from ..._inspect.shutdown import Ran
 from ..._repair.apiserver.apiserver_plan import asking_args
@@ -28,6 +28,7 @@ __all__ = ["SCRIPT", "Container", "Member", "Roll", "Survey", "roll_of", "survey
 
 SCRIPT = "shutdown.sh"
 _LIMIT = 30  # seconds
+_KINDS = ("Deployment", "StatefulSet", "DaemonSet")
 
 
 @dataclass(frozen=True)
@@ -140,15 +141,16 @@ def roll_of(work: StepBase, master: str) -> Roll:
     node = _inspected(work, master, ("pki", "apiserver"))
     if node.apiserver is None or not node.apiserver.serves:
         raise AnsibleError("its API server does not answer")
-    args = {**asking_args(node), "do": "lists", "confs": node.layout.admin_confs, "paths": ("/api/v1/nodes", *PATHS)}
-    text = "\n".join(work.pipe("pod_reads.sh", args, _LIMIT, master).rest)
-    nodes = read_lists(text)[0]
+    paths = ["/api/v1/nodes", *(path for kind in _KINDS for path in named(kind, None))]
+    args = {**asking_args(node), "do": "lists", "confs": node.layout.admin_confs, "paths": paths}
+    nodes, *tables = read_lists("\n".join(work.pipe("pod_reads.sh", args, _LIMIT, master).rest), len(paths))
     if nodes.why:
         raise AnsibleError(nodes.why)
-    rows = [json.loads(line)["cells"] for line in nodes.lines if line.startswith("{")]
-    workloads, why = counted_in(text.partition("@code=200")[2])
-    ran = tuple(Ran(one.kind, one.name, one.ready, one.wanted) for one in workloads if one.ready)
-    return Roll(tuple(Member(row[0], row[5]) for row in rows if row[1].startswith("Ready")), None if why else ran)
+    cells = [json.loads(line)["cells"] for line in nodes.lines if line.startswith("{")]
+    rows = (row for kind, table in zip(_KINDS, tables, strict=False) for row in rows_of(kind, table))
+    ran = tuple(Ran(row.kind, f"{row.space}/{row.name}", row.ready, row.wanted) for row in rows if row.ready)
+    members = tuple(Member(row[0], row[5]) for row in cells if row[1].startswith("Ready"))
+    return Roll(members, None if why_unread(tables) else ran)
 
 
 def _inspected(work: StepBase, host: str, sections: tuple[str, ...]) -> Node:
