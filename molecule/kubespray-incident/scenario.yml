@@ -4,6 +4,7 @@ profile: v1.31
 layout: kubespray
 follows: ["apiserver.*", "controllers.*", "node.*", "*.crash_loop_backoff", kubelet.bootstrap_kubeconfig_missing, kubelet.down,
           etcd.start_unsafe, etcd.member_unreachable]
+leaves: {} # Kubespray masks swap.target, so no boot uses the line in fstab
 prove:
   - at: m2
     sh: |
