@@ -14,6 +14,7 @@ from .._inspect.backup import Machine
 from .._inspect.text.flags import flags_of
 from .._inspect.text.manifests import CONTROL_PLANE, command_line, component_of, pod_of
 from .._inspect.text.mounts import mount_points, path_on_node
+from .._inspect.text.paths import is_below
 from .archive import Contents
 
 __all__ = ["Command", "command_of", "start_problems"]
@@ -54,7 +55,7 @@ class Command:
         links = (entry.path for entry in self.machine.entries if entry.kind == "link")
         for inner, outer in (*((link, link) for link in links), *mount_points(self.pod or {})):
             real = self.machine.resolved(outer)
-            paths += [inner + path.removeprefix(real) for path in paths if f"{path}/".startswith(f"{real}/")]
+            paths += [inner + path.removeprefix(real) for path in paths if is_below(path, real)]
         return {posixpath.normpath(path): content for path in paths if (content := self.read(path)) is not None}
 
 

@@ -12,6 +12,7 @@ from ..._inspect.boot.boot import NeededPath, Row
 from ..._inspect.kubelet.kubelet import KubeletFacts
 from ..._inspect.pki.pki import PkiFacts
 from ..._inspect.text.flags import flag_values
+from ..._inspect.text.paths import is_inside
 from ...model import Node, facts_of
 from ..common.node_gates import briefly
 from ..common.sizes import grouped
@@ -118,7 +119,7 @@ def _plugin(machine: Machine, need: NeededPath, state: str) -> Iterator[Differen
     if state == "file":
         mends: tuple[Mend, ...] = (Mend("executable", need.real),)
     else:
-        is_moved = not any(need.path.startswith(f"{place}/") and names for place, names in kubelet.needs.programs)
+        is_moved = not any(is_inside(need.path, place) and names for place, names in kubelet.needs.programs)
         mends = (_named_anew(machine, need) if is_moved else ()) or (Mend("copy", need.real),)
     if state in STATES or (test is not None and test.rc > 1 and test.rc not in UNTESTED):
         is_installed = has_network_pods(machine.cluster) and name.startswith(("calico", "cilium", "flannel"))

@@ -45,7 +45,7 @@ def mounted_by(node: Node, path: str) -> list[str]:
 
 def named_below(node: Node, directory: str) -> tuple[str, ...]:
     """Return the files below this directory that a component other than the kubelet uses."""
-    return tuple(sorted({n for __, n in _named(node) if n.startswith(directory.rstrip("/") + "/")}))
+    return tuple(sorted({n for __, n in _named(node) if is_inside(n, directory)}))
 
 
 def leaked(node: Node) -> tuple[AdminCredential, ...]:

@@ -8,6 +8,7 @@ from statistics import median
 from typing import NamedTuple
 
 from ..._inspect.host.host import TEMPORARY, Disk, HostFacts
+from ..._inspect.text.paths import is_below
 from ...model import Cluster, Node, once
 from .file_systems import disk_with
 
@@ -172,7 +173,7 @@ def exclusion(node: Node, *, holds: bool = False) -> str:
         if disk.read_only and disk.mount not in node.host.fstab_read_only:
             return f"{disk.mount} is mounted read-only"
     for mount in node.host.absent_mounts:
-        if _vital(node.host, mount.mount) and not (holds and not _below("/etc/kubernetes", mount.mount)):
+        if _vital(node.host, mount.mount) and not (holds and not is_below("/etc/kubernetes", mount.mount)):
             undo = (
                 "remove its line from /etc/fstab"
                 if mount.source == "/etc/fstab"
@@ -194,11 +195,7 @@ def _vital(host: HostFacts, mount: str) -> bool:
     """Tell whether a path that Kubernetes needs is at or below this mount point."""
     places = [path for disk in host.disks for path in disk.holds if path not in TEMPORARY]
     places += ["/etc/kubernetes", "/var/lib/etcd", "/var/lib/kubelet", "/var/lib/containerd", "/var/lib/docker"]
-    return any(_below(place, mount) for place in places)
-
-
-def _below(place: str, mount: str) -> bool:
-    return place == mount or place.startswith(mount.rstrip("/") + "/")
+    return any(is_below(place, mount) for place in places)
 
 
 def was_reset(node: Node) -> bool:
