@@ -30,6 +30,7 @@ from kuberevive_run.outcome import Result, State
 __all__ = ["Task", "in_child", "run", "why_not"]
 
 _POLL = 0.5  # seconds between polls for cancellation
+_PAUSE = 30.0  # seconds between two attempts
 _GRACE = 20.0  # seconds that Ansible gets to exit after SIGINT
 _MARK = "KUBEREVIVE_ARTIFACTS"  # in the environment of every process of a run
 _STRICT = "ANSIBLE_INVENTORY_ANY_UNPARSED_IS_FAILED"
@@ -182,11 +183,29 @@ def run(task: Task, pid: int, asked: Callable[[], str]) -> Result:
     started = time.time()
     try:
         with hold(task.lock, task.cluster, task.job.name, pid, started):
-            return _run(task, started, asked)
+            return _attempts(task, started, asked)
     except Held as held:
         return task.ended("locked", str(held), started)
     except (OSError, ansible_runner.AnsibleRunnerException) as error:
         return task.ended("failed", f"the run could not be made: {error}", started)
+
+
+def _attempts(task: Task, started: float, asked: Callable[[], str]) -> Result:
+    """Run the playbook until it succeeds or no attempt is left. The result counts the changes of all attempts."""
+    results = [_run(task, started, asked)]
+    while len(results) < task.job.attempts and not results[-1].success:
+        until = time.monotonic() + _PAUSE
+        while time.monotonic() < until and not asked():
+            time.sleep(_POLL)
+        if asked():
+            break
+        results.append(_run(task, time.time(), asked))
+    last, changed = results[-1], sum(result.changed for result in results)
+    if len(results) == 1:
+        return last
+    state = "changed" if last.success and changed else last.state
+    why = f"attempt {len(results)} of {task.job.attempts}: {last.why}".removesuffix(": ")
+    return replace(last, state=state, why=why, started=started, changed=changed)
 
 
 def _run(task: Task, started: float, asked: Callable[[], str]) -> Result:

@@ -23,7 +23,7 @@ NAME = re.compile(r"[A-Za-z0-9][A-Za-z0-9._-]*")
 NOTIFIED: tuple[State, ...] = ("changed", "refused", "cancelled", "unproven", "timeout", "failed", "broken")
 _TOP = ("state_dir", "metrics_dir", "min_free_mb", "ansible_config", "defaults", "jobs")
 _JOB = (
-    *("playbook", "clusters_dir", "inventories", "extra_vars", "parallel", "time_limit", "keep"),
+    *("playbook", "clusters_dir", "inventories", "extra_vars", "parallel", "time_limit", "attempts", "keep"),
     *("ssh_key", "known_hosts", "notify"),
 )
 _NOTIFY = ("command", "outcomes", "time_limit")
@@ -58,8 +58,10 @@ class Job:
     extra_vars: dict[str, Any] = field(default_factory=dict)
     # clusters at once
     parallel: int = 4
-    # seconds for one cluster
+    # seconds for one attempt on one cluster
     time_limit: int = 7200
+    # runs of the playbook at most, until one leaves the cluster healthy
+    attempts: int = 1
     # runs whose artifacts are kept, for each cluster
     keep: int = 20
     ssh_key: Path | None = None
@@ -285,6 +287,7 @@ def _job(name: str, parts: _Section, base: Path) -> Job:
         extra_vars=_variables(parts),
         parallel=parts.number("parallel", 4, 1),
         time_limit=parts.number("time_limit", 7200, 1, SECONDS),
+        attempts=parts.number("attempts", 1, 1),
         keep=parts.number("keep", 20, 1),
         ssh_key=parts.path("ssh_key", base),
         known_hosts=parts.path("known_hosts", base),

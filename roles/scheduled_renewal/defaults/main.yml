@@ -26,7 +26,7 @@ scheduled_renewal_jobs:
     playbook: kuberevive.cluster.renew_certificates
   diagnose:
     playbook: kuberevive.cluster.diagnose
-# Schedule of each job: a systemd calendar expression and the maximum random delay. A job without a timer only runs when you start it.
+# Schedule of each job: a systemd calendar expression and the maximum random delay, or "at_boot: true". Without a timer, you start the job.
 scheduled_renewal_timers:
   renew:
     on_calendar: weekly
@@ -35,5 +35,7 @@ scheduled_renewal_timers:
 scheduled_renewal_backup: {}
 # Add a daily job "check-reboot", which asks whether the nodes and the cluster would come back after a reboot (docs/reboot.md).
 scheduled_renewal_check_reboot: false
+# Add the job "recover", which runs without consents whenever this machine boots (docs/shutdown.md).
+scheduled_renewal_recover_at_boot: false
 # Run jobs in a systemd sandbox. Set to false only where namespaces are not allowed, as in some containers.
 scheduled_renewal_hardening: true

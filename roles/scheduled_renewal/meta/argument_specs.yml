@@ -63,7 +63,7 @@ argument_specs:
           diagnose:
             playbook: kuberevive.cluster.diagnose
       scheduled_renewal_timers:
-        description: Schedule of each job, with C(on_calendar) and C(randomized_delay) as in systemd.
+        description: Schedule of each job, with C(on_calendar) and C(randomized_delay) as in systemd, or with C(at_boot).
         type: dict
         default:
           renew:
@@ -75,6 +75,10 @@ argument_specs:
         default: {}
       scheduled_renewal_check_reboot:
         description: Whether to add a daily job C(check-reboot).
+        type: bool
+        default: false
+      scheduled_renewal_recover_at_boot:
+        description: Whether to add the job C(recover), which runs without consents whenever the control machine boots.
         type: bool
         default: false
       scheduled_renewal_hardening:

@@ -42,6 +42,16 @@
       | join(', ') }}, but scheduled_renewal_jobs does not
     quiet: true
 
+- name: Assert that every timer has one schedule
+  ansible.builtin.assert:
+    that: ('on_calendar' in scheduled_renewal_item.value) != (scheduled_renewal_item.value.at_boot | default(false) | bool)
+    fail_msg: "Nothing was done: the timer {{ scheduled_renewal_item.key }} of scheduled_renewal_timers needs either on_calendar or at_boot: true"
+    quiet: true
+  loop: "{{ __scheduled_renewal_timers | dict2items if scheduled_renewal_state == 'present' else [] }}"
+  loop_control:
+    loop_var: scheduled_renewal_item
+    label: "{{ scheduled_renewal_item.key }}"
+
 - name: Assert that the backup job has a public key, and no private one
   ansible.builtin.assert:
     that:
@@ -58,7 +68,7 @@
 - name: Validate the timer schedules
   ansible.builtin.command:
     argv: [systemd-analyze, calendar, "{{ scheduled_renewal_item.value.on_calendar }}"]
-  loop: "{{ __scheduled_renewal_timers | dict2items if scheduled_renewal_state == 'present' else [] }}"
+  loop: "{{ __scheduled_renewal_timers | dict2items | selectattr('value.on_calendar', 'defined') if scheduled_renewal_state == 'present' else [] }}"
   loop_control:
     loop_var: scheduled_renewal_item
     label: "{{ scheduled_renewal_item.key }}: {{ scheduled_renewal_item.value.on_calendar }}"

@@ -31,11 +31,14 @@
     daemon_reload: true
   when: scheduled_renewal_service is changed or scheduled_renewal_timer_files is changed
 
+# A timer for the boot is only enabled: started now, it would run its job at once.
 - name: Enable and start the timers
   ansible.builtin.systemd_service:
     name: "kuberevive-run@{{ scheduled_renewal_item }}.timer"
     enabled: true
-    state: "{{ 'restarted' if scheduled_renewal_timer_files is changed else 'started' }}"
+    state: >-
+      {{ ('restarted' if scheduled_renewal_timer_files is changed else 'started')
+         if 'on_calendar' in __scheduled_renewal_timers[scheduled_renewal_item] else omit }}
   loop: "{{ __scheduled_renewal_timers.keys() | list }}"
   loop_control:
     loop_var: scheduled_renewal_item

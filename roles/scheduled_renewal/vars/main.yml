@@ -14,9 +14,19 @@ __scheduled_renewal_reboot_job:
   check-reboot: {playbook: kuberevive.cluster.check_reboot}
 __scheduled_renewal_reboot_timer:
   check-reboot: {on_calendar: "06:00", randomized_delay: 1h}
+# Nobody is present, so not even the consents of an inventory count.
+__scheduled_renewal_recover_job:
+  recover:
+    playbook: kuberevive.cluster.recover_power_loss
+    attempts: 3
+    extra_vars: {kuberevive_allow: [], kuberevive_boot_seconds: 600}
+__scheduled_renewal_recover_timer:
+  recover: {at_boot: true}
 __scheduled_renewal_jobs: >-
   {{ (__scheduled_renewal_backup_job if scheduled_renewal_backup else {})
-     | combine(__scheduled_renewal_reboot_job if scheduled_renewal_check_reboot | bool else {}, scheduled_renewal_jobs) }}
+     | combine(__scheduled_renewal_reboot_job if scheduled_renewal_check_reboot | bool else {})
+     | combine(__scheduled_renewal_recover_job if scheduled_renewal_recover_at_boot | bool else {}, scheduled_renewal_jobs) }}
 __scheduled_renewal_timers: >-
   {{ (__scheduled_renewal_backup_timer if scheduled_renewal_backup else {})
-     | combine(__scheduled_renewal_reboot_timer if scheduled_renewal_check_reboot | bool else {}, scheduled_renewal_timers) }}
+     | combine(__scheduled_renewal_reboot_timer if scheduled_renewal_check_reboot | bool else {})
+     | combine(__scheduled_renewal_recover_timer if scheduled_renewal_recover_at_boot | bool else {}, scheduled_renewal_timers) }}

@@ -121,7 +121,11 @@ def play(path: Path, hardened: bool) -> dict[str, Any]:
         "scheduled_renewal_metrics_dir": str(path / "metrics") if hardened else "",
         "scheduled_renewal_hardening": hardened,
         "scheduled_renewal_check_reboot": hardened,
-        "scheduled_renewal_item": {"key": "renew", "value": DEFAULTS["scheduled_renewal_timers"]["renew"]},
+        "scheduled_renewal_recover_at_boot": hardened,
+        "scheduled_renewal_item": {
+            "key": "renew",
+            "value": {"at_boot": True} if hardened else DEFAULTS["scheduled_renewal_timers"]["renew"],
+        },
     }
     write = {"src": f"{ROLE}/templates/{{{{ item.key }}}}.j2", "dest": f"{path}/{{{{ item.value }}}}", "mode": "0644"}
     return {
@@ -199,9 +203,19 @@ def test_the_jobs_file_is_one(rendered: Path) -> None:
         assert settings.state_dir == rendered / "state"
 
 
-def test_the_job_about_reboots_is_optional(both):
-    with_it, without = (jobs.read(both[key] / "jobs.yml")["jobs"] for key in (True, False))
-    assert with_it == {**without, "check-reboot": {"playbook": "kuberevive.cluster.check_reboot"}} != without
+def test_the_jobs_about_reboots_are_optional(both):
+    with_them, without = (jobs.read(both[key] / "jobs.yml")["jobs"] for key in (True, False))
+    assert with_them.pop("recover")["playbook"] == "kuberevive.cluster.recover_power_loss"
+    assert with_them == {**without, "check-reboot": {"playbook": "kuberevive.cluster.check_reboot"}} != without
+
+
+def test_the_recovery_at_boot_gets_no_consent_of_the_other_jobs(both):
+    path = both[True] / "jobs.yml"
+    written = jobs.read(path)
+    written["defaults"]["extra_vars"] = {"kuberevive_allow": ["etcd.restore"], "kuberevive_time_factor": 2}
+    job = jobs.parse(written, path, "recover")[1]
+    assert job.extra_vars == {"kuberevive_allow": [], "kuberevive_boot_seconds": 600, "kuberevive_time_factor": 2}
+    assert job.attempts == 3
 
 
 def test_the_command_starts(rendered: Path) -> None:

@@ -43,6 +43,25 @@ def test_a_cluster_that_another_job_has_is_tried_again_beside_a_broken_one(
     assert [r.state for r in run.results] == after
 
 
+@pytest.mark.parametrize(
+    ("ends", "signal", "state", "why"),
+    [
+        ([("healthy", 0)], "", "healthy", "verdict"),
+        ([("broken", 0), ("healthy", 0)], "", "healthy", "attempt 2 of 3: verdict"),
+        ([("broken", 2), ("healthy", 0)], "", "changed", "attempt 2 of 3: verdict"),  # somebody must hear of the repair
+        ([("timeout", 1), ("failed", 0), ("broken", 1)], "", "broken", "attempt 3 of 3: verdict"),
+        ([("cancelled", 0)], "ended by SIGTERM", "cancelled", "verdict"),
+    ],
+)
+def test_a_cluster_is_tried_until_it_is_healthy_or_no_attempt_is_left(monkeypatch, ends, signal, state, why):
+    left = [Result("recover", "prod", end, "verdict", 0, 0, changed=changed) for end, changed in ends]
+    monkeypatch.setattr(cluster, "_run", lambda *__: left.pop(0))
+    monkeypatch.setattr(cluster, "_PAUSE", 0)
+    result = cluster._attempts(SimpleNamespace(job=SimpleNamespace(attempts=3)), 0, lambda: signal)
+    assert (result.state, result.why, result.changed) == (state, why, sum(changed for __, changed in ends))
+    assert not left
+
+
 def test_options_of_the_job_come_first_so_that_no_inventory_changes_them(
     tmp_path: Path, monkeypatch: pytest.MonkeyPatch
 ) -> None:
