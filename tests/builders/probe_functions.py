@@ -36,6 +36,7 @@ def probe_output(shell: list[str], script: str, *path: Path, root: Path | None =
     if root is not None:
         for place in (*("/proc/", "/var/log/", "/var/lib/cni/", "/etc/systemd/", "/run/kuberevive/"), *_OF_NETWORK):
             text = text.replace(place, f"{root}{place}")
+        text = text.replace("/var/lib/kuberevive/shutdown", f"{root}/var/lib/kuberevive/shutdown")
         for place in _OF_BACKUPS:
             text = text.replace(f" {place}", f" {root}{place}")
     text = without_processes(text)

@@ -30,7 +30,7 @@ VARIABLES = {
         "bool": "anonymous_auth backup_images backup_needed canary_pods etcd_compare etcd_restore evidence renew_all "
         "save_evidence shutdown_confirm shutdown_force",
         "days": "renew_within",
-        "seconds": "max_clock_skew settle_seconds",
+        "seconds": "boot_seconds max_clock_skew settle_seconds",
         "count": "backup_keep_days backup_keep_weeks keep_runs",
         "factor": "time_factor",
         "acceptances": "accept",

@@ -25,6 +25,9 @@ argument_specs:
         description: Seconds to wait after repairs for the control plane to settle.
         type: raw # a number, with or without a unit
         default: 240
+      kuberevive_boot_seconds:
+        description: Seconds after the last boot of a node for which a recovery waits for the other machines. Without it, 600 after a shutdown, and else 0.
+        type: raw # a number, with or without a unit
       kuberevive_time_factor:
         description: All time limits are multiplied by this whole number, for slow disks, links and API servers.
         type: int

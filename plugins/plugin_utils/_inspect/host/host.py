@@ -6,8 +6,9 @@ import re
 from dataclasses import dataclass, field, replace
 
 from ..records import Output, Section, to_int
-from . import kernel, volumes
+from . import kernel, last_shutdown, volumes
 from .kernel import KernelFacts, SilentMount
+from .last_shutdown import LastShutdown
 from .reclaimable import Candidate, candidates
 from .run_lock import Holder, holder_of
 from .units import Unit, properties, read_units
@@ -202,6 +203,10 @@ class HostFacts:
     volumes: VolumeFacts = field(default_factory=VolumeFacts)
     # hwclock is installed.
     has_hwclock: bool = True
+    # Seconds since the boot.
+    uptime: int = 0
+    # Only on the first day of a boot.
+    shutdown: LastShutdown | None = None
 
     def unit(self, name: str) -> Unit | None:
         """Return the unit of that name (without .service), or None if the probe did not ask for it."""
@@ -219,6 +224,8 @@ def parse(section: Section) -> HostFacts:
         hostname=section.value("hostname"),
         machine=machine if len((machine := section.value("machine")).split()) == 3 else "",
         has_hwclock="hwclock" not in section.all("lacks"),
+        uptime=section.number("uptime"),
+        shutdown=last_shutdown.parse(section, node_time - section.number("uptime")),
         hardware=section.value("hardware").lower(),
         disks=tuple(disk for disk in disks if disk.mount != _RUN),
         run=next((disk for disk in disks if disk.mount == _RUN), None),

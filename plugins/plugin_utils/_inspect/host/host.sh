@@ -225,6 +225,18 @@ kr_host_marks() {
   for kr_f in "$@"; do [ ! -f "$kr_f" ] || kr_val unfinished "$kr_f"; done
 }
 
+# kr_host_shutdown: on the first day of a boot, report what a shutdown before it has left (see shutdown.py).
+kr_host_shutdown() {
+  read -r kr_up _ </proc/uptime
+  kr_val uptime "${kr_up%.*}"
+  [ "${kr_up%.*}" -lt 86400 ] && [ ! -d /run/kuberevive/shutdown ] || return 0
+  { read -r kr_w </var/lib/kuberevive/shutdown.json; } 2>/dev/null || return 0
+  kr_val shutdown "$kr_w"
+  kr_out shutdown_problems grep -m 10 ' problem ' /var/lib/kuberevive/shutdown.log
+  kr_out shutdown_ended stat -c %Y /var/lib/kuberevive/shutdown.log
+  kr_out pod_logs kr_limit 3 stat -L -c %Y /var/log/pods/*/*/*.log
+}
+
 kr_section_host() {
   date "+val${TAB}node_time$TAB%s.%N"
   kr_have hwclock || kr_val lacks hwclock
@@ -243,6 +255,7 @@ kr_section_host() {
   { read -r kr_w </sys/class/dmi/id/product_uuid && kr_val hardware "$kr_w"; } 2>/dev/null
   # Report the lock of a run (see run_lock.sh), and the uptime, by which the lock expires.
   { read -r kr_w </run/kuberevive/run && read -r kr_up _ </proc/uptime && kr_val run "$kr_w ${kr_up%.*}"; } 2>/dev/null
+  kr_host_shutdown
   kr_host_repairing
   kr_host_unfinished
   { read -r kr_w </var/lib/kuberevive/last-backup && kr_val last_backup "$kr_w"; } 2>/dev/null

@@ -16,6 +16,7 @@ from ...._diagnose.views.backups import backup_hint, describe_backup, other_back
 from ...._diagnose.views.etcd_corruption import agreement
 from ...._diagnose.views.etcd_servers import hosts_of, users_of
 from ...._diagnose.views.etcd_unused import below_mounts, runs_elsewhere, unsearched, unused_data
+from ...._diagnose.views.last_shutdown import is_late
 from ...._diagnose.views.rbac import START_EMPTY, started_empty
 from ...._diagnose.workloads.pod_needs import image_donors
 from ...._inspect.etcd.etcd import EtcdFacts
@@ -194,6 +195,8 @@ def _undecided(nodes: list[Node], cluster: Cluster) -> Refuse:
             f"({'; '.join(view.condition(node, cluster).evidence)}): resolve that first, {risk}. "
             f"If its data is lost for good, shut it down and allow {gone_consent(node.name)}"
         )
+    if late := [node.name for node in nodes if is_late(node, cluster)]:
+        return Refuse(f"the last shutdown has switched {', '.join(late)} off, with data of etcd: switch that on first")
     return Refuse(
         f"{', '.join(each.name for each in nodes)} could not be inspected and may still have its data: "
         f"make it reachable first, {risk}. Allow it if the machine will not come back",
