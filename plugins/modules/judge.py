@@ -37,6 +37,13 @@ options:
     type: int
     default: 0
     version_added: 1.2.0
+  await_boot:
+    description:
+      - Whether to wait first for the machines that are still booting, after a shutdown or as long as
+        C(kuberevive_boot_seconds) says.
+    type: bool
+    default: false
+    version_added: 2.0.0
   report_dir:
     description: Directory on the controller to write C(report.json) into; none by default.
     type: path
