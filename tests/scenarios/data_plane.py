@@ -26,7 +26,7 @@ from scenarios.seeded import Outcome, main
 from scenarios.story import Story
 from scenarios.traffic import NODES, pods_and_service, pods_talk
 
-__all__ = ["COUNT", "outcome_of"]
+__all__ = ["COUNT", "outcome_of", "works"]
 
 COUNT = 60
 _KUBECTL = "timeout 15 kubectl"
@@ -46,24 +46,24 @@ def outcome_of(seed: int, number: int) -> Outcome:
         ask(story, mishap.node, mishap.script)
         time.sleep(5)
         known = (number, kind.__name__[1:].replace("_", " "), mishap.says)
-        if _works(story, 30):
+        if works(story, 30):
             return Outcome(*known, is_broken=False)
         seen = play(story, "diagnose", "diagnosis")
         first = next(iter(seen.report["findings"]), None)
         said = " ".join((first["host"], first["summary"], *first["evidence"])) if first else ""
         runs, __ = repaired(replace(story, allow=asked_for(seen)), most_runs=2)
-        works = not runs[-1].rc and _works(story, 90)
+        is_back = not runs[-1].rc and works(story, 90)
         return Outcome(
             *known,
             is_broken=True,
             first=f"{first['code']} on {first['host']}: {first['summary']}" if first else "no finding",
-            is_called_healthy=seen.rc == 0 or (runs[-1].rc == 0 and not works),
+            is_called_healthy=seen.rc == 0 or (runs[-1].rc == 0 and not is_back),
             is_named=all(re.search(name, said, re.IGNORECASE) for name in mishap.names),
-            is_repaired=works and bool(is_kept(story, data)),
+            is_repaired=is_back and bool(is_kept(story, data)),
         )
 
 
-def _works(story: Story, seconds: int) -> bool:
+def works(story: Story, seconds: int) -> bool:
     """Tell whether the API, running pods and new pods work, in this order: a new pod can mend its node's bridge."""
     name = f"new-{secrets.token_hex(3)}"
     if not succeeds(story, "m1", f"{_KUBECTL} get secrets --all-namespaces"):
