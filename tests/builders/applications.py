@@ -12,6 +12,7 @@ from datetime import datetime, timezone
 from urllib.parse import parse_qs, urlsplit
 
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._diagnose.applications import required, silence
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._diagnose.views.last_shutdown import ran_before
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._inspect.applications import applications as facts
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._inspect.applications import gathering
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._inspect.lists import Listed
@@ -183,7 +184,9 @@ class Site:
         """The cluster with these applications, and with these of the operator's variables."""
         cluster = cluster or quiet_cluster()
         cluster = replace(cluster, settings={f"kuberevive_{name}": value for name, value in settings.items()})
-        names = {name.rpartition("/")[2] for name in required.required_workloads(cluster.settings)}
+        names = {
+            name.rpartition("/")[2] for name in (*required.required_workloads(cluster.settings), *ran_before(cluster))
+        }
         question = gathering.Question(silence.silent_nodes(cluster), silence.off_on_purpose(cluster), names)
         found = gathering.gather(gathering.Api(lambda paths: [*map(self.short_rows, paths)], self._wholes), question)
         first = [facts.Boot(NOW - _LONG_AGO)]

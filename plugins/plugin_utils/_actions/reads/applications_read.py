@@ -17,6 +17,7 @@ from ..._diagnose.applications.outages import kubelet_started
 from ..._diagnose.applications.required import required_workloads
 from ..._diagnose.applications.silence import host_of, off_on_purpose, silent_nodes, why_stale
 from ..._diagnose.common.sizes import grouped
+from ..._diagnose.views.last_shutdown import ran_before
 from ..._diagnose.views.leases import lease_reporter, names_of
 from ..._inspect.addons.addon_facts import AddonFacts, ApiObject, with_objects
 from ..._inspect.applications import pod_runs
@@ -117,7 +118,8 @@ def _read(work: Reader, known: Known, due: Sequence[Literal["read", "forget"]]) 
     if "forget" in due:
         return None
     store.put_note(READ_AT, datetime.now(timezone.utc))
-    facts = list_workloads(work, cluster, {name.rpartition("/")[2] for name in required_workloads(cluster.settings)})
+    names = (*required_workloads(cluster.settings), *ran_before(cluster))
+    facts = list_workloads(work, cluster, {name.rpartition("/")[2] for name in names})
     down = store.note(_DOWN) or {}
     facts = replace(facts, nodes=_runs(work, store, cluster, _to_ask(facts, cluster)), down_before=down)
     judged = accounts(replace(cluster, applications=facts, now=datetime.now(timezone.utc)))

@@ -9,6 +9,7 @@ from ..._inspect.applications.applications import Applications, Pod, Workload
 from ...model import Cluster, once
 from ..common.failure_rules import first_of, search
 from ..common.node_gates import briefly
+from ..views.last_shutdown import last_shutdown, ran_before
 from .last_error import LastError, last_error
 from .onset import Onset, has_started, onset
 from .outages import DAY, Outage, has_had_outage, outages
@@ -49,7 +50,8 @@ class Account:
 def accounts(cluster: Cluster) -> dict[str, Account]:
     """Map the object of each workload that does not run to its account."""
     facts = cluster.applications or Applications()
-    found = (_account(workload, facts, cluster) for workload in facts.workloads if not workload.runs)
+    down = (workload for workload in facts.workloads if not workload.runs)
+    found = (_with_shutdown(_account(workload, facts, cluster), cluster) for workload in down)
     past = int(cluster.now.timestamp()) - 1  # the clock of a node may be ahead
     return {account.workload.object: replace(account, since=min(account.since, past)) for account in found}
 
@@ -71,6 +73,17 @@ def _account(workload: Workload, facts: Applications, cluster: Cluster) -> Accou
         return _without_pod(workload, facts, cluster)
     own = [_of_pod(pod, workload, facts, cluster) for pod in workload.pods]
     return min(own, key=lambda one: (one.is_own, not one.faulty_node, not one.outage, not one.error.text, one.since))
+
+
+def _with_shutdown(account: Account, cluster: Cluster) -> Account:
+    """Blame the last shutdown for a workload that had more ready pods then, unless it has changed or failed later."""
+    workload, stop = account.workload, last_shutdown(cluster)
+    ran = ran_before(cluster).get(workload.object)
+    if account.outage or stop is None or ran is None or ran.ready <= workload.ready:
+        return account
+    booted = cluster.now.timestamp() - min(node.host.uptime for node in cluster.hosts if node.host is not None)
+    is_later = workload.changed > stop.began.timestamp() or account.since > booted + _REPLACED
+    return account if is_later else replace(account, outage="the shutdown")
 
 
 def _doubt(why: str, cluster: Cluster) -> str:

@@ -11,6 +11,7 @@ from ...model import Cluster, Node
 from ..common.checklist import CouldNotTell, Found, NotApplicable, Ok, Verdict, check
 from ..common.failure_rules import first_of
 from ..common.node_gates import briefly
+from ..views.last_shutdown import ran_before
 from ..views.leases import lease_reporter
 from ..workloads.roles import DNS, NETWORK, PROXY, role_of
 from .accounts import Account, accounts
@@ -53,6 +54,11 @@ def _down(__: Node, cluster: Cluster) -> Iterator[Verdict]:
     judged = [account for account in accounts(cluster).values() if _is_judged_here(account, cluster)]
     down = [account for account in judged if account.outage or account.faulty_node]
     yield from (_found(account, cluster) for account in down)
+    wanted = {workload.object for workload in facts.workloads if workload.wanted}
+    for name, ran in ran_before(cluster).items():
+        if name not in wanted:
+            summary = f"{ran.kind} {ran.name} ran before the shutdown, and is now gone or scaled to zero"
+            yield Found("warning", summary, about=ran.name, object=name)
     if doubted := [account for account in judged if account.doubt and account not in down]:
         names = briefly([title_of(account.workload) for account in doubted])
         yield CouldNotTell(f"{names} may be down since an outage: {doubted[0].doubt}", vital=_UNKNOWN)

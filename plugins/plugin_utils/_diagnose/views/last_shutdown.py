@@ -3,11 +3,11 @@
 from __future__ import annotations
 
 from ..._inspect.host.last_shutdown import LastShutdown
-from ..._inspect.shutdown import Record
+from ..._inspect.shutdown import Ran, Record
 from ...model import Cluster, Node, once
 from ..common.node_gates import is_gone
 
-__all__ = ["is_late", "last_shutdown", "unclean"]
+__all__ = ["is_late", "last_shutdown", "ran_before", "unclean"]
 
 
 @once
@@ -24,6 +24,13 @@ def is_late(node: Node, cluster: Cluster) -> bool:
     record = last_shutdown(cluster)
     is_silent = not (node.reachable or node.is_bare or is_gone(node, cluster))
     return record is not None and node.name in record.hosts and is_silent
+
+
+@once
+def ran_before(cluster: Cluster) -> dict[str, Ran]:
+    """Map kind/NAMESPACE/NAME to each workload that had a ready pod before that shutdown."""
+    record = last_shutdown(cluster)
+    return {f"{ran.kind.lower()}/{ran.name}": ran for ran in (record.workloads or () if record else ())}
 
 
 def unclean(cluster: Cluster) -> list[tuple[str, str]]:
