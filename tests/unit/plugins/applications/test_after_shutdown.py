@@ -29,7 +29,8 @@ def failing(since, **more):
 
 def test_a_workload_that_ran_and_has_not_started_is_named():
     ((severity, summary),) = findings(failing(BOOTED - 900), WEB)
-    assert (severity, summary) == ("critical", "Deployment shop/web has no ready pod since the shutdown: no such image")
+    assert severity == "critical"
+    assert summary == "Deployment shop/web has 0 of 1 ready pods since the shutdown: ImagePullBackOff: no such image"
 
 
 @pytest.mark.parametrize(
