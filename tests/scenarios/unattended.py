@@ -43,12 +43,12 @@ _PROMETHEUS: dict[str, Any] = {
 }
 
 
-def install(story: Story, state: str = "present") -> Run:
+def install(story: Story, state: str = "present", **more: object) -> Run:
     """What the operator runs once on the control machine, or to be rid of it."""
     if not (story.out / "backup.pub").exists():
         make_key(story)
     backup = {"kuberevive_backup_recipients": (story.out / "backup.pub").read_text(encoding="utf-8").strip()}
-    parts = json.dumps({**_SETTINGS, "scheduled_renewal_backup": backup, "scheduled_renewal_state": state})
+    parts = json.dumps({**_SETTINGS, "scheduled_renewal_backup": backup, "scheduled_renewal_state": state, **more})
     return play(story, "schedule-renewal", f"schedule-{state}", "-e", parts)
 
 
