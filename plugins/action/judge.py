@@ -17,6 +17,7 @@ from ansible.utils.display import Display
 from ..plugin_utils._actions.awaiting import await_applications
 from ..plugin_utils._actions.evaluate import evaluate
 from ..plugin_utils._actions.judge_result import result_of
+from ..plugin_utils._actions.late_machines import await_machines
 from ..plugin_utils._actions.motion import note_stillness
 from ..plugin_utils._actions.reads.read import Scope
 from ..plugin_utils._actions.reporting import Report, completed
@@ -58,6 +59,8 @@ class ActionModule(StepBase):
             asks_pods=bool(args.get("ask_pods", True)),
         )
         try:
+            if args.get("await_boot"):
+                await_machines(self)
             judgement, cluster = self._settled(scope)
             report = self._report(judgement, cluster, scope)
         finally:
