@@ -27,6 +27,7 @@ from .edits.changed import with_changes
 from .paths.paths import with_hops
 from .unanswered import explained
 from .views.gone_hosts import joining
+from .views.last_shutdown import is_late, last_shutdown
 
 __all__ = ["at_boot", "causes", "judge", "layers_of", "load"]
 
@@ -191,11 +192,15 @@ def _unreachable(node: Node, cluster: Cluster) -> Finding:
     repaired as far as the etcd quorum allows.
     """
     more = joining(cluster) if is_gone(node, cluster) else (_GONE.format(node=node),)
+    summary = f"{node.name} {_BARE if node.is_bare else _UNREACHABLE}"
+    if (stop := last_shutdown(cluster)) and is_late(node, cluster):
+        more = ()
+        summary = f"{node.name} has not answered since the shutdown of {stop.began:%Y-%m-%d %H:%M} UTC: switch it on"
     return Finding(
         code="host.unreachable",
         host=node.name,
         severity="critical",
-        summary=f"{node.name} {_BARE if node.is_bare else _UNREACHABLE}",
+        summary=summary,
         evidence=(node.why, *(more if node in cluster.control_plane and not node.is_bare else ())),
         refs=refs_of("host.unreachable"),
     )
