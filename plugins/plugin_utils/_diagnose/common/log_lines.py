@@ -47,8 +47,8 @@ _PASSED_ON = re.compile(
       | unable\ to\ start\ container\ process:
     )\ ?)+"""
 )
-# Any other clause that only says what was attempted.
-_ATTEMPT = re.compile(r"(?i)(?:failed|unable|error|could not|couldn't|cannot|can't) .*?: (?=\S)")
+# Any other clause that only says what was attempted. "|" ends a line, and no line is dropped.
+_ATTEMPT = re.compile(r"(?i)(?:failed|unable|error|could not|couldn't|cannot|can't) [^|]*?: (?=[^\s|])")
 _LONG = 400  # characters
 
 

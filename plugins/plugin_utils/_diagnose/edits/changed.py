@@ -7,6 +7,7 @@ from itertools import chain
 from typing import NamedTuple
 
 from ...model import Cluster, Finding, Node
+from ..common.failure_rules import first_of, unescaped
 from ..common.sizes import counted
 from .changes import Difference, changes_of
 from .components import COMPONENTS_OF
@@ -29,6 +30,9 @@ _OF_OBJECTS = ("node.none_schedulable", "controllers.pods_denied")
 # A pod may start in spite of these findings, so they can come from an edit with which pods have started.
 _BEYOND_A_START = ("node.takes_no_pods", "node.logs_unavailable", "node.pods_killed", "runtime.image_missing")
 _FIRST_START = "--initial-cluster"  # a running etcd ignores these flags, and replacing a member sets them
+_OF_PODS = ("kubelet.pods_stuck", "node.essential_pod_down", "node.daemon_pod_down")
+_REFUSALS = ("forbidden", "credential", "authority", "names")  # the errors with which a server rejects a client
+_WARM = 45  # seconds after the start of an API server by which its clients have connected again
 _MAX_LINES = 3  # the most lines that a summary names
 
 
@@ -78,6 +82,7 @@ def with_changes(findings: tuple[Finding, ...], cluster: Cluster) -> tuple[Findi
             # An edit may show in another component: etcd on another port stops kube-apiserver. An edit of which only
             # the date is known can only explain why its own component is down.
             others = (*own, *grave) if edit.lines else (each for each in own if each.code in COMPONENTS_OF)
+            others = (found for found in others if not _is_unrelated(found, edit, node, cluster))
             if _LAYERS[edit.component] == ("controllers",):  # nothing else on a node needs them
                 others = (each for each in others if each in own or edit.has_value_in(each))
             about = next(filter(edit.may_explain, chain(filter(edit.is_in, grave), others)), None)
@@ -86,6 +91,22 @@ def with_changes(findings: tuple[Finding, ...], cluster: Cluster) -> tuple[Findi
                 edited = (edit.path, *list(dict.fromkeys(line.key for line in edit.lines))[:_MAX_LINES])
                 told[about] = replace(about, summary=hinted, own_summary=about.summary, edited=edited)
     return tuple(told.get(finding, finding) for finding in findings)
+
+
+def _is_unrelated(finding: Finding, edit: _Edit, node: Node, cluster: Cluster) -> bool:
+    """Tell whether the edited server works, and no error of the finding's pods or controllers points at it.
+
+    Each edit restarts its server, and the controllers then exit or wait for their leases.
+    """
+    is_server = edit.component in ("etcd", "kube-apiserver") and edit.component not in broken(cluster, node)
+    if not is_server or node.apiserver is None or edit.is_in(finding) or edit.has_value_in(finding):
+        return False
+    if finding.code in _OF_PODS:
+        return not any(first_of(unescaped(text), *_REFUSALS) for text in finding.observed)
+    clients = node.controllers.controllers if node.controllers is not None else ()
+    failing = (client for client in clients if client.log_tail and first_of(client.log_tail[-1], "unknown"))
+    has_failed_since = any(client.log_written > node.apiserver.started + _WARM for client in failing)
+    return _layer(finding) == "controllers" and not has_failed_since
 
 
 def _layer(finding: Finding) -> str:

@@ -141,10 +141,13 @@ kr_start_errors() {
     function cut(text, from) { return match(tolower(text), from) ? substr(text, 1, RSTART - 1) : text }
     function note(pod, step, text) {
       if (pod == "") return
-      gsub(/\\[nt]/, " ", text); gsub(/\\/, "", text); sub(/.*rpc error: code = [A-Za-z]+ desc = /, "", text)
+      gsub(/\\n/, "\n", text); gsub(/\\t/, " ", text); gsub(/\\/, "", text)
+      sub(/^[^\n]*rpc error: code = [A-Za-z]+ desc = /, "", text); gsub(/[ \t]*\n[ \t\n]*/, "   ", text)
       if (!(text in safe)) safe[text] = safe_line(cut(text, "stdindata")) # the kubelet repeats its errors
-      text = safe[text]
-      if (length(text) > 700) text = substr(text, 1, 250) " ... " substr(text, length(text) - 440)
+      text = safe[text]; sub(/ +$/, "", text)
+      # Any line of an error may name its cause.
+      if (gsub(/   +/, " | ", text)) text = substr(text, 1, 3000)
+      else if (length(text) > 700) text = substr(text, 1, 250) " ... " substr(text, length(text) - 440)
       if (!(pod in steps) || steps[pod] != step) { count[pod] = 0; first[pod] = $1 }
       # The errors of Docker do not name the image; the back-offs between them do.
       else if (step == "image" && text !~ /image "/ && match(said[pod], /image "[^"]+"/))
@@ -189,8 +192,16 @@ kr_start_errors() {
       else if (text ~ /container process.*exec|executable file `|nvironment variable|hook/) note(pod, "own", "")
       else note(pod, "container", text)
     }
+    # klog writes an error of several lines between "err=<" and ">".
+    begun != "" && match($0, /^[^ ]+ [^ ]+ [^ ]+: [ \t]+/) {
+      message = substr($0, RLENGTH + 1)
+      if (message !~ /^> pod=/) { begun = begun message "\n"; next }
+      sync(begun "\"" substr(message, 2))
+    }
+    { begun = "" }
     match($0, /^[^ ]+ [^ ]+ [^ ]+: E[0-9][0-9][0-9][0-9] [^]]*\] /) {
       message = substr($0, RLENGTH + 1)
+      if (message == "\"Error syncing pod, skipping\" err=<") { begun = "err=\""; next }
       if (message ~ /^"?Error syncing pod/) sync(message)
       else if (message ~ /^Operation for /) volume(message)
     }

@@ -58,6 +58,12 @@ _IF_NAMED = (
 )
 _BACK_OFF = ("apiserver.crash_loop_backoff", "controllers.crash_loop_backoff")  # symptoms, not causes
 _VALUE = re.compile(r"""[^\s"'=,]{4,}""")
+_WORD = re.compile("[A-Za-z][a-z]{3,}")
+# These words of settings are in the errors about pods whatever their cause.
+_OF_ANY_ERROR = frozenset(
+    """container containerd runtime runc sandbox plugin plugins network image name path file type config process log
+    line size time timeout default enable disable state status stream root""".split()  # noqa: SIM905
+)
 # While these repairs are needed, the kubelet starts with no configuration, so no revert could be verified.
 _OF_ITS_OWN = frozenset(("kubelet_credential", "kubelet_checkpoint", "kubelet_cgroup"))
 
@@ -165,9 +171,15 @@ def _components(finding: Finding, cluster: Cluster) -> list[str]:
         return [each for each in about if _is_suspect(cluster, finding, each)]
     named = [each for each in COMPONENTS if _is_named(cluster, finding, each)]
     if finding.code == "kubelet.pods_stuck" and finding.severity == "critical" and not named:
-        # The runtime's errors about a pod seldom name the setting that causes them.
-        about = (RUNTIME,) if _trouble(cluster, finding.host, RUNTIME).changes.suspects else ()
+        about = (RUNTIME,) if _is_of_same_topic(cluster, finding) else ()
     return [each for each in about if _is_suspect(cluster, finding, each)] or named
+
+
+def _is_of_same_topic(cluster: Cluster, finding: Finding) -> bool:
+    """Tell whether a pod's error has a word of an edited setting of the runtime, as "cgroup" of SystemdCgroup."""
+    edits = [line for __, line in _trouble(cluster, finding.host, RUNTIME).changes.suspects]
+    words = {word.lower() for line in edits for word in _WORD.findall(line.key.rpartition(".")[2])}
+    return any(word in said.lower() for word in words - _OF_ANY_ERROR for said in finding.quoted)
 
 
 def _is_suspect(cluster: Cluster, finding: Finding, component: str) -> bool:

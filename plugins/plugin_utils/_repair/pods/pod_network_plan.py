@@ -10,6 +10,7 @@ from ..._diagnose.views.leases import heartbeats, unelected
 from ..._diagnose.views.working_apiservers import serving
 from ..._diagnose.workloads.addons import lacks_proxy
 from ..._diagnose.workloads.pod_needs import REFERENCE_PLUGINS, has_network_pods
+from ..._diagnose.workloads.roles import NETWORK, role_of, workload_of
 from ..._inspect.kubelet.kubelet import KubeletFacts
 from ...model import Cluster, Finding, Node, facts_of
 from ..edits.hand_written import CONSENT
@@ -46,7 +47,10 @@ def _needs_pod(finding: Finding, node: Node, cluster: Cluster) -> bool:
     if finding.code == "kubelet.pods_stuck":
         has_other_cause = finding.cause not in ("", f"node.essential_pod_down@{node.name}")
         known = filter(None, (first_of(error, "node") for error in needs.stuck))
-        return not has_other_cause and any(found.rule.name in _OF_ITS_POD for found in known)
+        # The kubelet already starts such a pod again and again, and nothing says that another one would stay up.
+        plugins = (pod for pod in needs.pods.waiting if role_of(workload_of(pod)) is NETWORK)
+        keeps_exiting = any(pod.status.endswith(("CrashLoopBackOff", "Error")) for pod in plugins)
+        return not (has_other_cause or keeps_exiting) and any(found.rule.name in _OF_ITS_POD for found in known)
     if finding.code == "kubelet.network_differs":  # a foreign file that comes first would still be used
         theirs = (n.kubelet.needs.network_config for n in cluster.nodes if n.kubelet and n.kubelet.needs.network)
         return has_network_pods(cluster) and min(theirs) < needs.network_config

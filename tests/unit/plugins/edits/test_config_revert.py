@@ -121,15 +121,24 @@ def test_a_kubeconfig_that_was_cut_off_is_made_again_and_not_patched(damage, rep
 
 
 @pytest.mark.parametrize("is_edited", [True, False])
-def test_an_edit_of_the_runtime_is_offered_back_if_no_pod_starts_since(is_edited):
-    cluster = with_pods(without_sandbox("runc create failed: can't get final child's PID from pipe: EOF"))
+@pytest.mark.parametrize(
+    ("error", "points_at_it"),
+    [
+        ("can't get final child's PID from pipe: EOF", False),
+        ("write /proc/self/oom_score_adj: permission denied", True),
+    ],
+)
+def test_an_edit_of_the_runtime_is_only_offered_back_if_the_error_of_a_pod_points_at_it(is_edited, error, points_at_it):
+    cluster = with_pods(without_sandbox(f"runc create failed: {error}"))
     path, now = cluster.node("w1").runtime.config.path, int(cluster.now.timestamp())
     text = whole().replace("restrict_oom_score_adj", "restrict_oom_core_adj") if is_edited else whole()
     own, peers = ConfigFile(path, "toml", "ok", "a", now - 60, text), ConfigFile(path, "toml", "ok", "b", 0, whole())
     history = History({"runtime": (own,)}, now=now, peers={"runtime": Peer("m1", (peers,))})
     nodes = tuple(replace(each, history=history) if each.name == "w1" else each for each in cluster.nodes)
     refusals = judged(replace(cluster, nodes=nodes)).refusals
-    assert [(each.kind, each.consent) for each in refusals] == [("config_revert", "config.revert")] * is_edited
+    assert [(each.kind, each.consent) for each in refusals] == [("config_revert", "config.revert")] * (
+        is_edited and points_at_it
+    )
 
 
 @pytest.mark.parametrize(("lost", "repair"), [("r.io/pause:3", "image_copy"), ("r.io/new:1", "config_revert")])

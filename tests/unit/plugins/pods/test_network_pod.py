@@ -17,6 +17,7 @@ from ansible_collections.kuberevive.cluster.plugins.plugin_utils._inspect.contro
     Workload,
 )
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._inspect.pods.pod_needs import PodNeeds
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._inspect.pods.pods import WaitingPod
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._repair.plan import plan
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._repair.predict import predict
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils.model import Cluster, facts_of
@@ -123,3 +124,11 @@ def test_check_mode_predicts_that_the_node_becomes_ready() -> None:
     findings, _ = judge(subject)
     assert "node.not_ready" in {f.code for f in findings}
     assert judge(predict(subject, plan(subject, findings)[0]))[0] == ()
+
+
+@pytest.mark.parametrize(("status", "repair"), [("Running", "network_pod"), ("CrashLoopBackOff", ""), ("Error", "")])
+def test_a_pod_that_keeps_exiting_is_not_deleted_on_a_guess(status, repair):
+    pods = without_sandbox(TOKEN)
+    plugin = WaitingPod("kube-system/calico-node-x", status, 20, "DaemonSet/calico-node")
+    own = replace(CALICO, pods=replace(pods, waiting=(*pods.waiting, plugin)))
+    assert [f.repair for f in judge(cluster(CALICO, own))[0] if f.code == "kubelet.pods_stuck"] == [repair]

@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import json
 from pathlib import Path
 
 import pytest
@@ -124,3 +125,28 @@ def test_the_back_off_of_an_exited_container_does_not_hide_its_missing_image(she
     record["journal"] = [f'2026-12-30T20:46:{n}0+0000 {start} {each}" pod="shop/a"' for n, each in enumerate(said)]
     (error,) = probed(shell, tmp_path, record)[0].errors
     assert (error.step, error.said, error.count) == ("image", "no registry", 2)
+
+
+CAUSE = "gpu-hook: the driver is too old"
+FILLER = "failed to do one more thing: " * 20
+
+
+@pytest.mark.parametrize(
+    "lines",
+    [
+        (f"error running hook {CAUSE}", f"failed to clean up: {FILLER}done"),
+        (f"{FILLER}see below", CAUSE, FILLER * 2),
+        (CAUSE, "failed to clean up: rpc error: code = Unknown desc = no such task"),
+    ],
+)
+@pytest.mark.parametrize("is_block", [False, True])
+def test_no_line_of_an_error_is_dropped(shell, tmp_path, lines, is_block):
+    record = recorded("network-plugin")
+    head, pod = 'E1230 20:46:20.2 74 a.go:1] "Error syncing pod, skipping" err=', 'pod="shop/web-59bcc45d8d-wlmjh"'
+    error = 'failed to "CreatePodSandbox" for "web" with CreatePodSandboxError: "' + "\n".join(lines) + '"'
+    block = (f"{head}<", *(f"        {line}" for line in error.split("\n")), f" > {pod}")
+    said = block if is_block else (f"{head}{json.dumps(error)} {pod}",)
+    record["journal"] = [f"2026-12-30T20:46:{at}+0000 w1 kubelet[74]: {line}" for at in (34, 46) for line in said]
+    (finding,) = judge(with_pods(probed(shell, tmp_path, record)[0]))[0]
+    assert "the driver is too old" in finding.summary
+    assert finding.summary.count(" | ") == len(lines) - 1
