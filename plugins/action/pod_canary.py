@@ -10,7 +10,7 @@ from ansible.module_utils.parsing.convert_bool import boolean
 
 from ..plugin_utils._actions.functions.asking import ask_pods
 from ..plugin_utils._actions.functions.canary import delete_canaries, renew_canary
-from ..plugin_utils._actions.motion import was_still
+from ..plugin_utils._actions.motion import canary_seconds, was_still
 from ..plugin_utils._actions.step_base import StepBase
 from ..plugin_utils._diagnose.workloads.answers import answers_of, attempted
 from ..plugin_utils._inspect.pods.canary import PodCanary
@@ -50,6 +50,8 @@ class ActionModule(StepBase):
         """Start the canary. Unless it is to stay, ask from it and delete it."""
         args = self._task.args
         seconds, garbage = int(args.get("seconds") or 150), bool(args.get("garbage"))
+        if args.get("state") == "started":  # the verdict follows
+            seconds = canary_seconds(self.cluster_known(), seconds)
         canary = renew_canary(self, self.store, node, seconds, garbage=garbage, is_still=was_still(self.store))
         if canary.not_started:
             self.look_again(())  # the kubelet has logged the reason since the last inspection

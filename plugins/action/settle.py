@@ -10,6 +10,7 @@ from typing import Any
 from ansible.errors import AnsibleConnectionFailure, AnsibleError
 
 from ..plugin_utils._actions.motion import has_changed, has_stalled
+from ..plugin_utils._actions.reads.motion_read import has_waited, note_wait
 from ..plugin_utils._actions.step_base import StepBase
 from ..plugin_utils._diagnose.views.leases import names_of
 from ..plugin_utils._inspect.text.scalars import boolean
@@ -74,6 +75,7 @@ class ActionModule(StepBase):
         left = max(0, seconds - _MARGIN)
         has_repaired = has_changed(self.store)
         is_stalled, told = False, left
+        note_wait(self.store)
         while True:
             part = 0 if is_stalled else min(_PROGRESS if has_repaired else _UNREPAIRED, left)
             answer = self.pipe(
@@ -87,7 +89,7 @@ class ActionModule(StepBase):
                 return self._result(answer, max(0, seconds - _MARGIN) - left, is_stalled=is_stalled)
             if shows_progress and (has_repaired or told - left >= _PROGRESS):
                 self.say("wait", f"waiting for {waits}, {(told := left)} s left")
-            if not has_repaired:
+            if not has_repaired or has_waited(self.store):
                 began = time.monotonic()
                 is_stalled = has_stalled(self, self.store)
                 left = max(1, left - int(time.monotonic() - began))
@@ -105,7 +107,7 @@ class ActionModule(StepBase):
             waits = " / ".join(answer.rest[-3:]) or f"the answer of the node was incomplete (rc {answer.rc})"
         self.store.put_proof(self.host, answer.values.get("canary_state", ""), canary)
         msg = f"still waiting for {waits} after {took} s" if waits else f"healthy after {took} s"
-        stalled = "nothing was repaired, and nothing advances" if is_stalled else ""
+        stalled = "nothing advances" if is_stalled else ""
         no_progress = answer.values.get("no_progress", stalled)
         if no_progress and waits:
             msg = f"stopped waiting for {waits} after {took} s: {no_progress}"

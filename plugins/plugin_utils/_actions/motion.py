@@ -4,32 +4,48 @@ from __future__ import annotations
 
 from datetime import datetime, timezone
 
+from .._diagnose import starting
 from .._run import settling
 from .._run.judgement import judged
 from .._run.store import RunStore
 from ..model import Cluster, Judgement
-from .reads.motion_read import FRESH, note_fewest_down
+from .reads.motion_read import FRESH, note_returns
 from .step_base import StepBase
 
-__all__ = ["has_changed", "has_stalled", "note_stillness", "was_still"]
+__all__ = ["canary_seconds", "has_changed", "has_stalled", "note_stillness", "was_still"]
+
+_IN_VAIN, _UNREPAIRED = 15, 60  # the most seconds for a canary pod after a wait in vain, and in a run without repairs
 
 
 def has_changed(store: RunStore) -> bool:
     """Tell whether a step of this run may have changed something."""
-    return any(step.state in ("done", "failed") for step in store.steps())
+    return _count_changes(store) > 0
 
 
 def note_stillness(store: RunStore, judgement: Judgement, cluster: Cluster) -> bool:
-    """Remember and return whether nothing was repaired and nothing is on its way."""
+    """Remember and return whether nothing is on its way."""
     if not cluster.predicted:
-        note_fewest_down(store, judgement)
-    store.put_note("still", is_still := settling.is_still(judgement, cluster))
+        note_returns(store, judgement, cluster)
+    is_still = settling.is_still(judgement, cluster)
+    store.put_note("still", _count_changes(store) if is_still else None)
     return is_still
 
 
 def was_still(store: RunStore) -> bool:
     """Tell whether the cluster was still at the last look, and no step has run since."""
-    return bool(store.note("still")) and not has_changed(store)
+    return bool(store.note("still") == _count_changes(store))
+
+
+def _count_changes(store: RunStore) -> int:
+    return sum(step.state in ("done", "failed") for step in store.steps())
+
+
+def canary_seconds(cluster: Cluster, seconds: int) -> int:
+    """Return how many of these seconds a canary pod is worth waiting for."""
+    if starting.has_stalled(cluster):
+        return min(seconds, _IN_VAIN)
+    is_moving = settling.has_repaired(cluster) or any(motion.sign for motion in cluster.motions.values())
+    return seconds if is_moving or starting.awaits_attempt(cluster) else min(seconds, _UNREPAIRED)
 
 
 def has_stalled(work: StepBase, store: RunStore) -> bool:

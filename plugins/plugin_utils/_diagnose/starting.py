@@ -3,10 +3,12 @@
 from __future__ import annotations
 
 import re
+from collections.abc import Iterator
 from datetime import datetime
 from itertools import takewhile
 
 from .._inspect.host.units import Unit
+from .._inspect.text.manifests import CONTROL_PLANE
 from ..model import Cluster, Finding, Node, once
 from .apiserver.webhooks import unanswered
 from .complaints.complaints import complaint_behind
@@ -18,10 +20,12 @@ from .workloads.pods import obstacles, pods_of
 from .workloads.roles import role_of, workload_of
 
 __all__ = [
+    "awaits_attempt",
     "exits",
     "has_failed",
     "has_just_started",
     "has_recurred_since",
+    "has_stalled",
     "is_restarted_in_vain",
     "is_restarting",
     "is_starting",
@@ -32,6 +36,8 @@ __all__ = [
 
 _API = "kube-apiserver"
 _PAUSED = re.compile("CrashLoopBackOff|Error$|Unknown|Completed")  # the statuses of a pod between two containers
+_BACK_OFF = re.compile(f"{_PAUSED.pattern}|ErrImagePull|ImagePullBackOff")
+_WARM = 20  # seconds after its start by which a server answers
 _BETWEEN = 60  # seconds for which a component that has stopped may be between two containers
 _JUST = 60  # seconds for which a start or a sign of progress counts: clients try again within that time
 _LATELY = 120  # the same for a start on a node that was not measured, and may be slow
@@ -73,7 +79,49 @@ def makes_progress(finding: Finding, cluster: Cluster) -> bool:
         node = cluster.node(finding.host)
     except KeyError:  # outside --limit
         return _control_plane_has_started(cluster)
-    return is_starting(cluster, node) and not repeats(finding, cluster)
+    return is_starting(cluster, node) and not repeats(finding, cluster) and not has_stalled(cluster)
+
+
+@once
+def has_stalled(cluster: Cluster) -> bool:
+    """Tell whether the run has waited in vain since its last step, and no back-off explains that."""
+    motions = cluster.motions.values()
+    is_overdue = any(motion.is_overdue and motion.attempts == len(cluster.attempts) for motion in motions)
+    return is_overdue and not awaits_attempt(cluster)
+
+
+@once
+def awaits_attempt(cluster: Cluster) -> bool:
+    """Tell whether a component or an add-on is in back-off, and was not tried since the last start, repair or progress.
+
+    What has failed after that moment has no reason to succeed the next time.
+    """
+    moments = [at for motion in cluster.motions.values() for at in (motion.repaired_at, motion.sign_at) if at]
+    changes = [(cluster.now - at).total_seconds() for at in moments]
+    for node in (node for node in cluster.hosts if node.reachable):
+        servers = ("kubelet", "etcd", _API) if node.is_master or node.is_etcd_only else ("kubelet",)
+        changes += [age - _WARM for name in servers if (age := _age(node, name)) is not None]
+    since_change = min(changes, default=None)
+    if since_change is None or since_change > STARTING + _WARM:
+        return False
+    return any(ago is None or ago > since_change for ago in _last_attempts(cluster))
+
+
+def _last_attempts(cluster: Cluster) -> Iterator[float | None]:
+    """Yield the seconds since the last attempt of each component and add-on that waits for its next. None: unknown."""
+    for node in cluster.control_plane:
+        down = (name for name in broken(cluster, node) if name in CONTROL_PLANE and _age(node, name) is None)
+        yield from (_silent_for(node, name) for name in down)
+    for node in (node for node in cluster.nodes if node.kubelet is not None):
+        errors = {error.pod: error for error in pods_of(node).errors if error.step != "sandbox"}
+        now = cluster.now.timestamp() + (node.clock_skew or 0)
+        for pod in pods_of(node).waiting:
+            is_paused = _BACK_OFF.search(pod.status) or pod.name in errors
+            if is_paused and (role_of(workload_of(pod)) or unanswered(cluster)):
+                runs = (run for run in (node.addons.words if node.addons else ()) if run.pod == pod.name)
+                ages = [now - line.at.timestamp() for run in runs for line in run.lines if line.at]
+                is_mounting = pod.name in errors and errors[pod.name].step == "volume"
+                yield errors[pod.name].last if is_mounting else min(ages, default=None)
 
 
 def has_recurred_since(finding: Finding, cluster: Cluster, moment: datetime) -> bool:

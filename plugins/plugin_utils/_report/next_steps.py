@@ -268,5 +268,8 @@ def _for_unknown(
             yield NextStep(*way)
         else:
             text = f"Remove the reason why {same[0].code} has no result on {same[0].host}: {tidy(same[0].why)}."
-            slower = rerun.with_values(again, {"kuberevive_time_factor": "3"})
-            yield NextStep(f"{text} If the node or its API server is only slow, give them more time:", slower)
+            if sign := sign_of_progress(cluster, same[0].host):
+                slower = rerun.with_values(again, {"kuberevive_time_factor": "3"})
+                yield NextStep(f"{text} The node may only be slow, because {sign}. To give it more time:", slower)
+            else:
+                yield NextStep(f"{text} Then run:", tuple(again))

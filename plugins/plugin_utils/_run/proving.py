@@ -10,6 +10,7 @@ from .._diagnose.functions.large_packets import losses
 from .._diagnose.functions.node_ports import closed_ports
 from .._diagnose.functions.ring import sample
 from .._diagnose.scheduling.closed_nodes import closed_hosts
+from .._diagnose.starting import has_stalled
 from .._diagnose.views.leases import heartbeats
 from .._diagnose.workloads.addons import unserved
 from .._diagnose.workloads.answers import failed_questions
@@ -149,6 +150,8 @@ def patience(judgement: Judgement, cluster: Cluster, seconds: int) -> int:
 
     The wait is brief if something seems to need a repair, because a starting add-on can look like a lasting fault.
     """
+    if has_stalled(cluster):
+        return 0
     findings = settling.expected(judgement.findings, cluster)
     # The pods are asked after the inspection, so an add-on may answer although the facts still call it not ready.
     may_be_starting = settling.is_unproven_yet(judgement, cluster) or settling.has_repaired(cluster)

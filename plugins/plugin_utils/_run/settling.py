@@ -11,7 +11,15 @@ from .._diagnose.applications.following import CODES as OF_WORKLOADS
 from .._diagnose.causes import causes_of
 from .._diagnose.edits.components import COMPONENTS_OF
 from .._diagnose.edits.failure import RUNTIME
-from .._diagnose.starting import exits, has_just_started, has_recurred_since, is_starting, makes_progress, repeats
+from .._diagnose.starting import (
+    exits,
+    has_just_started,
+    has_recurred_since,
+    has_stalled,
+    is_starting,
+    makes_progress,
+    repeats,
+)
 from .._diagnose.views.leases import names_of, unelected
 from .._diagnose.workloads.addons import awaited, unserved
 from .._diagnose.workloads.roles import role_of, workload_of
@@ -26,7 +34,6 @@ __all__ = [
     "NO_OBSTACLE",
     "awaits_api",
     "awaits_restore",
-    "count_down",
     "expected",
     "has_repaired",
     "is_still",
@@ -35,6 +42,7 @@ __all__ = [
     "stuck",
     "to_watch",
     "wait_args",
+    "what_is_down",
 ]
 
 # Critical findings that are no reason to stop waiting: the others may recover without that node, and pods start after a
@@ -54,10 +62,10 @@ _PROGRAMS = {
 def expected(findings: Iterable[Finding], cluster: Cluster, done: Iterable[StepReport] = ()) -> tuple[Finding, ...]:
     """Clear `settling` on each finding that has no reason to resolve by itself.
 
-    That is so if its repair failed, or if nothing was repaired and nothing makes progress. After a repair, an error
-    counts only if it has come twice since the last step in `done`. A check cannot tell this from its own symptom.
+    That is so if its repair failed, or if nothing makes progress. A repair counts as progress until the run has waited
+    in vain, or an error has come twice since the last step in `done`. A check cannot tell this from its own symptom.
     """
-    has_changed = has_repaired(cluster)
+    has_changed = has_repaired(cluster) and not has_stalled(cluster)
     last = max((step.ended for step in done if step.ended), default=None)
 
     def may_pass(finding: Finding) -> bool:
@@ -71,7 +79,8 @@ def expected(findings: Iterable[Finding], cluster: Cluster, done: Iterable[StepR
 
 def is_unproven_yet(judgement: Judgement, cluster: Cluster) -> bool:
     """Tell whether a vital check lacks its result while the add-ons are on their way, so that waiting can prove it."""
-    return bool(judgement.unproven and unserved(cluster)) and any(is_starting(cluster, n) for n in _telling(cluster))
+    is_awaited = bool(judgement.unproven and unserved(cluster)) and not has_stalled(cluster)
+    return is_awaited and any(is_starting(cluster, node) for node in _telling(cluster))
 
 
 def _telling(cluster: Cluster) -> list[Node]:
@@ -80,25 +89,28 @@ def _telling(cluster: Cluster) -> list[Node]:
 
 
 def is_still(judgement: Judgement, cluster: Cluster) -> bool:
-    """Tell whether the run has repaired nothing, and neither a finding nor a node is on its way."""
+    """Tell whether the run has waited in vain, or has repaired nothing while no finding and no node is on its way."""
+    if has_stalled(cluster):
+        return True
     if has_repaired(cluster) or any(each.settling for each in expected(judgement.findings, cluster)):
         return False
     return not is_unproven_yet(judgement, cluster) and not any(has_just_started(cluster, n) for n in cluster.nodes)
 
 
-def to_watch(judgement: Judgement, cluster: Cluster) -> dict[str, list[str]]:
+def to_watch(judgement: Judgement, cluster: Cluster, *, has_waited: bool = False) -> dict[str, list[str]]:
     """Map the hosts that have to be measured to their programs that do not work yet.
 
-    Nothing is measured unless a problem may pass by itself, and no start of the last moments says that it will.
+    Until the run has waited for a while, nothing is measured unless a problem may pass by itself, and no start of the
+    last moments says that it will.
     """
     nodes = {node.name: node for node in cluster.hosts if node.reachable and not node.distribution}
     hopeful = [f for f in judgement.findings if f.settling and f.host in nodes and not repeats(f, cluster)]
     hosts = [each.host for each in hopeful if each.severity == "critical"]
-    if unserved(cluster) and (hosts or judgement.unproven):
+    if has_waited or (unserved(cluster) and (hosts or judgement.unproven)):
         waiting = ((name, node.kubelet.needs.pods.waiting) for name, node in nodes.items() if node.kubelet is not None)
         hosts += [name for name, pods in waiting if any(role_of(workload_of(pod)) for pod in pods)]
         hosts += [each.host for each in judgement.unproven if each.host in nodes]
-    if all(has_just_started(cluster, nodes[host]) for host in hosts):
+    if not has_waited and all(has_just_started(cluster, nodes[host]) for host in hosts):
         return {}
     central = (node.name for node in cluster.control_plane if node.name in nodes)
     return {
@@ -107,9 +119,11 @@ def to_watch(judgement: Judgement, cluster: Cluster) -> dict[str, list[str]]:
     }
 
 
-def count_down(judgement: Judgement) -> int:
-    """Count the findings of components and nodes that are down."""
-    return sum(each.code in _PROGRAMS for each in judgement.findings)
+def what_is_down(judgement: Judgement, cluster: Cluster) -> set[str]:
+    """Return the ids of the findings about components and nodes that are down, and the add-ons that wait on a node."""
+    nodes = ((node.name, node.kubelet.needs.pods.waiting) for node in cluster.nodes if node.kubelet is not None)
+    addons = {f"{name}@{host}" for host, pods in nodes for name in map(workload_of, pods) if role_of(name)}
+    return addons | {finding.id for finding in judgement.findings if finding.code in _PROGRAMS}
 
 
 def has_repaired(cluster: Cluster) -> bool:

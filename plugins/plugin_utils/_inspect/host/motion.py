@@ -16,3 +16,8 @@ class Motion:
     # A clause such as "etcd is loading its data"; empty if there was no sign.
     sign: str = ""
     sign_at: datetime | None = None
+    # The run has waited for as long as clients need to try again, and no node has shown a sign in that time.
+    is_overdue: bool = False
+    # The steps that the run had tried by then, and when the last one ended.
+    attempts: int = 0
+    repaired_at: datetime | None = None

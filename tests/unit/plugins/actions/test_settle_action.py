@@ -126,4 +126,4 @@ def test_a_run_without_repairs_stops_waiting_once_nothing_advances_and_still_tes
     result = action.run(task_vars={"inventory_hostname": "m1", "groups": {"masters": ["m1"]}})
     assert asked == [(12, "yes"), (12, "yes"), (0, "")]
     assert not result["settled"]
-    assert result["msg"].endswith("nothing was repaired, and nothing advances")
+    assert result["msg"].endswith("nothing advances")

@@ -64,7 +64,7 @@ def test_every_vital_check_without_a_result_ends_with_what_would_give_one() -> N
         unknown = Outcome(check.code, "m2", "could_not_tell", "no answer in 9 s", check.vital)
         text, command = last_words(Judgement((), (), (), (unknown,)))
         assert f"{check.code} has no result on m2: no answer in 9 s" in text
-        assert command == f"{AGAIN} -e kuberevive_time_factor=3"
+        assert command == AGAIN
 
 
 def test_a_missing_tool_is_to_be_installed() -> None:

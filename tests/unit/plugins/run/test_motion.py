@@ -1,4 +1,4 @@
-"""A run that has repaired nothing waits only while something measurably advances."""
+"""A run waits only while something measurably advances."""
 
 from __future__ import annotations
 
@@ -7,7 +7,7 @@ import subprocess
 import sys
 import time
 from dataclasses import replace
-from datetime import timedelta
+from datetime import datetime, timedelta, timezone
 
 import pytest
 from builders.captured import captured, changed
@@ -17,13 +17,19 @@ from builders.work import Work
 
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._actions import motion
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._actions.reads import motion_read
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._inspect.addons.addon_facts import (
+    AddonFacts,
+    LastWords,
+)
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._inspect.controllers.controllers import Workload
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._inspect.host.motion import Motion
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._inspect.pods.pods import Pods, WaitingPod
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._inspect.text.logs import Line
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._report.next_steps import next_steps
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._run.proving import patience
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._run.settling import expected, is_still, to_watch
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._run.store import RunStore
-from ansible_collections.kuberevive.cluster.plugins.plugin_utils.model import Finding, Judgement
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils.model import Finding, Judgement, Outcome
 
 NOT_READY = Finding("node.not_ready", "w1", "critical", "no lease", settling=True)
 LOADING = "etcd is loading its data"
@@ -180,3 +186,52 @@ def test_hosts_that_wait_share_one_look_and_stall_without_a_sign(tmp_path, monke
     work.cluster_known, work.look_again = cluster_known, lambda hosts: looks.append(list(hosts))
     assert [motion.has_stalled(work, store), motion.has_stalled(work, store)] == [not sign] * 2
     assert (looks, motion.was_still(store)) == ([["w1"]], not sign)
+
+
+def overdue(cluster, repaired_ago=None):
+    """Return the cluster after a wait without a sign, and after a repair that ended so many seconds ago."""
+    attempts = {} if repaired_ago is None else {("swap_off", "w1"): "done"}
+    at = None if repaired_ago is None else cluster.now - timedelta(seconds=repaired_ago)
+    still = Motion(cluster.now, is_overdue=True, attempts=len(attempts), repaired_at=at)
+    return replace(cluster, attempts=attempts, motions={"m1": still, "w1": still})
+
+
+def test_neither_a_repair_nor_a_restart_is_waited_for_once_nothing_has_advanced():
+    for cluster in (overdue(started(10)), overdue(started(9000), repaired_ago=100)):
+        assert not is_awaited(cluster)
+        assert (patience(judgement(NOT_READY), cluster, 240), motion.canary_seconds(cluster, 150)) == (0, 15)
+    repaired_again = replace(cluster, attempts={**cluster.attempts, ("kubelet_start", "w1"): "done"})
+    assert expected([NOT_READY], repaired_again)[0].settling
+
+
+@pytest.mark.parametrize(
+    ("repaired_ago", "tried_ago", "is_waited_for"),
+    [(100, 130, True), (100, 30, False), (100, None, True), (400, 430, False), (None, 130, False)],
+)
+def test_a_back_off_is_waited_for_until_its_first_attempt_after_a_change(repaired_ago, tried_ago, is_waited_for):
+    cluster = started(9000)
+    pod = WaitingPod("kube-flannel/kube-flannel-ds-x", "CrashLoopBackOff", 900, "DaemonSet/kube-flannel-ds")
+    needs = replace(cluster.node("w1").kubelet.needs, pods=Pods(is_listed=True, waiting=(pod,)))
+    lines = (Line(cluster.now - timedelta(seconds=tried_ago), "no route"),) if tried_ago else ()
+    words = AddonFacts(words=(LastWords(pod.name, "flannel", lines),))
+    cluster = changed(cluster, "w1", "kubelet", needs=needs)
+    cluster = replace(cluster, nodes=tuple(replace(node, addons=words, clock_skew=0) for node in cluster.nodes))
+    assert is_still(judgement(NOT_READY), overdue(cluster, repaired_ago)) is not is_waited_for
+
+
+@pytest.mark.parametrize(
+    ("waited", "sign", "is_overdue"), [(30, "", False), (50, "", True), (50, LOADING, False), (3000, LOADING, False)]
+)
+def test_only_a_sign_prolongs_a_wait(tmp_path, monkeypatch, waited, sign, is_overdue):
+    monkeypatch.setattr(motion_read, "in_parallel", lambda hosts, do: [do(host) for host in hosts])
+    store, work = RunStore(tmp_path), Work(lambda *asked: f"@value sign {sign}\n@done\n")
+    store.put_note("waits-since", datetime.now(timezone.utc) - timedelta(seconds=waited))
+    assert read_once("motions", work, store, started(10), [NOT_READY], "wait")  # although a kubelet has just started
+    assert {each.is_overdue for each in store.facts()["motions"].values()} == {is_overdue}
+
+
+@pytest.mark.parametrize("sign", ["", LOADING])
+def test_more_time_is_only_advised_for_what_moves(sign):
+    unknown = Outcome("etcd.quorum_lost", "m1", "could_not_tell", "no answer in 9 s", "the quorum is unknown")
+    (step,) = next_steps(Judgement((), (), (), (unknown,)), measured(started(9000), sign))
+    assert ("time_factor" in " ".join(step.command)) is bool(sign)
