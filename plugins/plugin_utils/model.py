@@ -32,6 +32,7 @@ from ._inspect.host.motion import Motion
 from ._inspect.host.run_lock import Holder
 from ._inspect.kubelet.kubelet import KubeletFacts
 from ._inspect.layout import Layout
+from ._inspect.logs.messages import Messages
 from ._inspect.network.traces import Traces
 from ._inspect.pki.pki import PkiFacts
 from ._inspect.pods.canary import PodCanary
@@ -117,6 +118,8 @@ class Node:
     boot: BootFacts | None = None
     # What a cold start of the cluster needs; check-reboot reads it on one control plane node.
     cold: ColdFacts | None = None
+    # What its programs have logged; only read for a symptom without a cause, and on its peer.
+    messages: Messages | None = None
     # What this master has read about silent nodes since its inspection, by the name of their Node.
     silent: dict[str, SilentNode] | None = None
 

@@ -14,6 +14,7 @@ from .common.clues import MEANS, SYMPTOM_CODES, Clues, Means, Part, joined
 from .common.node_gates import briefly
 from .common.sizes import grouped
 from .complaints.log_path import LogPath, path_of
+from .complaints.new_lines import new_lines
 from .edits.components import COMPONENTS_OF
 from .edits.failure import failure_of
 from .engine import layers_of
@@ -43,7 +44,7 @@ def inquiry(judgement: Judgement, cluster: Cluster) -> Inquiry | None:
     paths = _paths(judgement, cluster)
     found_by_means = (clues_of(cluster, symptom) for symptom, __ in paths)
     hosts = dict.fromkeys(host for __, path in paths for host in path.hosts)
-    clues = joined((*found_by_means, _passed(judgement, hosts)))
+    clues = joined((*found_by_means, _passed(judgement, hosts), new_lines(paths, cluster)))
     return Inquiry(tuple(left), clues, all(found.settling and makes_progress(found, cluster) for found in left))
 
 
@@ -92,7 +93,7 @@ def symptoms(findings: Iterable[Finding], cluster: Cluster) -> list[Finding]:
     if cluster.asks_next_boot or cluster.predicted:
         return []
     roots = (finding for finding in findings if finding.code in SYMPTOM_CODES and not finding.cause)
-    return [root for root in roots if (root.severity == "critical" or root.object) and not _names_cause(root, cluster)]
+    return [root for root in roots if root.severity == "critical" and not _names_cause(root, cluster)]
 
 
 def _names_cause(finding: Finding, cluster: Cluster) -> bool:

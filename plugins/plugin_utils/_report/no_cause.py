@@ -51,9 +51,9 @@ def described(found: Inquiry, names: NodeNames, evidence: str) -> NoCause:
         Row("ruled out", ("; ".join(_sentences(clues.ruled_out)),) if clues.ruled_out else ()),
         Row("differs", _sentences(clues.differences)),
         Row("not tried", clues.untried),
-        Row(_NEW, tuple(_quoted(line, names) for line in clues.new_lines)),
+        Row(_NEW, tuple(_quoted(line, names) for line in clues.new_lines) or ("none were found",)),
     )
-    title = "No cause is known yet, and the cluster is still starting" if found.is_starting else "No cause was found"
+    title = "No cause is known yet; the cluster is still starting" if found.is_starting else "No cause was found"
     return NoCause(title, tuple(row for row in rows if row.texts), evidence)
 
 
@@ -78,7 +78,7 @@ def _quoted(line: NewLine, names: NodeNames) -> str:
 def as_screen(known: NoCause, columns: int, *, full: bool = False) -> list[Line]:
     """Return at most SCREEN lines, unless all is wanted in `full`. The new lines get the room that is left."""
     where = [f"   {'evidence':{_MARGIN - 3}}{plain(known.evidence)}"] if known.evidence else []
-    lines = [f"{known.title}. Times are UTC{'' if full else '; -v and report.json have all'}:"]
+    lines = filled(f"{known.title}{'' if full else ' (-v shows all)'}:", columns)
     for row in known.rows:
         room = _ROOM[row.label][1] if row.label in _ROOM else SCREEN - len(lines) - len(where)
         lines += _row(row, columns, None if full else room)
@@ -89,10 +89,10 @@ def _row(row: Row, columns: int, room: int | None) -> Iterator[str]:
     """Yield the lines of the row's texts, until one has no room."""
     is_log = row.label == _NEW
     first, rest = ("    - ", " " * 6) if is_log else (f"   {row.label:{_MARGIN - 3}}", " " * (_MARGIN + 2))
-    lines = [f"   {row.label}, the most telling first:"] if is_log else []
+    lines = filled(f"{row.label}, the most telling first (UTC):", columns, "   ", "   ") if is_log else []
     for text in row.texts:
         most = (_OF_SEVERAL if "\n" in text else _OF_A_MESSAGE) if is_log else _ROOM[row.label][0]
-        if room is not None and room - len(lines) < min(2, len(filled(text, columns, first, rest))):
+        if room is not None and room - len(lines) < min(most, 3, len(filled(text, columns, first, rest))):
             break
         lines += _fitted(text, columns, (first, rest), None if room is None else min(most, room - len(lines)))
         first = first if is_log else " " * _MARGIN
@@ -104,6 +104,6 @@ def _fitted(text: str, columns: int, margins: tuple[str, str], most: int | None)
     words = text.replace("\n", " | ").split(" ")
     lines, kept = filled(" ".join(words), columns, *margins), min(len(words), columns * (most or 0) // 2)
     while most is not None and len(lines) > most and (kept := kept - 1) > 1:
-        head = max(1, kept * 2 // 5)
+        head = kept // 2
         lines = filled(" ".join((*words[:head], "[...]", *words[head - kept :])), columns, *margins)
     return lines[:most]

@@ -922,6 +922,8 @@
     - 'with CrashLoopBackOff: \\*"back-off |with ImagePullBackOff: \\*"Back-off pulling image \\*"[^"]*\\*"\\*""'
     - '\.service: (?:Failed with result|Scheduled restart|Start request repeated|Found left-over|Unit process)'
     - '^Failed to start \S+\.service|^This usually indicates unclean|\.service: Main process exited, code=exited'
+    # These follow the end of any container.
+    - 'cleanup warnings |cleaning up after shim disconnected|"copy shim log"|RemoveStaleState|try to find container'
   sample: 'kubelet.service: Failed with result ''exit-code''.'
 - name: only_no_answer
   pattern: 'connection refused|connection reset|: EOF|context canceled|[Ss]erver is currently unable to handle'

@@ -79,7 +79,7 @@ def path_of(symptom: Finding, failing: Collection[Part], findings: Collection[Fi
     """Return the path of a symptom, with the parts that the other means have shown to fail."""
     known = {node.name for node in cluster.hosts if node.reachable and not node.distribution}
     shown = [(part.host, part.program) for part in failing if part.host in known][:_PODS]
-    if symptom.object:
+    if symptom.code.startswith("workload."):
         hosts = tuple(dict.fromkeys(host for host, __ in shown))
         return LogPath(hosts, (), _DEPTH[_POD], tuple(shown), _peers(hosts, findings, cluster), is_of_application=True)
     programs = _PROGRAMS.get(symptom.code, ())
@@ -109,7 +109,7 @@ def _failing_addons(cluster: Cluster, host: str) -> Iterator[tuple[str, str]]:
 
 def _peers(hosts: Collection[str], findings: Collection[Finding], cluster: Cluster) -> tuple[str, ...]:
     """Return a node without a critical finding for each role among these hosts, of that role if there is one."""
-    troubled = {*hosts, *(finding.host for finding in findings if finding.severity == "critical")}
+    troubled = {*hosts, *(finding.place for finding in findings if finding.severity == "critical")}
     healthy = [node for node in cluster.hosts if node.name not in troubled and node.host is not None]
 
     def most_like(own: Node) -> str:
