@@ -34,6 +34,7 @@ plugin_routing:
     etcd_data_owner: {redirect: kuberevive.cluster.step}
     etcd_defragment: {redirect: kuberevive.cluster.step}
     etcd_hold: {redirect: kuberevive.cluster.step}
+    etcd_key_delete: {redirect: kuberevive.cluster.step}
     etcd_learner_promote: {redirect: kuberevive.cluster.step}
     etcd_member_replace: {redirect: kuberevive.cluster.step}
     etcd_quorum_restore: {redirect: kuberevive.cluster.step}

@@ -11,6 +11,8 @@ version_added: 1.0.0
 description:
   - Sets C(failurePolicy) to C(Ignore) for webhooks whose service has no ready pod. Nothing is deleted. The
     configuration gets an annotation with their names, by which M(kuberevive.cluster.webhook_restore) finds them again.
+  - "A webhook whose failing calls have stopped a dry run is set aside, whatever its policy: its C(objectSelector) then
+    also requires the label C(kuberevive.io/set-aside), which no object has. So no request waits for its timeout."
   - After many rejected pods, a controller waits up to 17 minutes before its next try. To end that wait, an annotation
     is added to each ReplicaSet, DaemonSet and StatefulSet that lacks pods, and removed again. No pod is replaced.
   - Needs the consent C(apiserver.webhook_ignore), because objects are accepted meanwhile that the webhook would reject.

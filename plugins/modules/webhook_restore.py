@@ -9,10 +9,11 @@ module: webhook_restore
 short_description: Stop ignoring admission webhooks that answer again
 version_added: 1.0.0
 description:
-  - Sets C(failurePolicy) to C(Fail) again for webhooks that M(kuberevive.cluster.webhook_ignore) had changed.
+  - Sets C(failurePolicy) to C(Fail) again for webhooks that M(kuberevive.cluster.webhook_ignore) had changed, and takes
+    the label off the C(objectSelector) of those that it had set aside.
   - Each working API server must first get an answer from the webhook. For that, the dry run of a test object passes a
-    copy of the webhook that matches nothing else. The copy is deleted again. If dry runs fail at the webhook once it
-    has C(Fail), it is set back to C(Ignore).
+    copy of the webhook that matches nothing else. The copy is deleted again. If dry runs fail at the webhook once it is
+    in force, the change is taken back.
   - "C(rollback.yml) never undoes this repair: to ignore a webhook needs the consent apiserver.webhook_ignore."
 options:
   allow:

@@ -25,6 +25,7 @@ from ._inspect.encryption.encryption import EncryptionProof
 from ._inspect.etcd.etcd import EtcdFacts
 from ._inspect.etcd.etcd_cluster_match import addresses, remote
 from ._inspect.etcd.salvage import Salvage
+from ._inspect.experiments.experiments import Experiment
 from ._inspect.fencing.silent import SilentNode
 from ._inspect.functions.questions import Asked, Services
 from ._inspect.host.host import HostFacts
@@ -185,6 +186,8 @@ class Cluster:
     # Host -> what its pods were asked. A large cluster has only a sample.
     asked: dict[str, Asked] = field(default_factory=dict)
     services: Services = field(default_factory=Services)
+    # The parts of failing paths, each tried alone. Empty unless something fails.
+    experiments: tuple[Experiment, ...] = ()
     # Host -> whether anything advances there. Only measured if that decides about a wait.
     motions: dict[str, Motion] = field(default_factory=dict)
     # (subject, host) -> how two views of the same things differ. Only compared if a fact calls for that.

@@ -18,7 +18,7 @@ HERE = "/api/v1/namespaces/default"
 
 
 @contextmanager
-def api_server(root, etcd, port):
+def api_server(root, etcd, port, *more):
     """Yield a function that asks it. root has its files sa.key and conf, the encryption configuration."""
     token = secrets.token_hex()
     (root / "tokens").write_text(f"{token},admin,1,system:masters\n")
@@ -40,7 +40,7 @@ def api_server(root, etcd, port):
         assert answer.status < 300, text
         return text if path == "/readyz" else json.loads(text)
 
-    argv = [ensure_program("kubernetes-1.31.4", "kube-apiserver"), *flags.split()]
+    argv = [ensure_program("kubernetes-1.31.4", "kube-apiserver"), *flags.split(), *more]
     with (root / "log").open("w") as log, subprocess.Popen(argv, cwd=root, stderr=log, env={}) as process:
         try:
             for _ in range(600):

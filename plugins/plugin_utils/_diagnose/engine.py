@@ -46,6 +46,7 @@ _ORDER = """
     kubelet.kubelet_flags kubelet.kubelet_serving kubelet.mirror_pods nodes.node_names nodes.nodes pki.pki
     pki.pki_files pki.pki_identity pki.pki_loaded pki.pki_trust pods.pod_needs pods.pods rbac.rbac nodes.rebuild
     nodes.stranded nodes.roles runtime.runtime kubelet.static_pods apiserver.webhooks paths.packets
+    experiments.experiments
     scheduling.scheduling host.kernel host.trial paths.paths runtime.churn boot.boot cold.cold cold.lasting
     applications.applications
 """

@@ -13,5 +13,5 @@ for kr_at in $KR_ARG_PATHS; do
   kr_with 8 PATCH "$kr_at" -H "Content-Type: application/$kr_type+json" --data "$kr_body"
   [ "$KR_CODE" = 200 ] || kr_fail "${kr_at##*/v1/} could not be changed: $(kr_answered)"
   kr_object_wrote "$kr_at"
-  [ "$kr_type" = merge-patch ] || kr_did "changed the failure policy of ${kr_at##*/v1/}"
+  [ "$kr_type" = merge-patch ] || kr_did "changed a webhook of ${kr_at##*/v1/}"
 done

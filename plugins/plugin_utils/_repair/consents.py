@@ -86,6 +86,10 @@ CONSENTS: dict[str, str] = {
         "treat the data of an etcd member as unusable that exits because it differs from that of a peer, although the "
         "peer's may be the wrong one. Its data is kept"
     ),
+    "etcd.key_delete": (
+        "delete the named keys from etcd, after a snapshot. Their objects are gone, and the garbage collector deletes "
+        "what these have owned. Each record is saved on the node"
+    ),
     "etcd.member_data_lost": (
         "replace an etcd member whose unusable data may have changes that the other members lack, or whose data may be "
         "on a disk that is not mounted"

@@ -133,7 +133,12 @@ _TABLE = (
         "rbac",
         "Recreate default roles and bindings",
         "rbac",
-        codes=("rbac.", "apiserver.extension_auth_config", "apiserver.aggregated_api_down"),
+        codes=(
+            "rbac.",
+            "apiserver.extension_auth_config",
+            "apiserver.aggregated_api_down",
+            "apiserver.admission_blocks",
+        ),
         playbook="recreate-rbac",
         is_of_masters=True,
         is_repeatable=True,

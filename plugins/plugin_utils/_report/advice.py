@@ -68,6 +68,9 @@ _ADVICE = {
     "host.address_changed": Advice("give the node its old address back", "ip address show"),
     "host.service_disabled": Advice("unmask and start the unit", "systemctl list-unit-files --state=masked"),
     "network.": Advice("let the other nodes reach the ports that are named above", "iptables -S; nft list ruleset"),
+    "network.endpoint_fails": Advice(
+        "replace the pod of that endpoint, or repair the way to its node", "kubectl get endpointslices -A"
+    ),
     "runtime.": Advice(_LOG),
     "runtime.image_": Advice("pull or import the image that is named above", "crictl images"),
     "pki.": Advice(
@@ -93,6 +96,11 @@ _ADVICE = {
     "etcd.leader_unstable": _SLOW,
     "apiserver.": Advice(_LOG),
     "apiserver.admission_": _WEBHOOKS,
+    "apiserver.admission_blocks": Advice(
+        "repair that step of admission, or let it skip these resources",
+        "kubectl get validatingwebhookconfigurations,mutatingwebhookconfigurations,validatingadmissionpolicies",
+        True,
+    ),
     "apiserver.aggregated_": _WEBHOOKS,
     "apiserver.conversion_": _WEBHOOKS,
     "apiserver.webhook_": _WEBHOOKS,

@@ -85,7 +85,14 @@ KR_EVERYTHING='"spec":{"resourceAttributes":{"group":"*","resource":"*","verb":"
 kr_may() {
   kr_with 8 POST /apis/authorization.k8s.io/v1/selfsubjectaccessreviews -H 'Content-Type: application/json' --data \
     "{\"apiVersion\":\"authorization.k8s.io/v1\",\"kind\":\"SelfSubjectAccessReview\",$KR_EVERYTHING}"
-  case $KR_CODE$KR_BODY in 201*'"allowed":true'* | 201*'"allowed": true'*) return 0 ;; *) return 1 ;; esac
+  case $KR_CODE$KR_BODY in
+    201*'"allowed":true'* | 201*'"allowed": true'*) return 0 ;;
+    500*'failed calling webhook'* | 000*'curl: (28)'*) ;;
+    *) return 1 ;;
+  esac
+  # A webhook for all resources also holds up that review. No read passes admission.
+  kr_with 8 GET /api/v1/namespaces/kube-system/secrets/kuberevive-canary-absent
+  [ "$KR_CODE" = 404 ]
 }
 
 # kr_ask_readiness: set KR_BODY to the answer of /readyz. The CA to trust is known after that.

@@ -41,7 +41,8 @@ STAGES = (
 SUBJECTS = (
     *("common", "views", "edits", "workloads", "scheduling", "host", "functions", "controllers", "complaints"),
     "applications",
-    *("apiserver", "pki", "kubelet", "runtime", "network", "etcd", "encryption", "addons", "pods", "nodes", "packets"),
+    *("apiserver", "experiments"),
+    *("pki", "kubelet", "runtime", "network", "etcd", "encryption", "addons", "pods", "nodes", "packets"),
     *("paths", "rbac", "comparing", "boot", "cold"),
 )
 ACTIONS = sorted((ROOT / "plugins" / "action").glob("*.py"))

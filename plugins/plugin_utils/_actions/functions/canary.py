@@ -162,7 +162,7 @@ def _result(seen: dict[str, str]) -> PodCanary:
     if status == "Running":
         return PodCanary()
     if "error" in seen:
-        return PodCanary(not_started=f"it could not be created: {seen['error']}", lacks="start_pod")
+        return PodCanary(not_started=f"it could not be created: {seen['error']}", lacks="start_pod", is_rejected=True)
     warning = f"; {reason}: {excerpt(message)}" if reason else ""
     if not _FAILURES.fullmatch(status) or reason == "FailedScheduling":
         return PodCanary(f"the status of the pod is {status or 'unknown'}{warning}")

@@ -3,16 +3,18 @@
 # may have no tools, but bash has sockets.
 # Each line of KR_ARG_QUESTIONS is NUMBER TURN UID FUNCTION DESTINATION WORD. WORD is a port, or the name to resolve.
 # For dns, DESTINATION lists the servers of a new pod with commas, or is "-" for none, or "own" if the pod is new.
-# The questions of turn 1 are asked once. Only if one fails are all questions asked, with more patience.
+# The questions of turn 1 are asked once, and a Service KR_OFTEN times, so that a single dead endpoint shows. Only if
+# one fails are all questions asked, with more patience.
 # Prints: asked NUMBER PID DESTINATION WORD WHOSE OUTCOME [ERROR]
 # Requires: questions
 KR_NO_JOURNAL=1 # a diagnosis writes nothing on a node
+KR_OFTEN=6
 
 # The time for an answer begins with the question: an overloaded node takes seconds to start nsenter and bash.
 # The timer ends when the asking process closes its pipe. It leaves a process alone whose answer waits in the socket.
 # shellcheck disable=SC2016 # of bash
 KR_TIMER='
-  seconds=$1; shift; exec 3<&-
+  seconds=$1 times=$2; shift 2; exec 3<&-
   start_timer() {
     exec 9> >(read -rt "$seconds"; (($? <= 128)) || read -rt 0 -u 3 2>/dev/null || { echo "timed out" >&2; kill $$; })
   }'
@@ -28,9 +30,16 @@ KR_CONNECT='
   case $1 in *:*) family=6 ;; *) family= ;; esac
   errors "$family"; before=$n
   start_timer
+  while ((--times)); do true 3<>"/dev/tcp/$1/$2" || exit; done
   if true 3<>"/dev/tcp/$1/$2"; then echo connected; else errors "$family"; [ "$n" != "$before" ] || echo quiet; fi'
 # shellcheck disable=SC2016 # of bash
-KR_RESOLVE='exec 3<>"/dev/udp/$1/$3" && echo "$2" | base64 -d >&3 && start_timer && exec dd bs=4 count=1 <&3'
+KR_RESOLVE='
+  ask() { exec 3<>"/dev/udp/$1/$3" && echo "$2" | base64 -d >&3; }
+  while ((--times)); do
+    ask "$@" || exit
+    read -rn 1 -t "$seconds" -u 3 || { (($? <= 128)) || echo "timed out" >&2; exit 1; }
+  done
+  ask "$@" && start_timer && exec dd bs=4 count=1 <&3'
 
 # kr_has_own_kernel CGROUP-FILE…: succeed if one of these processes is gVisor or a virtual machine (Kata, KubeVirt).
 # That kernel has the pod's address, so a program of the node gets no answer in the pod's namespace.
@@ -61,11 +70,12 @@ kr_pod_process() {
   [ -n "$KR_POD_PID" ]
 }
 
-# kr_in_pod BASH WORD…: the text can call start_timer, to end after KR_TURN seconds.
+# kr_in_pod BASH WORD…: the text can call start_timer, to end after KR_TURN seconds. It asks KR_TIMES times.
 kr_in_pod() {
   kr_text=$1
   shift
-  kr_limit 20 nsenter -t "$KR_POD_PID" -n bash -c "$KR_TIMER$NL$kr_text" bash $((KR_TURN * KR_FACTOR)) "$@"
+  kr_limit 20 nsenter -t "$KR_POD_PID" -n bash -c "$KR_TIMER$NL$kr_text" bash $((KR_TURN * KR_FACTOR)) \
+    "${KR_TIMES:-1}" "$@"
 }
 
 # kr_dns_query NAME: print a question for the name's A record (RFC 1035) in base64. It must leave in one datagram, but
@@ -102,6 +112,7 @@ kr_once() {
 
 # kr_question FUNCTION DESTINATION WORD WHOSE: ask, twice in the second turn, and print the outcome.
 kr_question() {
+  case $KR_TURN:$1 in 1:service | 1:dns) KR_TIMES=$KR_OFTEN ;; esac
   kr_once "$@"
   if [ "$KR_TURN" = 2 ] && [ "$KR_OUTCOME" != answered ]; then
     kr_earlier=$KR_OUTCOME

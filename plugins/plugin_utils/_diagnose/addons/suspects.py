@@ -10,7 +10,8 @@ from urllib.parse import quote
 from ..._inspect.addons.addon_facts import AddonFacts
 from ..._inspect.pods.pods import WaitingPod
 from ...model import Cluster, Finding, Node, once
-from ..apiserver.webhooks import unanswered
+from ..apiserver.webhooks import every_hook, unanswered
+from ..experiments.narrowing import BLOCKS, blocking_steps
 from ..network.failed import doubted_connections
 from ..views.leases import heartbeats
 from ..views.working_apiservers import serving
@@ -39,7 +40,7 @@ _PODS, _NODES = 3, 20
 # The most pods of one workload that are listed, and the nodes whose pods stand for those of a larger one.
 _LISTED, _SAMPLE = 50, 10
 # These findings have a repair that edits an object, whose managers the question names.
-_EDITING = ("apiserver.aggregated_api_down", "apiserver.webhook_unavailable", "addon.proxy_server_unreachable")
+_EDITING = ("apiserver.aggregated_api_down", "apiserver.webhook_unavailable", BLOCKS, "addon.proxy_server_unreachable")
 
 
 class Down(NamedTuple):
@@ -145,7 +146,8 @@ def pod_paths(cluster: Cluster, addon: Addon) -> list[str]:
 
 def _edited_paths(cluster: Cluster) -> list[str]:
     """Return the objects that other repairs may edit."""
-    hooks = [f"/apis/admissionregistration.k8s.io/v1/{each.configuration}" for each in unanswered(cluster)]
+    failing = (*unanswered(cluster), *(hook for hook in every_hook(cluster) if hook.name in blocking_steps(cluster)))
+    hooks = dict.fromkeys(f"/apis/admissionregistration.k8s.io/v1/{hook.configuration}" for hook in failing)
     apis = (each for node in cluster.masters if node.rbac is not None for each in node.rbac.aggregated)
     orphans = [f"/apis/apiregistration.k8s.io/v1/apiservices/{each.name}" for each in apis if each.is_orphan]
     return [PROXY_MAP, *hooks, *orphans]

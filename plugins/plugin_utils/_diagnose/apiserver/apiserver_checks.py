@@ -161,6 +161,7 @@ def down(node: Node, cluster: Cluster) -> Verdict:
         "network.blocked@any",
         "rbac.bootstrap_object_missing@any",
         "rbac.bootstrap_rules_missing@any",
+        "apiserver.record_undecodable@any",
     ),
 )
 def not_ready(node: Node, cluster: Cluster) -> Verdict:

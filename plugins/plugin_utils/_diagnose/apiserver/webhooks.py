@@ -10,7 +10,16 @@ from ..complaints.complaints import complaints
 from ..complaints.errors import webhook_in
 from ..views.rbac import reporting_master
 
-__all__ = ["failed_calls", "hooks", "orphan_edits", "ready_again", "stopped_canaries", "unanswered", "why_unknown"]
+__all__ = [
+    "every_hook",
+    "failed_calls",
+    "hooks",
+    "orphan_edits",
+    "ready_again",
+    "stopped_canaries",
+    "unanswered",
+    "why_unknown",
+]
 
 _WARMING = 15  # seconds in which kube-proxy follows a change of the endpoints
 _WHAT = {
@@ -20,10 +29,15 @@ _WHAT = {
 }
 
 
-def hooks(cluster: Cluster) -> tuple[Webhook, ...]:
-    """Return the admission webhooks that a Service of the cluster serves."""
+def every_hook(cluster: Cluster) -> tuple[Webhook, ...]:
+    """Return the admission webhooks, also those with a server outside of the cluster."""
     node = reporting_master(cluster)
     return node.rbac.webhooks if node is not None and node.rbac is not None else ()
+
+
+def hooks(cluster: Cluster) -> tuple[Webhook, ...]:
+    """Return the admission webhooks that a Service of the cluster serves."""
+    return tuple(hook for hook in every_hook(cluster) if hook.service)
 
 
 def why_unknown(cluster: Cluster, *more: str) -> str:
@@ -69,13 +83,13 @@ def _has_expired_ca(each: Webhook, cluster: Cluster) -> bool:
 
 
 def ready_again(cluster: Cluster) -> tuple[Webhook, ...]:
-    """Return the webhooks that a repair has set to Ignore and that are worth a call. Only a call shows an answer."""
+    """Return the webhooks that a repair has bypassed and that are worth a call. Only a call shows an answer."""
     if any(kind == "webhook_restore" for kind, __ in cluster.attempts):
         return ()  # those that have answered this run are no longer ignored
     return tuple(
-        each
-        for each in hooks(cluster)
-        if each.ignored and not each.closed and each.ready and not _has_expired_ca(each, cluster)
+        hook
+        for hook in every_hook(cluster)
+        if hook.is_bypassed and (hook.ready or not hook.service) and not _has_expired_ca(hook, cluster)
     )
 
 

@@ -9,7 +9,7 @@ from ...model import Cluster, Node, facts_of
 from ..common.checklist import CouldNotTell, Found, Ok, Verdict, check
 from ..common.sizes import age
 from ..views.rbac import SHOWN, reporting_master, short_list
-from .webhooks import failed_calls, hooks, ready_again, stopped_canaries, unanswered, why_unknown
+from .webhooks import every_hook, failed_calls, hooks, ready_again, stopped_canaries, unanswered, why_unknown
 
 __all__: list[str] = []
 
@@ -99,6 +99,7 @@ def _blocked(node: Node) -> tuple[Blocked, ...]:
     needs=("rbac",),
     at_boot="stays",
     reported_by=reporting_master,
+    explained_by=("apiserver.admission_blocks@any",),
     breaks=("start_pod",),
 )
 def _failing(node: Node, cluster: Cluster) -> Verdict:
@@ -152,13 +153,13 @@ def _conversion(node: Node, cluster: Cluster) -> Verdict:
     reported_by=reporting_master,
 )
 def _ignored(node: Node, cluster: Cluster) -> Verdict:
-    """An admission webhook that a repair set to Ignore has a ready pod again.
+    """An admission webhook that a repair has ignored or set aside has a ready pod again, or is external.
 
-    Repair: `webhook_restore`: calls it, and sets its policy to Fail again if it answers.
+    Repair: `webhook_restore`: calls it, and puts it back in force if it answers.
     """
     back = ready_again(cluster)
     if not back:
-        return _ok_if_read(cluster, *(["services"] if any(each.ignored for each in hooks(cluster)) else []))
+        return _ok_if_read(cluster, *(["services"] if any(hook.is_bypassed for hook in hooks(cluster)) else []))
     names = tuple(each.name for each in back)
     return Found(
         "warning",
@@ -176,20 +177,23 @@ def _ignored(node: Node, cluster: Cluster) -> Verdict:
     reported_by=reporting_master,
 )
 def _bypassed(node: Node, cluster: Cluster) -> Verdict:
-    """An admission webhook that a repair set to Ignore still does not answer.
+    """An admission webhook that a repair has ignored or set aside still does not answer.
 
     Repair: reported only: start or repair its pods, and run again.
     """
     back = ready_again(cluster)
-    waiting = [each for each in hooks(cluster) if each.ignored and not each.closed and each not in back]
+    waiting = [hook for hook in every_hook(cluster) if hook.is_bypassed and hook not in back]
     if not waiting:
         return _ok_if_read(cluster)
     return Found(
         "warning",
         "objects are accepted unchecked, because the admission webhooks "
         f"{short_list(tuple(each.name for each in waiting))} are ignored",
-        tuple(
-            f"{each.name}: {'repair' if each.ready else 'start'} the pods of {each.service}, and run again"
-            for each in waiting[:SHOWN]
-        ),
+        tuple(f"{hook.name}: {_remedy(hook)}, and run again" for hook in waiting[:SHOWN]),
     )
+
+
+def _remedy(hook: Webhook) -> str:
+    if not hook.service:
+        return "repair its server"
+    return f"{'repair' if hook.ready else 'start'} the pods of {hook.service}"

@@ -16,6 +16,7 @@ SYMPTOM_CODES = {
     *SYMPTOMS,
     *("runtime.down", "kubelet.down", "kubelet.pods_stuck", "kubelet.endpoint_unreachable"),
     *("etcd.member_unreachable", "etcd.quorum_lost", "apiserver.down", "apiserver.not_ready"),
+    *("apiserver.list_fails", "network.endpoint_fails"),
     *("controllers.down", "controllers.lease_stale"),
     *("node.not_ready", "node.essential_pod_down", "node.pods_killed", "node.pods_pending"),
     *("node.storage_driver_missing", "addon.not_ready", "addon.failing"),

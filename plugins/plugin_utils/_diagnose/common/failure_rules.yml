@@ -958,6 +958,20 @@
 - name: record_named
   pattern: 'transform key "(?P<record>/[^"]+)"'
   sample: 'unable to transform key "/registry/secrets/a/b": invalid padding on input'
+- name: storage_unread # in the log of an API server; the list is a resource or a kind
+  pattern: '(?:cacher \(\*?|failed to list \*?(?=[a-z]+\.[A-Z]))(?:[a-z]+\.(?=[A-Z]))?(?P<list>[\w.-]+)|failed to prepare current and previous objects'
+  sample: "cacher (configmaps): unexpected ListAndWatch error: failed to list *core.ConfigMap: unexpected EOF; reinitializing..."
+- name: object_undecoded # a program cannot decode an object of the API
+  pattern: '(?:failed to list \*|failed to prepare current|not an metav1\.Status).*(?:unmarshal|decod|parse|unknown field)'
+  sample: "failed to list *v1.ConfigMap: json: cannot unmarshal number into Go struct field ObjectMeta.metadata.labels of type string"
+- name: record_not_reached # a read fails before or after the decoder
+  pattern:
+    - 'conversion webhook|unable to transform|Internal error occurred'
+    - 'etcdserver:|rpc error|context (?:canceled|deadline exceeded)|[Tt]imeout|[Tt]oo large resource version'
+  sample: "failed to list *core.Pod: etcdserver: request timed out"
+- name: record_of_other_version
+  pattern: 'is registered for version|not suitable for converting'
+  sample: 'no kind "FlowSchema" is registered for version "flowcontrol.apiserver.k8s.io/v1" in scheme "scheme.go:30"'
 - name: kms_plugin_named
   pattern: '(?i:\bkms)|\bDEK\b'
   sample: "failed to decrypt DEK"

@@ -10,6 +10,7 @@ RUNBOOKS = {
     "a-file-system-is-not-mounted": (
         "host.mount_missing host.volume_unmounted host.volume_on_wrong_disk kubelet.start_unsafe boot.volume_lost"
     ),
+    "a-list-fails": "apiserver.list_fails apiserver.record_undecodable apiserver.record_stale",
     "after-a-power-loss": "kubelet.down apiserver.down etcd.member_unreachable host.unit_damaged",
     "an-empty-cluster-answers": "etcd.data_dir_empty etcd.data_not_kept etcd.start_unsafe",
     "cannot-assign-requested-address": "host.address_changed kubelet.address_outdated etcd.address_outdated",
@@ -36,7 +37,7 @@ RUNBOOKS = {
     "etcdserver-corrupt-cluster": "etcd.data_corrupt etcd.data_inconsistent",
     "failed-calling-webhook": (
         "apiserver.admission_failing apiserver.conversion_failing apiserver.webhook_unavailable "
-        "apiserver.webhook_ignored apiserver.webhook_bypassed"
+        "apiserver.webhook_ignored apiserver.webhook_bypassed apiserver.admission_blocks"
     ),
     "failed-to-create-pod-sandbox": (
         "network.config_wrong network.plugin_removed "

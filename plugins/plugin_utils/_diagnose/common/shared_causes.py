@@ -38,6 +38,7 @@ NODE_NOT_READY = (
     "host.unreachable",
     "etcd.no_space@any",
     "etcd.data_corrupt@any",
+    "apiserver.admission_blocks@any",
     "rbac.bootstrap_object_missing@any",
     "network.blocked@any",
     "apiserver.not_ready",

@@ -20,7 +20,7 @@ from .controllers import COMPONENTS, is_rejected, lost_manifests, newer_than_pro
 __all__: list[str] = []
 
 # During these alarms etcd refuses writes, and a leader that cannot renew its lease exits.
-_NO_WRITES = ("etcd.no_space@any", "etcd.data_corrupt@any")
+_NO_WRITES = ("etcd.no_space@any", "etcd.data_corrupt@any", "apiserver.admission_blocks@any")
 
 
 @check(

@@ -101,6 +101,7 @@ def _from_log(seen: FailedComponent, is_current: bool) -> LastWords:
             _reason(seen.log, has_crashed=False) or _last_known_error(seen.log[-1:]), is_current=is_current
         )
     log = [line for line in seen.log if not search(line, "kubelet_gives_up")]  # about pods, not the kubelet
+    log = [line for line in log if not search(line, "object_undecoded")]  # about the API's objects, not its own files
     return LastWords(_last_known_error(log, ("server", "lock", "setting")), verb="does not work", is_current=is_current)
 
 

@@ -18,6 +18,7 @@ __all__ = [
     "encryption_of",
     "holders",
     "meaning",
+    "places_of",
     "prefix_of",
     "proven_config",
     "proven_for",
@@ -113,10 +114,10 @@ def ranges(rules: Iterable[Rule], prefix: str) -> dict[str, tuple[str, ...]]:
     wide = next((name for name in names if name.startswith("*")), "")
     if wide:  # all of a group, or everything: what is not encrypted is counted as plain text
         return {wide: (root,)}
-    return {name: tuple(f"{root}{place}/" for place in _places(name)) for name in names}
+    return {name: tuple(f"{root}{place}/" for place in places_of(name)) for name in names}
 
 
-def _places(resource: str) -> tuple[str, ...]:
+def places_of(resource: str) -> tuple[str, ...]:
     """Return the paths below etcd's key prefix where the resource may be stored."""
     name, __, group = resource.partition(".")
     if resource in _PLACES:

@@ -156,10 +156,15 @@ def answered(host: str, due: Sequence[Due], lines: Iterable[str]) -> tuple[Quest
         if len(row) > 6 and row[0] == "asked" and row[1] in asked and row[2].isdecimal() and row[6] in _REPLIES:
             found.setdefault((row[1], *row[3:5]), []).append(_question(host, asked[row[1]], row))
     return tuple(
-        min(tries, key=lambda each: (each.has_failed, each.outcome == "timeout"))
+        _best(tries)
         for key, tries in sorted(found.items(), key=lambda item: (int(item[0][0]), item[0]))
         if not tries[0].has_failed or len(tries) + asked[key[0]].turn > 2
     )
+
+
+def _best(tries: Sequence[Question]) -> Question:
+    best = min(tries, key=lambda question: (question.has_failed, question.outcome == "timeout"))
+    return replace(best, was_missed=not best.has_failed and any(question.has_failed for question in tries))
 
 
 def _question(host: str, due: Due, row: list[str]) -> Question:

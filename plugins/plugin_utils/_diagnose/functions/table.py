@@ -64,7 +64,7 @@ def table(cluster: Cluster, findings: Collection[Finding]) -> tuple[Row, ...]:
 
 def proofs(cluster: Cluster, findings: Collection[Finding]) -> tuple[Proof, ...]:
     """Return what the tests and the critical findings say of each function on each node."""
-    tested = [*_writes(cluster), *_of_canaries(cluster), *_of_questions(cluster)]
+    tested = [*_writes(cluster), *_of_canaries(cluster), *_of_questions(cluster), *_of_endpoints(cluster)]
     tested += [*size_proofs(cluster), *port_proofs(cluster), *name_proofs(cluster)]
     # A finding only says that a function may be broken. If pods have asked, their answers decide.
     decided = {each.function for each in tested if each.state != "not_tested"} & {*ASKED, "logs"}
@@ -113,6 +113,14 @@ def _of_questions(cluster: Cluster) -> Iterator[Proof]:
             yield from (Proof(name, host, "not_tested", f"{host}: {asked.untried}") for name in due)
         if asked.log == "ok":
             yield Proof("logs", host, "works", "the API server read a log")
+
+
+def _of_endpoints(cluster: Cluster) -> Iterator[Proof]:
+    """Yield the failures that the answers of pods can miss: one endpoint of a Service fails, and its peers work."""
+    for tried in cluster.experiments:
+        if tried.split.pid and tried.working and tried.failing:
+            why = f"{tried.failing[0].name} {tried.failing[0].result}"
+            yield Proof("dns" if tried.split.dns_name else "service", tried.split.host, "fails", why)
 
 
 def _row(name: str, known: list[Proof], cluster: Cluster) -> Row:

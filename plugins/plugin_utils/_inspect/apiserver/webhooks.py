@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import json
 import re
 from collections.abc import Iterable, Iterator, Mapping, Sequence
 from dataclasses import dataclass
@@ -13,6 +14,7 @@ from ..text.kubeconfig import decoded
 from ..text.logs import Line, moment
 
 __all__ = [
+    "ASIDE",
     "IGNORED",
     "TEST_CONFIGURATION",
     "Backend",
@@ -23,27 +25,30 @@ __all__ = [
     "conversions",
     "denied",
     "endpoints",
+    "failed_gate",
     "webhooks",
 ]
 
 # Annotation of a webhook configuration: the comma-separated webhooks that a repair has set to Ignore.
 IGNORED = "kuberevive.io/failure-policy-was-fail"
+# A repair adds this to the objectSelector of a webhook that must not be waited for. No object has the label.
+ASIDE = {"key": "kuberevive.io/set-aside", "operator": "Exists"}
 # The configuration through which a repair calls a webhook. The digit puts it before others, which are sorted by name.
 TEST_CONFIGURATION = "0-kuberevive-canary"
 
 
 @dataclass(frozen=True)
 class Webhook:
-    """One validating or mutating admission webhook that a Service of the cluster serves."""
+    """One validating or mutating admission webhook."""
 
     # <plural of the kind>/<name>
     configuration: str
     # index in the configuration's list of webhooks
     place: int
     name: str
-    # failurePolicy: Fail: without an answer, the object is rejected
+    # failurePolicy: Fail, and not set aside: without an answer, the object is rejected
     closed: bool
-    # namespace/name
+    # namespace/name; empty for a server outside of the cluster
     service: str
     # the resources that its rules match
     resources: tuple[str, ...]
@@ -57,6 +62,18 @@ class Webhook:
     since: datetime | None = None
     # what narrows its scope, if anything: objectSelector | matchConditions | namespaceSelector | operations
     only: str = ""
+    # its objectSelector, in JSON
+    selector: str = "{}"
+
+    @property
+    def is_aside(self) -> bool:
+        """Tell whether a repair has made the webhook match no object."""
+        return ASIDE in (json.loads(self.selector).get("matchExpressions") or ())
+
+    @property
+    def is_bypassed(self) -> bool:
+        """Tell whether objects are accepted without this webhook, because of a repair."""
+        return self.is_aside or (self.ignored and not self.closed)
 
 
 @dataclass(frozen=True)
@@ -97,18 +114,16 @@ class Conversion:
 
 
 def webhooks(plural: str, objects: Iterable[Mapping[str, Any]], backends: Mapping[str, Backend]) -> list[Webhook]:
-    """Return the Service-backed webhooks in these configuration objects. `backends` comes from endpoints()."""
+    """Return the webhooks in these configuration objects. `backends` comes from endpoints()."""
     found = []
     for item in (each for each in objects if each["metadata"]["name"] != TEST_CONFIGURATION):
         meta = item["metadata"]
         ignored = str((meta.get("annotations") or {}).get(IGNORED, "")).split(",")
         for place, each in enumerate(item.get("webhooks") or ()):
-            service = (each.get("clientConfig") or {}).get("service")
-            if not service:
-                continue  # a server outside of the cluster
-            at = f"{service['namespace']}/{service['name']}"
+            client, selector = each.get("clientConfig") or {}, each.get("objectSelector") or {}
+            at = "{namespace}/{name}".format_map(client["service"]) if client.get("service") else ""
             resources = dict.fromkeys(name for rule in each.get("rules") or () for name in _resources(rule))
-            closed = each.get("failurePolicy", "Fail") == "Fail"
+            closed = each.get("failurePolicy", "Fail") == "Fail" and ASIDE not in selector.get("matchExpressions", ())
             acts = {o for rule in each.get("rules") or () for o in rule.get("operations") or ()}
             only = next((key for key in ("objectSelector", "namespaceSelector") if _opted_in(each.get(key) or {})), "")
             only = only or ("matchConditions" if each.get("matchConditions") else "")
@@ -124,9 +139,10 @@ def webhooks(plural: str, objects: Iterable[Mapping[str, Any]], backends: Mappin
                     tuple(resources),
                     name in ignored,
                     backends.get(at, Backend()).ready,
-                    _ca_expiry(str(each["clientConfig"].get("caBundle") or "")),
+                    _ca_expiry(str(client.get("caBundle") or "")),
                     backends.get(at, Backend()).since,
                     only,
+                    json.dumps(selector),
                 )
             )
     return found
@@ -191,6 +207,11 @@ _GATES = {
 _CONVERSION = re.compile(r'conversion webhook for ([\w./-]+, Kind=\w+) failed(?:: Post \\*"?https://([\w.:\[\]-]+))?')
 
 
+def failed_gate(message: str) -> tuple[str, str]:
+    """Return "webhook" or "policy" and its name, if the error of a request says that one has failed."""
+    return next(((gate, named[1]) for gate, words in _GATES.items() if (named := words.search(message))), ("", ""))
+
+
 def blocked(events: Iterable[Mapping[str, Any]], workloads: Mapping[str, tuple[int, int]]) -> tuple[Blocked, ...]:
     """Return the workloads that lack pods because an admission webhook or policy failed.
 
@@ -201,10 +222,7 @@ def blocked(events: Iterable[Mapping[str, Any]], workloads: Mapping[str, tuple[i
         about = event.get("involvedObject") or {}
         workload = f"{about.get('kind')}/{about.get('name')}"
         wanted, pods = workloads.get(workload, (0, 0))
-        gates = (
-            (gate, named[1]) for gate, words in _GATES.items() if (named := words.search(str(event.get("message"))))
-        )
-        gate, name = next(gates, ("", ""))
+        gate, name = failed_gate(str(event.get("message")))
         earlier = found.get(workload)
         since = earlier.since if earlier and earlier.name == name else moment(str(event.get("firstTimestamp")))
         found[workload] = Blocked(workload, gate, name, pods, since) if gate and pods < wanted else None
@@ -228,9 +246,7 @@ def denied(events: Iterable[Mapping[str, Any]], workloads: Mapping[str, tuple[in
         last[f"{about.get('kind')}/{about.get('name')}"] = str(event.get("message"))
     lacking = {name: last.get(name, "") for name, (wanted, pods) in workloads.items() if pods < wanted}
     return {
-        name: rule[0]
-        for name, said in lacking.items()
-        if (rule := _DENIAL.search(said)) and not any(words.search(said) for words in _GATES.values())
+        name: rule[0] for name, said in lacking.items() if (rule := _DENIAL.search(said)) and not any(failed_gate(said))
     }
 
 

@@ -45,6 +45,8 @@ class Question:
     # The network policy that may forbid the connection, or why the policies are unknown. Only set after a failure.
     policy: str = ""
     policies_unread: str = ""
+    # The question was answered, but not each time: one endpoint of its Service may fail.
+    was_missed: bool = False
 
     @property
     def is_of_canary(self) -> bool:

@@ -27,6 +27,8 @@ class PodCanary:
     name: str = ""
     # With not_started, the function that failed: start_pod, pod_address or volumes.
     lacks: str = ""
+    # With not_started: the API server has failed to create the pod.
+    is_rejected: bool = False
     # Why the pod bypassed the scheduler.
     unscheduled: str = ""
     # What became of an object without its owner: "collected", "left", or why it was not created. Empty if none was due.

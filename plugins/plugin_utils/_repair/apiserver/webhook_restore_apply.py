@@ -1,4 +1,4 @@
-"""Set failurePolicy: Fail again for each webhook that answers a call, and take that back if it breaks admission."""
+"""Put each webhook that answers a call back in force, and take that back if it breaks admission."""
 
 from __future__ import annotations
 
@@ -14,7 +14,7 @@ from ..trial import Act, on_trial
 from ..trial_goal import Goal
 from ..work import Criterion, StepRefused, Work
 from .webhook_calls import Caller
-from .webhooks_plan import IgnoredWebhook, RestoreArgs, note_patch, policy_patch
+from .webhooks_plan import IgnoredWebhook, RestoreArgs, note_patch, policy_patch, selector_patch
 
 __all__ = ["apply"]
 
@@ -36,18 +36,31 @@ def apply(work: Work, step: Step[RestoreArgs]) -> Iterator[Part]:
         part = patch(webhook["path"], policy_patch([(webhook["place"], webhook["name"])], policy))
         yield part if part.failed else replace(part, lines=(f"set failurePolicy: {policy} for {webhook['name']}",))
 
+    def set_aside(webhook: IgnoredWebhook, is_aside: bool, is_certain: bool = True) -> Iterator[Part]:
+        name = webhook["name"]
+        part = patch(webhook["path"], selector_patch(webhook["place"], name, webhook["selector"], is_aside=is_aside))
+        yield part if part.failed else replace(part, lines=(f"set {name} aside" if is_aside else f"put {name} back",))
+
+    def acts_for(webhook: IgnoredWebhook) -> Iterator[Act]:
+        name = webhook["name"]
+        if name in noted[webhook["path"]]:
+            to_fail, to_ignore = partial(set_policy, webhook, "Fail"), partial(set_policy, webhook, "Ignore")
+            yield Act(to_fail, to_ignore, f"the policy Fail of {name}")
+        if "selector" in webhook:
+            yield Act(partial(set_aside, webhook, False), partial(set_aside, webhook, True), f"the selector of {name}")
+
     for each in step.args["webhooks"]:
         path, name = each["path"], each["name"]
         hook = caller.webhook(path, name)
         if why := caller.why_silent(hook):
             silent.append(f"{name} stays ignored: {why}")
             continue
-        act = Act(partial(set_policy, each, "Fail"), partial(set_policy, each, "Ignore"), f"the policy Fail of {name}")
         criterion = Criterion(partial(caller.why_rejected, hook), seconds=0, prepare=_await_loading, goal=_GOAL)
-        part = on_trial(work, step, [act], criterion).part
+        part = on_trial(work, step, list(acts_for(each)), criterion).part
         failed += filter(None, [part.failed])
         yield replace(part, failed="")
-        if not part.failed:  # the note goes last, so that a killed run loses track of no ignored webhook
+        # The note goes last, so that a killed run loses track of no ignored webhook.
+        if not part.failed and name in noted[path]:
             noted[path] = [other for other in noted[path] if other != name]
             yield patch(path, note_patch(noted[path]))
     if len(silent) == len(step.args["webhooks"]):

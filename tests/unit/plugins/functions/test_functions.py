@@ -216,7 +216,8 @@ def test_a_finding_that_is_harmless_here_is_not_blamed(cause, code, severity, is
 def test_a_failure_counts_only_if_it_is_repeated_and_its_pod_still_runs():
     due = [ring.Due(1, WEB, "dns", "10.96.0.10", "k")]
     bad, good = (f"asked 0 7 10.96.0.10 k own {words}" for words in ("timeout no answer", "answered"))
-    assert [ring.answered("w1", due, lines) for lines in ([bad], [bad, good], [bad, bad])] == [(), (GOOD,), (BAD,)]
+    missed = replace(GOOD, was_missed=True)
+    assert [ring.answered("w1", due, lines) for lines in ([bad], [bad, good], [bad, bad])] == [(), (missed,), (BAD,)]
     assert list(ring.confirmed([BAD], Listing(SERVICES, {"w1": Place("Ready", (WEB,))}))) == [BAD]
     assert list(ring.confirmed([BAD], Listing(SERVICES, {"w1": Place("Ready")}))) == []
 

@@ -58,7 +58,7 @@ def test_a_name_is_resolved_as_the_pod_would_in_one_datagram(shell, tmp_path, rc
         dns.bind(("127.0.0.1", 0))
 
         def serve():
-            for _ in range(3 if rcode else 1):
+            for _ in range(8 if rcode else 6):
                 question, client = dns.recvfrom(512)
                 questions.add(question[12:52])
                 dns.sendto(question[:2] + bytes((0x85, rcode)) + question[4:], client)
@@ -67,6 +67,22 @@ def test_a_name_is_resolved_as_the_pod_would_in_one_datagram(shell, tmp_path, rc
         got = ask(tmp_path, shell, "0 1 12ab-0-34cd dns 127.0.0.1 kubernetes.default.svc.example", dns.getsockname()[1])
     assert got == [f"127.0.0.1 kubernetes.default.svc.example own {outcome}"]
     assert questions == {b"\x0akubernetes\x07default\x03svc\x07example\0\0\1\0\1\0\0\x29\x04"}
+
+
+def test_a_server_that_misses_one_of_several_questions_is_asked_again(shell, tmp_path):
+    with socket.socket(type=socket.SOCK_DGRAM) as dns:
+        dns.bind(("127.0.0.1", 0))
+
+        def serve():
+            for number in range(4):
+                question, client = dns.recvfrom(512)
+                if number != 2:
+                    dns.sendto(question[:2] + b"\x85\0" + question[4:], client)
+
+        threading.Thread(target=serve, daemon=True).start()
+        question = "0 1 12ab-0-34cd dns 127.0.0.1 kubernetes.default.svc.example"
+        got = ask(tmp_path, shell, question, dns.getsockname()[1], factor=2)
+    assert [line.split(" ", 3)[3] for line in got] == ["answered", "timeout no answer"]
 
 
 def test_silence_over_udp_fails_the_own_resolver_and_that_of_a_new_pod(shell, tmp_path):

@@ -246,7 +246,7 @@ def test_each_object_gets_its_own_changes_until_one_is_rejected(machine: Machine
     bodies = ['{"metadata":{}}', '[{"op":"test"}]'] * 2
     answer = machine.run("api_patch.sh", paths="\n".join(f"{at}/{n}" for n in "aabb"), bodies="\n".join(bodies))
     assert machine.asked("PATCH") == [f"PATCH {at}/{name} {body}" for name in "ab" for body in bodies[:2]]
-    assert answer.lines == ["changed the failure policy of validatingwebhookconfigurations/a"]
+    assert answer.lines == ["changed a webhook of validatingwebhookconfigurations/a"]
     assert "b could not be changed: HTTP 422" in answer.failure
 
 

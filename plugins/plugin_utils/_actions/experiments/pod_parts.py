@@ -1,0 +1,145 @@
+"""The parts that are pods, or belong to one: each endpoint of a Service, and each stage of a pod's start."""
+
+from __future__ import annotations
+
+from collections.abc import Iterator
+from dataclasses import dataclass
+
+from ..._diagnose.encryption.encryption import prefix_of
+from ..._diagnose.experiments.subjects import lease_update
+from ..._diagnose.views.leases import names_of
+from ..._diagnose.views.node_names import owns_address
+from ..._inspect.experiments.experiments import Attempt, Split
+from .bench import Bench, Fields, Untried
+
+__all__ = ["endpoints", "stages"]
+
+_MOST = 30  # endpoints of one Service
+_OF_THE_API = "default/kubernetes"
+_SERVICE = (
+    "name=metadata.name namespace=metadata.namespace address=spec.clusterIP address=spec.clusterIPs"
+    " port_name=spec.ports.*.name protocol=spec.ports.*.protocol port=spec.ports.*.port"
+)
+_SLICE = (
+    "address=endpoints.*.addresses ready=endpoints.*.conditions.ready pod=endpoints.*.targetRef.name"
+    " node=endpoints.*.nodeName port_name=ports.*.name protocol=ports.*.protocol port=ports.*.port"
+)
+_POD = (
+    "node=spec.nodeName taken=status.startTime stage=status.conditions.*.type status=status.conditions.*.status"
+    " waits=status.initContainerStatuses.*.state.waiting.reason waits=status.containerStatuses.*.state.waiting.reason"
+)
+_TAKEN = "the kubelet's acceptance"
+# The order of the conditions that Kubernetes itself sets, and their names. Readiness gates come after these.
+_STAGES = {
+    "PodScheduled": "the scheduling",
+    _TAKEN: _TAKEN,
+    "PodReadyToStartContainers": "the setup of volumes, sandbox and network",
+    "Initialized": "the run of the init containers",
+    "ContainersReady": "the start of the containers",
+}
+
+
+@dataclass
+class _Endpoint:
+    address: str
+    port: str = ""
+    ready: str = ""
+    pod: str = ""
+    node: str = ""
+
+
+def endpoints(bench: Bench, split: Split) -> Iterator[Attempt]:
+    """Ask each ready endpoint of the Service alone, from where its client is."""
+    service, port_name = _service(bench, split)
+    namespace, __, name = service.partition("/")
+    path = f"/apis/discovery.k8s.io/v1/namespaces/{namespace}/endpointslices"
+    (slices,) = bench.fields([f"{path}?labelSelector=kubernetes.io/service-name%3D{name}"], _SLICE)
+    ready = [endpoint for fields in slices for endpoint in _ready(fields, port_name)]
+    # A Service with two families has each pod twice.
+    ready = [endpoint for endpoint in ready if (":" in endpoint.address) == (split.subject.count(":") > 1)] or ready
+    if not ready:
+        yield Attempt(f"the Service {service}", "fails", "has no ready endpoint")
+        return
+    args = {"questions": "", "pid": split.pid or "", "dns_name": split.dns_name}
+    asked = [f"{endpoint.address} {endpoint.port}" for endpoint in ready[:_MOST]]
+    answer = bench.pipe("endpoint_questions.sh", {**args, "endpoints": asked}, split.host)
+    outcomes = {row[1]: row[2:] for row in map(str.split, answer.rest) if row[0] == "endpoint"}
+    for endpoint in ready[:_MOST]:
+        yield _attempt(bench, split, service, endpoint, outcomes.get(endpoint.address) or ["unknown"])
+    if len(ready) > _MOST:
+        raise Untried(f"only {_MOST} of the {len(ready)} endpoints of {service} were asked")
+
+
+def _attempt(bench: Bench, split: Split, service: str, endpoint: _Endpoint, outcome: list[str]) -> Attempt:
+    pod = endpoint.pod and f"{service.partition('/')[0]}/{endpoint.pod}"
+    hosts = (n for n in bench.cluster.nodes if endpoint.node in names_of(n) or owns_address(n, endpoint.address))
+    host = next((node.name for node in hosts), "")
+    place = " on ".join(filter(None, (endpoint.pod, host)))
+    name = f"the endpoint {endpoint.address}{f' ({place})' if place else ''} of the Service {service}"
+    client = f"a pod on {split.host}" if split.pid else split.host
+    if outcome[0] == "answered":
+        return Attempt(name, "works", f"answers {client}", endpoint.address)
+    if outcome[0] == "unknown":
+        return Attempt(name, "unknown", f"could not be asked by {client}")
+    program, further = pod, tuple[Split, ...]()
+    if service == _OF_THE_API:  # each API server announces itself with a key
+        key = f"/{prefix_of(bench.cluster).strip('/')}/masterleases/{endpoint.address}"
+        program, further = host and "kube-apiserver", (Split("copies", key),)
+    result = f"fails for {client}: {' '.join(outcome[1:])}"
+    return Attempt(name, "fails", result, endpoint.address, "", host, program, further=further)
+
+
+def _service(bench: Bench, split: Split) -> tuple[str, str | None]:
+    """Return NAMESPACE/NAME of the Service, and the name of its port. None stands for the first port."""
+    if "/" in split.subject:
+        return split.subject, None
+    address, __, port = split.subject.rpartition(":")
+    wanted = ("UDP" if split.dns_name else "TCP", port)
+    for fields in bench.fields(["/api/v1/services"], _SERVICE)[0]:
+        names = [name for name, protocol, number in _ports(fields) if (protocol, number) == wanted]
+        if ("address", address) in fields and names:
+            return "{namespace}/{name}".format_map(dict(fields)), names[0]
+    raise Untried(f"no Service has the address {split.subject}")
+
+
+def _ports(fields: Fields) -> Iterator[tuple[str, str, str]]:
+    """Yield the name, protocol and number of each port. The number is the last of these in the JSON."""
+    port: dict[str, str] = {}
+    for field, value in fields:
+        port[field] = value
+        if field == "port":
+            yield port.pop("port_name", ""), port.pop("protocol", "TCP"), value
+
+
+def _ready(fields: Fields, port_name: str | None) -> list[_Endpoint]:
+    """Return the ready endpoints of one EndpointSlice that has the port."""
+    port = next((number for name, __, number in _ports(fields) if port_name in (name, None)), "")
+    found: list[_Endpoint] = []
+    for field, value in fields:
+        if field == "address":
+            found.append(_Endpoint(value, port))
+        elif field in ("ready", "pod", "node"):
+            setattr(found[-1], field, value)
+    return [endpoint for endpoint in found if endpoint.ready and port]
+
+
+def stages(bench: Bench, split: Split) -> Iterator[Attempt]:
+    """Follow the conditions of a pod that does not start, up to the first that it has not met."""
+    namespace, __, name = split.subject.partition("/")
+    ((fields,),) = bench.fields([f"/api/v1/namespaces/{namespace}/pods/{name}"], _POD)
+    pod = dict(fields)
+    conditions = [value for field, value in fields if field in ("stage", "status")]
+    met = {stage: status == "True" for stage, status in zip(conditions[::2], conditions[1::2], strict=True)}
+    met |= {"PodScheduled": "node" in pod, _TAKEN: "taken" in pod}
+    met.pop("Ready", None)  # the sum of the others
+    for stage in (*(stage for stage in _STAGES if stage in met), *(stage for stage in met if stage not in _STAGES)):
+        title = f"{_STAGES.get(stage, f'the condition {stage}')} of the pod {split.subject}"
+        if met[stage]:
+            yield Attempt(title, "works", "has succeeded")
+        elif stage == "PodScheduled":
+            yield Attempt(title, "fails", "is not done", further=(lease_update("kube-system", "kube-scheduler"),))
+            return
+        else:
+            waits = f": {pod['waits']}" if "waits" in pod else ""
+            yield Attempt(title, "fails", f"is not done on {split.host}{waits}", host=split.host, program="kubelet")
+            return

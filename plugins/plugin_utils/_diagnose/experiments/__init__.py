@@ -1,0 +1,1 @@
+"""Narrow a failure down: which experiments it calls for, and which part they show to fail."""

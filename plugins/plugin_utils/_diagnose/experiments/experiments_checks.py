@@ -1,0 +1,146 @@
+"""Checks of what the experiments have proven."""
+
+from __future__ import annotations
+
+from collections.abc import Iterable
+
+from ..._inspect.experiments.experiments import Attempt, Experiment
+from ...model import Cluster, Node
+from ..apiserver.webhooks import unanswered
+from ..common.checklist import Found, NotApplicable, Verdict, check
+from ..views.rbac import SHOWN, short_list
+from .experiments_means import clues_below
+from .narrowing import (
+    BLOCKS,
+    ENDPOINT,
+    LIST,
+    STALE,
+    UNDECODABLE,
+    blocking_steps,
+    made,
+    stale_records,
+    undecodable_records,
+    with_odd_endpoint,
+)
+from .openings import askable
+from .subjects import resource_of
+
+__all__: list[str] = []
+
+_NONE = NotApplicable("no experiment has shown such a part")
+
+
+def _reporter(cluster: Cluster) -> Node | None:
+    return next(iter(askable(cluster)), None)
+
+
+def _said(attempts: Iterable[Attempt]) -> str:
+    said = [f"{attempt.name} {attempt.result}" for attempt in attempts]
+    return "; ".join(said[:2]) + (f"; and {len(said) - 2} more" if len(said) > 2 else "")
+
+
+def _evidence(cluster: Cluster, experiments: Iterable[Experiment], summary: str) -> tuple[str, ...]:
+    """Return the other parts that fail, and those that were ruled out."""
+    clues = clues_below(cluster, (experiment.split for experiment in experiments))
+    failing = [line for part in clues.failing if (line := f"{part.name} {part.result}") not in summary]
+    working = [f"ruled out: {part.name} {part.result}" for part in clues.ruled_out]
+    return tuple(dict.fromkeys((*failing[:SHOWN], *working[:SHOWN], *clues.untried[:SHOWN])))
+
+
+@check(
+    BLOCKS, layer="rbac", on="masters", needs=(), at_boot="stays", reported_by=_reporter, breaks=("write", "start_pod")
+)
+def _blocks(node: Node, cluster: Cluster) -> Verdict:
+    """A write that the cluster needs fails in a [dry run](no-cause.md#experiments), because a step of admission takes
+    longer than its client waits, or fails. That may be a webhook with `failurePolicy: Ignore`.
+
+    Repair: `webhook_ignore`, with consent, for a webhook that does not answer: sets it aside until it does.
+    """
+    known = {hook.name for hook in unanswered(cluster)}
+    steps = [step for step in blocking_steps(cluster).values() if step.mark != "broken" or step.subject not in known]
+    if not steps:
+        return _NONE
+    splits = [tried.split for tried in made(cluster, "admission") if tried.failing]
+    requests = [tried for tried in made(cluster, "servers") if any(tried.split.subject == s.subject for s in splits)]
+    resources = short_list(tuple(dict.fromkeys(resource_of(split.subject) for split in splits)))
+    summary = f"{resources} cannot be written, because {_said(steps)}"
+    return Found("critical", summary, _evidence(cluster, requests, summary), settling=True)
+
+
+@check(
+    LIST,
+    on="masters",
+    needs=(),
+    at_boot="stays",
+    reported_by=_reporter,
+    explained_by=("etcd.data_corrupt@any", "apiserver.encryption_records_unreadable@master"),
+)
+def _list(node: Node, cluster: Cluster) -> Verdict:
+    """An API server cannot list a kind of objects. [Experiments](no-cause.md#experiments) name the keys that fail.
+
+    Repair: reported only.
+    """
+    proven = {record.key for record in undecodable_records(cluster)}
+    lists = [attempt for tried in made(cluster, "kinds") for attempt in tried.failing]
+    explained = [
+        tried.split
+        for tried in made(cluster, "ranges")
+        if tried.failing and proven.issuperset(key.subject for key in tried.failing)
+    ]
+    if not (left := [attempt for attempt in lists if attempt.further[0] not in explained]):
+        return _NONE
+    summary = _said(left)
+    return Found("critical", summary, _evidence(cluster, made(cluster, "kinds"), summary))
+
+
+@check(UNDECODABLE, on="masters", needs=(), at_boot="stays", reported_by=_reporter, breaks=("cleanup",))
+def _undecodable(node: Node, cluster: Cluster) -> Verdict:
+    """No API server can decode a record that is not encrypted, and that all etcd members have alike. Each list of its
+    kind fails.
+
+    Repair: `etcd_key_delete`, with consent: saves the record and a snapshot, and deletes the key.
+    """
+    if not (records := undecodable_records(cluster)):
+        return _NONE
+    lists = tuple(attempt.subject for tried in made(cluster, "kinds") for attempt in tried.failing)
+    keys = short_list(tuple(record.key for record in records))
+    summary = f"{short_list(lists)} cannot be listed, because the API server cannot decode {keys} in etcd"
+    return Found("critical", summary, _evidence(cluster, made(cluster, "kinds"), summary))
+
+
+@check(STALE, on="masters", needs=(), at_boot="stays", reported_by=_reporter, breaks=("service",))
+def _stale(node: Node, cluster: Cluster) -> Verdict:
+    """A key of etcd without a lease keeps a dead address among the endpoints of the Service `kubernetes`.
+
+    Repair: `etcd_key_delete`, with consent: saves the record and a snapshot, and deletes the key.
+    """
+    if not (records := stale_records(cluster)):
+        return _NONE
+    addresses, keys = (short_list(names) for names in zip(*((r.attempt.subject, r.key) for r in records), strict=True))
+    summary = (
+        f"the Service kubernetes also leads to {addresses}, where no API server answers: {keys} in etcd has no lease"
+    )
+    tried = (tried for tried in made(cluster, "endpoints") if records[0].attempt in tried.failing)
+    return Found("critical", summary, _evidence(cluster, tried, summary))
+
+
+@check(
+    ENDPOINT,
+    layer="controllers",
+    on="masters",
+    needs=(),
+    at_boot="may_pass",
+    reported_by=_reporter,
+    explained_by=("node.not_ready@any", "apiserver.down@any", "controllers.lease_stale@any"),
+    breaks=("service", "dns"),
+)
+def _endpoint(node: Node, cluster: Cluster) -> Verdict:
+    """An endpoint of the Service `kubernetes` or of DNS is ready, but fails a pod that its peers answer. So a part of
+    all requests fails.
+
+    Repair: reported only, with the endpoint's pod and node.
+    """
+    if not (experiments := with_odd_endpoint(cluster)):
+        return _NONE
+    summary = f"some requests fail, because {_said(attempt for tried in experiments for attempt in tried.failing)}"
+    return Found("critical", summary, _evidence(cluster, experiments, summary), settling=True)

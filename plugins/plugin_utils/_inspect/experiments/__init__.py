@@ -1,0 +1,1 @@
+"""What experiments on the parts of a failing path have shown."""

@@ -1,0 +1,1 @@
+"""Repairs of single keys in etcd."""
