@@ -39,4 +39,4 @@ def _read(work: Reader, known: Known, host: str, pods: tuple[str, ...]) -> Messa
     return messages.parse(ask_sections(work, known.cluster, host, ["messages"], given)["messages"], pods)
 
 
-NodeRead("messages", 120, "the new lines of the logs", _due, _read).register()
+NodeRead("messages", 125, "the new lines of the logs", _due, _read).register()
