@@ -27,6 +27,7 @@ build_ignore:
   - requirements.txt
   - diagnose.yml
   - recover-power-loss.yml
+  - kuberevive-runs
   - report.json
   - report.html
   - build

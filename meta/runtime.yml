@@ -89,6 +89,7 @@ plugin_routing:
     pod_addresses: {redirect: kuberevive.cluster.step}
     pod_resolver: {redirect: kuberevive.cluster.step}
     pod_tokens: {redirect: kuberevive.cluster.step}
+    proxy_relist: {redirect: kuberevive.cluster.step}
     proxy_server: {redirect: kuberevive.cluster.step}
     rbac_autoupdate: {redirect: kuberevive.cluster.step}
     rbac_bootstrap: {redirect: kuberevive.cluster.step}

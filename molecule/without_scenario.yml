@@ -25,7 +25,6 @@
   codes:
     - etcd.replacement_unfinished
     - host.run_in_progress
-    - node.cache_outdated
     - node.pressure_lingers
     - pki.ca_copy_outdated
     - pki.keys_not_loaded

@@ -15,6 +15,7 @@ from ansible.plugins.action import ActionBase
 from ansible.utils.display import Display
 
 from ..plugin_utils._actions.awaiting import await_applications
+from ..plugin_utils._actions.comparing.keeping import keep
 from ..plugin_utils._actions.evaluate import evaluate
 from ..plugin_utils._actions.judge_result import result_of
 from ..plugin_utils._actions.late_machines import await_machines
@@ -65,9 +66,9 @@ class ActionModule(StepBase):
             report = self._report(judgement, cluster, scope)
         finally:
             self.leave()
-        if scope.is_shown:
-            self._show(report, scope)
         saved = report.save(Path(str(args["report_dir"])).expanduser()) if args.get("report_dir") else ""
+        if scope.is_shown:
+            self._show(report, scope, keep(report, Path(saved).parent) if saved and scope.is_verdict else "")
         return {**result, "changed": False, **result_of(judgement, report, phases), "report": saved}
 
     def _settled(self, scope: Scope) -> tuple[Judgement, Cluster]:
@@ -114,8 +115,8 @@ class ActionModule(StepBase):
         directory = self._task.args.get("report_dir") if self._task.args.get("saves_evidence") else ""
         return str(archive_path(Path(str(directory)).expanduser(), self.store.run_id)) if directory else ""
 
-    def _show(self, report: Report, scope: Scope) -> None:
-        report.display()
+    def _show(self, report: Report, scope: Scope, files: str) -> None:
+        report.display(files)
         self.store.put_note(_TOLD, None if scope.is_verdict else PrintedPlan.of(report.judgement))
         for sentence in expired_kubeconfigs(report.cluster, os.environ) if scope.is_verdict else ():
             for line in event("", "", sentence, tone="warning"):

@@ -6,7 +6,7 @@ from __future__ import annotations
 
 DOCUMENTATION = r"""
 module: component_restart
-short_description: Restart kube-apiserver so that it uses the certificates and keys on disk
+short_description: Restart kube-apiserver so that it uses the certificates and keys on disk, and fills its cache anew
 version_added: 0.1.0
 description:
   - Stops the container with crictl, docker or ctr (TERM, then KILL after 30 seconds); the kubelet starts a new one. A
@@ -27,7 +27,7 @@ extends_documentation_fragment:
 """
 
 EXAMPLES = r"""
-- name: Restart kube-apiserver so that it uses the certificates and keys on disk
+- name: Restart kube-apiserver so that it uses the certificates and keys on disk, and fills its cache anew
   kuberevive.cluster.component_restart:
   register: repair
 

@@ -6,7 +6,7 @@ from __future__ import annotations
 
 DOCUMENTATION = r"""
 module: etcd_restart
-short_description: Restart an etcd member whose CA was replaced
+short_description: Restart an etcd member whose CA or mounted certificates were replaced
 version_added: 1.0.0
 description:
   - etcd reads its CA only at its start. A member that serves is only stopped if the others have a quorum without it,
@@ -25,7 +25,7 @@ extends_documentation_fragment:
 """
 
 EXAMPLES = r"""
-- name: Restart an etcd member whose CA was replaced
+- name: Restart an etcd member whose CA or mounted certificates were replaced
   kuberevive.cluster.etcd_restart:
   register: repair
 

@@ -6,11 +6,12 @@ from __future__ import annotations
 
 DOCUMENTATION = r"""
 module: kubelet_relist
-short_description: Restart a kubelet that has seen later revisions than a restored etcd had
+short_description: Restart a kubelet that has a stale view of the API or of a file
 version_added: 1.0.0
 description:
-  - It would wait for changes after these revisions, and not see new pods until then. Containers keep running.
-  - Not needed if C(etcdutl) could raise the revision of the restored data (C(--bump-revision)).
+  - After a restore of etcd, a kubelet waits for changes after the revisions that it has seen, and sees no new pods.
+  - Containers keep running, except those of pods that the API does not have. If such a pod has a volume with data, this
+    needs the consent C(node.end_pods).
   - Also restarts a kubelet that keeps the condition C(DiskPressure) although its disks have room, if no node takes
     pods.
   - This repair only starts or stops something, so there is nothing to undo.
@@ -25,7 +26,7 @@ extends_documentation_fragment:
 """
 
 EXAMPLES = r"""
-- name: Restart a kubelet that has seen later revisions than a restored etcd had
+- name: Restart a kubelet that has a stale view of the API or of a file
   kuberevive.cluster.kubelet_relist:
   register: repair
 

@@ -6,7 +6,7 @@ from __future__ import annotations
 
 DOCUMENTATION = r"""
 module: unit_limit
-short_description: Raise the limit of memory or tasks at which the unit of a component fails
+short_description: Raise the limit of memory, tasks or open files at which the unit of a component fails
 version_added: 1.3.0
 description:
   - Needs the consent C(host.unit_limit); the question shows the new limit. Writes it to a drop-in of its own, which
@@ -24,7 +24,7 @@ extends_documentation_fragment:
 """
 
 EXAMPLES = r"""
-- name: Raise the limit of memory or tasks at which the unit of a component fails
+- name: Raise the limit of memory, tasks or open files at which the unit of a component fails
   kuberevive.cluster.unit_limit:
   register: repair
 

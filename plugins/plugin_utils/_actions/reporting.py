@@ -99,8 +99,8 @@ class Report:
         """Return the cluster's state, and why the exit code is 2, or "" if it is 0."""
         return report.end(self.judgement, self.would, self.done, repairs=self.show == "end")
 
-    def text(self, paint: Paint | None, *, full: bool) -> str:
-        """Return the report for a terminal."""
+    def text(self, paint: Paint | None, *, full: bool, files: str = "") -> str:
+        """Return the report for a terminal. `files` says where it is saved."""
         return as_text(
             self.judgement,
             self.cluster,
@@ -114,14 +114,15 @@ class Report:
             again=self.again,
             told=self.told,
             no_cause=self._no_cause,
+            files=files,
         )
 
-    def display(self) -> None:
+    def display(self, files: str = "") -> None:
         """Print the report, in full with -v. Ansible's log file gets a copy without colours."""
         display = Display()
-        display.display(self.text(painted, full=display.verbosity > 0), screen_only=True)
+        display.display(self.text(painted, full=display.verbosity > 0, files=files), screen_only=True)
         if C.DEFAULT_LOG_PATH:
-            display.display(self.text(None, full=display.verbosity > 0), log_only=True)
+            display.display(self.text(None, full=display.verbosity > 0, files=files), log_only=True)
 
     def save(self, directory: Path) -> str:
         """Write report.json and, if the report is shown, its pages. Return the path of the first, or "" if none."""

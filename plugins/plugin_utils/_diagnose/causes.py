@@ -19,8 +19,9 @@ from dataclasses import replace
 from ..model import LAYERS, Cluster, Finding, Node, Severity, once
 from .common.functions import with_breakers
 from .common.node_gates import is_critical, lacks_inodes
+from .comparing.files import held_files
 from .complaints.following import with_error_causes
-from .edits.components import COMPONENTS_OF
+from .edits.components import COMPONENTS_OF, RUNTIME
 from .edits.failure import Failure, failure_of
 from .host.clock_effects import wrong_clock_behind
 from .host.witness import cause_in_kernel
@@ -84,13 +85,22 @@ def link(
 
     def cause_of(f: Finding) -> str:
         causes = with_error_causes(f, cluster, with_breakers(f, explained_by.get(f.code, ())))
-        found = f.cause or _in_kernel(f, first, cluster, is_proven=True) or _cause(f, first, cluster, causes)
+        found = f.cause or _in_kernel(f, first, cluster, is_proven=True) or _held_file(f, first, cluster)
+        found = found or _cause(f, first, cluster, causes)
         found = found or _failing_disk(f, cluster) or _wrong_clock(f, cluster)
         return found or _in_kernel(f, first, cluster, is_proven=False)
 
     linked = tuple(replace(f, cause="" if f.cause == f.id else cause_of(f)) for f in findings)
     worst = _worst(linked)
     return tuple(sorted(_with_failure_lines(linked, cluster), key=lambda f: _order(f, worst.get(f.id, f.severity))))
+
+
+def _held_file(finding: Finding, first: dict[tuple[str, str, str], str], cluster: Cluster) -> str:
+    """Return the id of the finding about an outdated file at which this finding's component fails, or ""."""
+    cause = first.get(("host.file_outdated", "same", finding.host), "")
+    blamed = {file.component for file in held_files(cluster, finding.host) if file.error} if cause else set()
+    failing = ("kubelet", RUNTIME) if finding.code == "kubelet.pods_stuck" else COMPONENTS_OF.get(finding.code, ())
+    return cause if blamed.intersection(failing) else ""
 
 
 def _wrong_clock(finding: Finding, cluster: Cluster) -> str:

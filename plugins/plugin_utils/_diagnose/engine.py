@@ -49,6 +49,7 @@ _ORDER = """
     experiments.experiments
     scheduling.scheduling host.kernel host.trial paths.paths runtime.churn boot.boot cold.cold cold.lasting
     applications.applications
+    comparing.stale
 """
 _MODULES = [f"{__package__}.{name}_checks" for name in _ORDER.split()]
 

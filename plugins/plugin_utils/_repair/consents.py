@@ -191,6 +191,10 @@ CONSENTS: dict[str, str] = {
         "make a machine that was reset or installed again a part of the cluster, although somebody may have taken it "
         "out on purpose. A control plane node gets the keys of the cluster, and its etcd member is replaced"
     ),
+    "node.end_pods": (
+        "restart a kubelet that has a stale view, although that ends the listed pods, which the API does not have. "
+        "Their emptyDirs are deleted; their other volumes are unmounted and kept"
+    ),
     "network.delete_pod": (
         "evict the listed pod of the network plugin on a node where no pod gets a network. Running pods of that node "
         "may lose their connections until the new one is ready, which may have to pull its image"

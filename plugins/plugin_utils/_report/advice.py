@@ -55,6 +55,10 @@ _ADVICE = {
     "host.unreachable": Advice("check from its console that it runs and accepts SSH", "systemctl status sshd"),
     "host.distribution": Advice("use the tools of its own distribution", "systemctl list-units --state=failed"),
     "host.named_twice": Advice("keep only one name of this machine in the inventory", "cat /etc/machine-id"),
+    "host.file_outdated": Advice(
+        "save from /proc/PID/fd or /proc/PID/root what only the process still has, put the files back, and restart it",
+        "ls -l /proc/[0-9]*/fd 2>/dev/null | grep deleted",
+    ),
     "host.directory_lost": Advice("put the directory back from a backup", "ls -lR /etc/kubernetes"),
     "host.clock_wrong": Advice("set the clock, and start its time service", "timedatectl"),
     "host.readonly_root": Advice("check the disk, and reboot with fsck", _KERNEL),

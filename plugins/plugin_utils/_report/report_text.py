@@ -45,6 +45,7 @@ def as_text(
     told: PrintedPlan | None = None,
     is_last: bool = True,
     no_cause: NoCause | None = None,
+    files: str = "",
 ) -> str:
     """Render the report for a terminal.
 
@@ -53,6 +54,7 @@ def as_text(
     again: the command that repairs this cluster (see rerun), shown with the consent that a refused repair needs.
     full: every finding of every node, with all its evidence.
     told: what the plan of this run has printed. is_last: no report follows, so this one has the verdict.
+    files: the sentence that says where the report is saved.
     """
     writer = Writer(cluster, is_brief=True)
     if full:
@@ -88,6 +90,7 @@ def as_text(
     if is_last:
         if show != "diagnosis" or has_next or cluster.asks_next_boot:
             lines.append(Line(""))
+        lines += map(Line, filled(plain(files), columns) if files else ())
         lines.append(Line(verdict(judgement, cluster), tone(judgement)))
     if has_plan:
         return printed([*lines, Line("To repair it:"), *command(again, columns)], paint)

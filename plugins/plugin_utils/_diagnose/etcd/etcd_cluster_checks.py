@@ -15,7 +15,7 @@ from ..common.sizes import human
 from ..views import etcd_membership as view
 from ..views.backups import restore_consent
 from ..views.etcd_access import closed, no_reference
-from ..views.etcd_corruption import agreement, alarmed, must_be_compared, why_not_compared
+from ..views.etcd_corruption import agreement, alarmed, must_be_compared, revision_lines, why_not_compared
 from ..views.etcd_unused import runs_elsewhere, unused_data
 from ..views.etcd_volume import unmounted
 from ..views.rbac import started_empty
@@ -119,7 +119,7 @@ def data_corrupt(node: Node, cluster: Cluster) -> Verdict:
         summary = f"the etcd data of {other} differs from that of {same}: reads depend on the member that answers"
     hashes = {name: f", hash {data}" for name, data in found.hashes}
     evidence = tuple(f"{name}: revision {status.revision}{hashes.get(name, '')}" for name, status in members)
-    return Found("critical", summary, evidence)
+    return Found("critical", summary, (*revision_lines(cluster), *evidence))
 
 
 def _most_advanced(cluster: Cluster) -> Node | None:

@@ -8,6 +8,7 @@ from __future__ import annotations
 import re
 import shlex
 from collections.abc import Collection, Iterator
+from functools import partial
 
 from ..._inspect.host.kernel import KernelFacts, SilentMount
 from ..._inspect.text.paths import is_below
@@ -19,6 +20,7 @@ from ..common.sizes import grouped, human
 from ..edits.components import COMPONENTS, RUNTIME
 from ..edits.last_words import STATIC_POD
 from ..workloads.pods import pods_of
+from .gauges import exhausted
 from .limits import limits
 from .symptoms import LATELY, PODS, Symptoms, Testimony, component_of, logged, quoted, symptoms_of
 from .units import unit_problems
@@ -57,9 +59,8 @@ def testimonies(cluster: Cluster, host: str) -> tuple[Testimony, ...]:
     if node.host is None:
         return ()
     seen = symptoms_of(cluster, node)
-    return tuple(
-        testimony for find in (_modules, _denials, limits, _disks, _mounts, _memory) for testimony in find(seen)
-    )
+    finders = (_modules, _denials, limits, partial(exhausted, cluster=cluster), _disks, _mounts, _memory)
+    return tuple(testimony for find in finders for testimony in find(seen))
 
 
 def cause_in_kernel(

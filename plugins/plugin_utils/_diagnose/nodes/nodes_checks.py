@@ -4,7 +4,6 @@ from __future__ import annotations
 
 from collections.abc import Iterator
 from dataclasses import replace
-from datetime import datetime, timezone
 
 from ..._inspect.controllers.controllers import ControllersFacts, NodeObject
 from ..._inspect.kubelet.kubelet import KubeletFacts
@@ -322,33 +321,3 @@ def _evidence_list(what: str, names: tuple[str, ...] | None) -> tuple[str, ...]:
     known = sorted(names, key=lambda name: (name.startswith("kube-system/"), name))
     more = f" and {len(known) - 10} more" if len(known) > 10 else ""
     return (f"{what}: {', '.join(known[:10]) or 'none'}{more}",)
-
-
-@once
-def _restored_at(cluster: Cluster) -> float:
-    """Return when etcd was last restored from older data, by the controller's clock, or 0."""
-    return max(
-        (m.etcd.rewound - (m.clock_skew or 0) for m in cluster.etcd_hosts if m.etcd and m.etcd.rewound), default=0
-    )
-
-
-@check("node.cache_outdated", layer="controllers", needs=("kubelet",), at_boot="may_pass")
-def cache_outdated(node: Node, cluster: Cluster) -> Verdict:
-    """A kubelet has been running since before a restore of etcd, and sees no new pods.
-
-    Repair: `kubelet_relist`: restarts the kubelet; containers keep running.
-    """
-    since, kubelet = _restored_at(cluster), facts_of(node, KubeletFacts)
-    if not since or not kubelet.running:
-        return NotApplicable("etcd was not restored from older data" if not since else "the kubelet is not running")
-    seen = node.seen("kubelet")
-    if kubelet.active_for is None or seen is None:
-        return CouldNotTell("systemd does not report when the kubelet started")
-    now = seen.timestamp()
-    if now - kubelet.active_for > since or since > now:  # a clock was wrong then
-        return Ok()
-    return Found(
-        "warning",
-        f"the kubelet of {node.name} has not been restarted since etcd was restored, and may not see new pods",
-        (f"etcd was restored at {datetime.fromtimestamp(since, timezone.utc):%Y-%m-%d %H:%M} UTC from older data",),
-    )

@@ -1,7 +1,8 @@
 """Which etcd members have the same data. Pure.
 
 The leader collected a hash of each member's data at one revision. Under the CORRUPT alarm, etcd rejects all requests,
-so that nothing changes, and each member's own hash is compared.
+so that nothing changes, and each member's own hash is compared. A member that never reaches that revision has no
+hash, so the revisions are compared, too.
 """
 
 from __future__ import annotations
@@ -13,8 +14,10 @@ from typing import Any
 from ..._inspect.etcd.etcd_content import LATELY, NO_HASH, SMALL
 from ..._inspect.etcd.etcd_earlier import comparable
 from ..._inspect.etcd.etcd_gateway import Member, Status
+from ..._inspect.records import to_int
 from ...model import Cluster, Node, once
 from ..common.failure_rules import search
+from .comparisons import comparison_of, differences_of
 
 __all__ = [
     "DIFFERS",
@@ -25,6 +28,7 @@ __all__ = [
     "is_asked_for",
     "is_corrupt",
     "must_be_compared",
+    "revision_lines",
     "why_not_compared",
 ]
 
@@ -55,7 +59,7 @@ class Agreement:
 def agreement(cluster: Cluster) -> Agreement:
     """Group the members by their data hashes, or by cluster ID if there are several clusters."""
     groups: dict[str, list[str]] = {}
-    compared = _compared(cluster)
+    compared = _by_revision(cluster) or _compared(cluster)
     voters: tuple[Member, ...] = ()
     accused: set[str] = set()
     clusters = by_cluster(cluster)
@@ -116,6 +120,39 @@ def _compared(cluster: Cluster) -> dict[str, str]:
     ids = {facts.status.member_id for facts in known if facts.status is not None}
     reported = max(map(comparable, known), key=lambda each: len(ids & each.keys()), default={})
     return reported if len(versions) == 1 and not any(facts.data_hash for facts in known) else {}
+
+
+def _by_revision(cluster: Cluster) -> dict[str, str]:
+    """Return a name for each member's data by member ID, if some have different revisions at the same raft index.
+
+    Members have the same name if they differ from the same others, and have no hashes that tell them apart.
+    """
+    known = {n.name: n.etcd for n in cluster.etcd_hosts if n.etcd is not None and n.etcd.status is not None}
+    made = {host: comparison_of(cluster, "members", host) for host in known}
+    rivals = {host: [odd.thing for odd in own.differences] for host, own in made.items() if own and not own.unread}
+    if not any(rivals.values()) or any(facts.data_hash for facts in known.values()):
+        return {}
+    hashes = max((dict(facts.hashes) for facts in known.values()), key=len)
+    statuses = _serving(cluster)
+    ids = {host: status.member_id for host, status in statuses.items() if host in rivals}
+    named = {}
+    for host, member in ids.items():
+        alike = [peer for peer in ids if rivals[peer] == rivals[host]]
+        kinds = {(statuses[peer].version, hashes.get(ids[peer], "").partition("@")[2]) for peer in alike}
+        own = hashes.get(member, "") if len(kinds) == 1 else ""
+        named[member] = f"{own or 'unknown'} (revision unlike that of {', '.join(rivals[host]) or 'no other member'})"
+    return named
+
+
+def revision_lines(cluster: Cluster) -> list[str]:
+    """Return a sentence for each two members of which one had the lower revision in the later read."""
+    return [
+        f"{node.name} answered with revision {odd.own} after {odd.thing} had answered with {odd.other}, "
+        "although both had applied the same log"
+        for node in cluster.etcd_hosts
+        for odd in differences_of(cluster, "members", node.name)
+        if to_int(odd.own) < to_int(odd.other)
+    ]
 
 
 def is_asked_for(settings: Mapping[str, Any]) -> bool:

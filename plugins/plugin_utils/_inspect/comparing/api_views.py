@@ -32,6 +32,7 @@ SERVICE_FIELDS = """namespace=metadata.namespace name=metadata.name address=spec
     port=spec.ports.*.port proxy=metadata.labels.service.kubernetes.io/service-proxy-name
     policy=spec.internalTrafficPolicy service=metadata.labels.kubernetes.io/service-name
     external=spec.externalIPs external=status.loadBalancer.ingress.*.ip
+    port_name=spec.ports.*.name family=addressType target=ports.*.port target_name=ports.*.name
     endpoint=endpoints.*.addresses ready=endpoints.*.conditions.ready hint=endpoints.*.hints.@"""
 LEASE_FIELDS = "revision=metadata.resourceVersion"
 _WHOLE = "includeObject=Object"
@@ -94,9 +95,9 @@ def of_services(services: Listed, slices: Listed, kernel: Kernel) -> Views:
     by_service: dict[str, list[_Row]] = {}
     for row in _rows(slices):
         by_service.setdefault(f"{_first(row, 'namespace')}/{_first(row, 'service')}", []).append(row)
-    names, required = dict[str, str](), set[str]()
+    names, required, families = dict[str, str](), set[str](), {":" in address for address, __ in served}
     for service in _rows(services):
-        for thing, is_required in _wanted(service, by_service.get(_name(service), [])):
+        for thing, is_required in _wanted(service, by_service.get(_name(service), []), families):
             names[thing] = _name(service)
             required |= {thing} if is_required else set()
     own = [f"the Service address {_end(address, port)}" for address, port in served]
@@ -104,22 +105,27 @@ def of_services(services: Listed, slices: Listed, kernel: Kernel) -> Views:
     return Views(dict.fromkeys(own, ""), dict.fromkeys(names, ""), frozenset(names.keys() - required), names)
 
 
-def _wanted(service: _Row, slices: list[_Row]) -> Iterator[tuple[str, bool]]:
+def _wanted(service: _Row, slices: list[_Row], families: set[bool]) -> Iterator[tuple[str, bool]]:
     """Yield what kube-proxy may have for a Service, and whether kube-proxy must have that."""
-    first = _first(service, "address")
-    alike = [row for row in slices if (":" in _first(row, "endpoint")) == (":" in first)]
-    is_served = "proxy" not in service and _first(service, "policy") != "Local" and bool(_addresses([service]))
-    is_served = is_served and any("ready" in row for row in alike)
-    for address in _addresses([service]):
-        for port in service.get("port", ()):
-            yield f"the Service address {_end(address, port)}", is_served and address == first
-    for address in service.get("external", ()):
-        yield from ((f"the Service address {_end(address, port)}", False) for port in service.get("port", ()))
+    first, ports = _first(service, "address"), service.get("port", [])
+    names = service.get("port_name", [""] * len(ports))  # only a single port may lack a name
+    is_served = "proxy" not in service and _first(service, "policy") != "Local" and first not in ("", "None")
+    kind = "IPv6" if ":" in first else "IPv4"
+    own = [row for row in slices if is_served and (":" in first) in families and _first(row, "family") == kind]
+    used = [row for row in own if "ready" in row and "proxy" not in row and _port_names(row).intersection(names)]
+    for address in (*service.get("address", ()), *service.get("addresses", ()), *service.get("external", ())):
+        for port, name in zip(ports, names, strict=False):
+            is_required = address == first and any(name in _port_names(row) for row in used)
+            yield f"the Service address {_end(address, port)}", is_required
     for row in slices:
         # kr_fields leaves out "false", so a slice with an unready endpoint does not tell which one that is.
-        is_used = is_served and row in alike and "hint" not in row
-        is_used = is_used and len(row.get("ready", ())) == len(row.get("endpoint", ()))
-        yield from ((f"the endpoint {address}", is_used) for address in row.get("endpoint", ()))
+        is_required = row in used and "hint" not in row and len(row["ready"]) == len(row.get("endpoint", ()))
+        yield from ((f"the endpoint {address}", is_required) for address in row.get("endpoint", ()))
+
+
+def _port_names(row: _Row) -> set[str]:
+    """Return the names of the ports of a slice."""
+    return set(row.get("target_name", [""])) if "target" in row else set()
 
 
 def _in_rules(kernel: Kernel) -> tuple[set[tuple[str, str]], set[str]]:
@@ -147,11 +153,6 @@ def _destinations(steps: Iterable[Match | Act]) -> Iterator[tuple[str, str]]:
     values = {name: value for match in matches for name, value in zip(match.fields, match.rows[0], strict=True)}
     if "daddr" in values and "dport" in values:
         yield values["daddr"].partition("/")[0], values["dport"]
-
-
-def _addresses(services: Iterable[_Row]) -> list[str]:
-    given = (address for row in services for address in (*row.get("address", ()), *row.get("addresses", ())))
-    return [address for address in dict.fromkeys(given) if address != "None"]
 
 
 def _end(address: str, port: str) -> str:

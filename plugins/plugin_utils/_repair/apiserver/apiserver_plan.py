@@ -7,6 +7,7 @@ from ipaddress import ip_address
 from typing import Any
 from urllib.parse import urlsplit
 
+from ..._diagnose.comparing.files import restart_helps
 from ..._diagnose.controllers.controllers import is_rejected
 from ..._diagnose.edits.components import unit_of
 from ..._diagnose.encryption.encryption import why_restart_loses_keys
@@ -199,7 +200,7 @@ def _plan_restart(node: Node, cluster: Cluster, findings: tuple[Finding, ...]) -
 
 
 def _waited(finding: Finding, node: Node, cluster: Cluster) -> bool:
-    """Return whether kube-apiserver has had time to reload the new certificate by itself."""
+    """Return whether kube-apiserver has had time to reload the new certificate, or to follow etcd, by itself."""
     return not finding.settling
 
 
@@ -255,6 +256,8 @@ StepKind(
     answers=(
         Case("pki.served_cert_stale", when=_waited),
         Case("pki.keys_not_loaded", when=has_not_loaded(_APISERVER)),
+        Case("apiserver.cache_outdated", when=_waited),
+        Case("host.file_outdated", when=restart_helps(_APISERVER)),
     ),
     scripts=_RESTART,
     limit=1200,
@@ -262,7 +265,7 @@ StepKind(
     restarts=Restarts("kube-apiserver"),
     free="restarts one API server at a time",
     undo=Undoing("needless"),
-    doc="""Restart kube-apiserver so that it uses the certificates and keys on disk.
+    doc="""Restart kube-apiserver so that it uses the certificates and keys on disk, and fills its cache anew.
 
 Stops the container with crictl, docker or ctr (TERM, then KILL after 30 seconds); the kubelet starts a new one.
 A systemd unit is restarted by systemd with the same time limits.

@@ -5,6 +5,7 @@ from __future__ import annotations
 from dataclasses import replace
 from typing import TypedDict
 
+from ..._diagnose.comparing.files import restart_helps, to_restart
 from ..._diagnose.controllers.controllers import COMPONENTS, is_rejected, outdated
 from ..._diagnose.pki.shared_keys import has_not_loaded, with_loaded
 from ..._diagnose.views.leases import heartbeats, names_of
@@ -29,6 +30,7 @@ def _plan(node: Node, cluster: Cluster, findings: tuple[Finding, ...]) -> Planne
         raise Refuse("the controllers of this node could not be inspected")
     wanted = {c.name for c in facts.controllers if is_rejected(c, facts.now) or outdated(c, node.pki)}
     wanted |= set(COMPONENTS).intersection(node.pki.not_loaded if node.pki is not None else ())
+    wanted |= to_restart(cluster, node.name).intersection(COMPONENTS)
     expired = _expired(node, cluster, wanted)
     if expired:
         raise Refuse(f"the client certificate in {expired} has expired and must be renewed first", later=True)
@@ -103,7 +105,11 @@ StepKind[_RestartArgs](
     10,
     _plan,
     _effect,
-    answers=("controllers.unauthorized", Case("pki.keys_not_loaded", when=has_not_loaded(*COMPONENTS))),
+    answers=(
+        "controllers.unauthorized",
+        Case("pki.keys_not_loaded", when=has_not_loaded(*COMPONENTS)),
+        Case("host.file_outdated", when=restart_helps(*COMPONENTS)),
+    ),
     scripts="component_restart.sh",
     limit=1200,
     alone=True,

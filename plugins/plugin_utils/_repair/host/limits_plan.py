@@ -6,6 +6,7 @@ from dataclasses import replace
 from typing import TypedDict
 
 from ..._diagnose.common.sizes import human
+from ..._diagnose.host.gauges import shortages
 from ..._diagnose.host.limits import CONNTRACK, amount
 from ..._diagnose.host.witness import testimonies
 from ..._inspect.host.host import HostFacts
@@ -48,9 +49,8 @@ def _plan_kernel(node: Node, cluster: Cluster, findings: tuple[Finding, ...]) ->
         raise Refuse(f"this node is a container, and has the kernel of its host: {title} there")
     notes = [note for key, note in ((CONNTRACK, _PROXY), ("kernel.panic_on_oops", _PANIC)) if key in wanted]
     if _OF_KERNEL not in cluster.allow:
-        diff = tuple(
-            f"{sign} {key} = {values[key]}" for key in wanted for sign, values in (("-", kernel.values), ("+", wanted))
-        )
+        now = {shortage.name: shortage.limit for shortage in shortages(cluster, node.name)} | kernel.values
+        diff = tuple(f"{sign} {key} = {values[key]}" for key in wanted for sign, values in (("-", now), ("+", wanted)))
         raise Refuse("; ".join((f"this would {title}, also after a reboot", *notes)), _OF_KERNEL, diff=diff)
     args = _KernelArgs(settings=[f"{key} {value}" for key, value in wanted.items()])
     sh = {"module": "nf_conntrack" if CONNTRACK in wanted else "", "notes": notes}
@@ -105,7 +105,7 @@ StepKind(
     touches=LAYERS,
     limit=180,
     undo=Undoing("if_named", "the component would fail at the earlier limit again"),
-    doc="""Raise the limit of memory or tasks at which the unit of a component fails.
+    doc="""Raise the limit of memory, tasks or open files at which the unit of a component fails.
 
 Needs the consent C(host.unit_limit); the question shows the new limit. Writes it to a drop-in of its own, which takes
 effect without a restart. The site's files are not changed, and the unit keeps a limit.

@@ -1,4 +1,4 @@
-"""Repairs of Node objects, and kubelet_relist: when they are possible and what they would change."""
+"""Repairs of Node objects: when they are possible and what they would change."""
 
 from __future__ import annotations
 
@@ -164,36 +164,5 @@ query its etcd.
 
 Needs the consents C(host.gone=HOST) and C(node.gone=HOST). Refused if the node is reachable, or if its kubelet renews
 its lease.
-""",
-).register()
-
-
-def _plan_relist(node: Node, cluster: Cluster, findings: tuple[Finding, ...]) -> Planned:
-    plan_own_start(node, cluster, ())
-    args = {"healthz": facts_of(node, KubeletFacts).healthz_at, "why": ", so that it reads all objects again"}
-    if all(each.code == "node.pressure_lingers" for each in findings):
-        why = ", so that it ends the condition DiskPressure now"
-        return Planned(f"restart the kubelet{why}", {**args, "why": why})
-    return Planned("restart the kubelet, so that it reads all objects of the restored etcd again", args)
-
-
-StepKind(
-    "kubelet_relist",
-    "controllers",
-    25,
-    _plan_relist,
-    answers=("node.cache_outdated", "node.pressure_lingers"),
-    scripts="kubelet_again.sh",
-    limit=300,
-    restarts=Restarts("kubelet"),
-    free="restarts the kubelet; containers keep running",
-    undo=Undoing("needless"),
-    doc="""Restart a kubelet that has seen later revisions than a restored etcd had.
-
-It would wait for changes after these revisions, and not see new pods until then. Containers keep running.
-
-Not needed if C(etcdutl) could raise the revision of the restored data (C(--bump-revision)).
-
-Also restarts a kubelet that keeps the condition C(DiskPressure) although its disks have room, if no node takes pods.
 """,
 ).register()

@@ -5,6 +5,7 @@ from __future__ import annotations
 from dataclasses import replace
 from typing import TypedDict
 
+from ...._diagnose.comparing.files import restart_helps
 from ...._diagnose.pki.identity import ACCOUNTS, dispute
 from ...._diagnose.pki.lost_keys import TO_NEW
 from ...._diagnose.pki.shared_keys import has_not_loaded, rejected_tokens, with_loaded
@@ -66,7 +67,8 @@ def quorum_args(node: Node, cluster: Cluster, may_pause: bool = False) -> Quorum
 def _plan_etcd(node: Node, cluster: Cluster, findings: tuple[Finding, ...]) -> Planned[QuorumArgs]:
     args = quorum_args(node, cluster, bool(cluster.allow & {"pki.ca_renew_same_key", TO_NEW}))
     sh = {**restart_args(node, cluster, ("etcd",)), "may_reset": "", "unheld": unheld_of_etcd(node, cluster)}
-    return Planned("restart etcd, so that it loads its CA", args, sh=sh)
+    what = "CA" if any(finding.code == "pki.keys_not_loaded" for finding in findings) else "present files"
+    return Planned(f"restart etcd, so that it loads its {what}", args, sh=sh)
 
 
 StepKind[QuorumArgs](
@@ -75,12 +77,15 @@ StepKind[QuorumArgs](
     1,
     _plan_etcd,
     lambda node, args: with_loaded(node, ("etcd",)),
-    answers=(Case("pki.keys_not_loaded", when=has_not_loaded("etcd")),),
+    answers=(
+        Case("pki.keys_not_loaded", when=has_not_loaded("etcd")),
+        Case("host.file_outdated", when=restart_helps("etcd")),
+    ),
     alone=True,
     restarts=Restarts("etcd"),
     free="restarts one etcd member while the others have a quorum",
     undo=Undoing("needless"),
-    doc="""Restart an etcd member whose CA was replaced.
+    doc="""Restart an etcd member whose CA or mounted certificates were replaced.
 
 etcd reads its CA only at its start. A member that serves is only stopped if the others have a quorum without it, which
 linearizable reads confirm immediately before. Waits until it serves again.

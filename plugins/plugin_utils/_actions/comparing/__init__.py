@@ -1,0 +1,1 @@
+"""Reads both views of each thing that is compared, and keeps what later runs are compared with."""

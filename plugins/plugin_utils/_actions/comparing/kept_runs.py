@@ -1,0 +1,69 @@
+"""What outlasts a run on the controller: its own report, and the traits of the cluster when it was last healthy.
+
+Both are in one folder of the report directory. Nothing depends on them, so each may be missing, damaged or deleted.
+"""
+
+from __future__ import annotations
+
+import json
+import re
+from collections.abc import Iterable
+from contextlib import suppress
+from pathlib import Path
+
+from ..._diagnose.comparing.traits import OBJECTS, identity, traits_of
+from ..._inspect.comparing.last_healthy import LastHealthy
+from ...codec import from_untrusted, to_plain
+from ...model import Cluster
+
+__all__ = ["FOLDER", "healthy_file", "prune", "read_healthy", "with_today"]
+
+FOLDER = "kuberevive-runs"
+_RUNS, _CLUSTERS = 30, 10
+_LARGEST = 64 << 20  # bytes
+_RUN = re.compile(r"\d{8}T\d{6}Z-[0-9a-f]{8}")
+_HEALTHY = re.compile(r"healthy-[0-9a-f]{16}\.json")
+_REPORTS = ("report.json", "report.html", "report.md")
+
+
+def healthy_file(directory: Path, cluster: Cluster) -> Path | None:
+    """Return the file with the traits of this cluster, or None if the cluster cannot be told from others."""
+    name = identity(cluster)
+    return directory / FOLDER / f"healthy-{name}.json" if name else None
+
+
+def read_healthy(directory: Path, cluster: Cluster) -> LastHealthy:
+    """Return what the healthy runs with this report directory have seen of the cluster, or why nothing is known."""
+    if (path := healthy_file(directory, cluster)) is None:
+        return LastHealthy(why="the cluster's CA could not be read")
+    try:
+        if not path.is_file():
+            return LastHealthy(why="the report directory has none")
+        with path.open("rb") as file:
+            return from_untrusted(LastHealthy, json.loads(file.read(_LARGEST)), [])
+    except (OSError, ValueError, TypeError, RecursionError):
+        return LastHealthy(why=f"{path.name} cannot be read")
+
+
+def with_today(earlier: LastHealthy, cluster: Cluster) -> str:
+    """Return the text of the file after a healthy run. A host that --limit excludes keeps its earlier traits."""
+    kept = {node.name: earlier.traits[node.name] for node in cluster.unseen if node.name in earlier.traits}
+    today = {host: traits_of(cluster, host) for host in (OBJECTS, *(node.name for node in cluster.hosts))}
+    return json.dumps(to_plain(LastHealthy(kept | today)), separators=(",", ":"))
+
+
+def prune(directory: Path) -> None:
+    """Delete all but the newest runs and clusters. Whatever else somebody has put there stays."""
+    entries = [path for path in (directory / FOLDER).iterdir() if not path.is_symlink()]
+    for run in _oldest((path for path in entries if _RUN.fullmatch(path.name) and path.is_dir()), _RUNS):
+        with suppress(OSError):  # another run prunes, too
+            for name in _REPORTS:
+                (run / name).unlink(missing_ok=True)
+            run.rmdir()
+    for path in _oldest((path for path in entries if _HEALTHY.fullmatch(path.name) and path.is_file()), _CLUSTERS):
+        path.unlink(missing_ok=True)
+
+
+def _oldest(paths: Iterable[Path], spared: int) -> list[Path]:
+    """Return all but the newest. The name of a run has its time; a folder's own time changes when it is pruned."""
+    return sorted(paths, key=lambda path: (0 if path.is_dir() else path.stat().st_mtime, path.name))[:-spared]

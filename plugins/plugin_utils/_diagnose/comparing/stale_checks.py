@@ -1,0 +1,118 @@
+"""Checks of what a comparison proves: a process has a stale view of the API, or of a file."""
+
+from __future__ import annotations
+
+from collections.abc import Iterator
+from datetime import datetime, timezone
+
+from ..._inspect.comparing.views import Subject
+from ..._inspect.kubelet.kubelet import KubeletFacts
+from ...model import Cluster, Node, facts_of
+from ..common.checklist import CouldNotTell, Found, NotApplicable, Ok, Verdict, check
+from ..common.node_gates import briefly
+from ..common.sizes import grouped
+from ..views.comparisons import comparison_of, differences_of
+from .files import held_files
+from .occasions import may_have_gone_back
+from .stale import described, restored_at
+
+__all__: list[str] = []
+
+_UNCOMPARED = "nothing calls for a comparison"
+_WENT_BACK = "etcd was restored from a snapshot, so its revision went back, and a watch waits for one of the future"
+_OVERDUE = 60  # seconds in which a kubelet has long reported on a new pod
+
+
+def _verdict(subject: Subject, name: str, harm: str, node: Node, cluster: Cluster, age: float | None) -> Verdict:
+    """Judge the view of the process with this name, which has been running for `age` seconds."""
+    made, since, now = comparison_of(cluster, subject, node.name), restored_at(cluster), cluster.now.timestamp()
+    is_older = age is not None and now - age <= since <= now  # unless a clock was wrong then
+    has_reference = subject == "cache" or not any(differences_of(cluster, "cache", m.name) for m in cluster.masters)
+    if made and made.differences and has_reference:
+        evidence = (*described(subject, made), *([_WENT_BACK] if may_have_gone_back(cluster) else ()))
+        summary = f"{name} of {node.name} does not see what the cluster has, so {harm}"
+        pods = tuple(odd.thing.partition(" ")[0] for odd in made.differences if subject == "pods")
+        return Found("critical", summary, evidence, settling=made.is_early and not is_older, explains=pods)
+    if is_older:
+        summary = f"{name} of {node.name} has not been restarted since etcd was restored, and may not see any change"
+        at = datetime.fromtimestamp(since, timezone.utc)
+        return Found("warning", summary, (f"etcd was restored at {at:%Y-%m-%d %H:%M} UTC from older data",))
+    if made and made.unread:
+        return CouldNotTell(f"the view of {name} could not be compared: {made.unread}")
+    return Ok() if (made and made.compared) or (since and age is not None) else NotApplicable(_UNCOMPARED)
+
+
+@check("apiserver.cache_outdated", on="masters", needs=("apiserver",), at_boot="cured", breaks=("start_pod", "service"))
+def _cache_outdated(node: Node, cluster: Cluster) -> Verdict:
+    """The cache of kube-apiserver [does not follow](differences.md) etcd, so its clients see no change.
+
+    Repair: `component_restart`.
+    """
+    if cluster.would("component_restart", node.name):
+        return Ok()
+    return _verdict("cache", "kube-apiserver", "its clients do not either", node, cluster, None)
+
+
+@check("node.cache_outdated", layer="controllers", needs=("kubelet",), at_boot="may_pass", breaks=("start_pod@here",))
+def _kubelet_outdated(node: Node, cluster: Cluster) -> Verdict:
+    """The pods of a kubelet [differ](differences.md) from the API's. A warning if it has only been running since
+    before a restore of etcd.
+
+    Repair: `kubelet_relist`: restarts the kubelet; with consent if that ends a pod with data.
+    """
+    kubelet, seen = facts_of(node, KubeletFacts), node.seen("kubelet")
+    if not kubelet.running:
+        return NotApplicable("the kubelet is not running")
+    age = (
+        None
+        if kubelet.active_for is None or seen is None
+        else kubelet.active_for + (cluster.now - seen).total_seconds()
+    )
+    verdict = _verdict("pods", "the kubelet", "pods do not start or end there", node, cluster, age)
+    if isinstance(verdict, NotApplicable | Ok) and age is None and restored_at(cluster):
+        return CouldNotTell("systemd does not report when the kubelet started")
+    ignored = [pod.name for pod in kubelet.needs.pods.waiting if pod.status == "Pending" and pod.age > _OVERDUE]
+    if isinstance(verdict, CouldNotTell) and ignored:
+        return CouldNotTell(verdict.why, f"the kubelet has not reported on {briefly(ignored)}")
+    return verdict
+
+
+@check(
+    "addon.proxy_outdated",
+    layer="controllers",
+    needs=("kubelet",),
+    at_boot="cured",
+    explained_by=(
+        *("network.service_rules_missing", "addon.proxy_broken@any", "addon.proxy_server_unreachable@any"),
+        *("pki.tokens_rejected@any", "rbac.kubeadm_object_missing@any", "rbac.bootstrap_object_missing@any"),
+    ),
+    breaks=("service@here", "dns@here"),
+)
+def _proxy_outdated(node: Node, cluster: Cluster) -> Verdict:
+    """The rules of kube-proxy [differ](differences.md) from the API's Services and endpoints. A warning if it has
+    only been running since before a restore of etcd.
+
+    Repair: `proxy_relist`: restarts kube-proxy; its rules stay meanwhile.
+    """
+    made = comparison_of(cluster, "services", node.name)
+    age = made.age + (cluster.now - made.at).total_seconds() if made and made.age is not None else None
+    return _verdict("services", "kube-proxy", "Services lead to earlier pods, or nowhere", node, cluster, age)
+
+
+@check("host.file_outdated", on="machines", needs=("host",), at_boot="cured")
+def _file_outdated(node: Node, cluster: Cluster) -> Iterator[Verdict]:
+    """A component fails at a file or a directory that was [replaced or deleted](differences.md) while it held that.
+
+    Repair: `etcd_restart`, `component_restart`, `controller_restart` or `kubelet_relist`, if the paths of all that the
+    component holds show a file.
+    """
+    made = comparison_of(cluster, "files", node.name)
+    if made is None or made.unread:
+        yield NotApplicable(made.unread if made else _UNCOMPARED)
+        return
+    blamed = grouped((file.component, file) for file in held_files(cluster, node.name) if file.error)
+    for component, files in blamed.items():
+        summary = f"{component} {'; it '.join(file.state for file in files)}"
+        yield Found("critical", summary, tuple(dict.fromkeys(file.error for file in files)), about=component)
+    if not blamed:
+        yield Ok()
