@@ -14,6 +14,7 @@ import subprocess
 import time
 from contextlib import nullcontext
 
+import pexpect
 import pytest
 import yaml
 from builders.nut import low_battery, stubbed
@@ -138,6 +139,21 @@ def test_planned_work_checks_backs_up_and_stops_cleanly(lab, tmp_path):
     assert (record["hosts"], record["within"]) == (["m1", "w1", "w2"], None)
     assert {"shop/db", "shop/postgres"} <= {workload["name"] for workload in record["workloads"]}
     assert node_sh(lab, lab.nodes[2], f"cat {LOG}").splitlines()[-2:] == ["etcd done", "off began"]
+
+
+def test_on_a_terminal_it_offers_a_key_and_asks(lab, tmp_path):
+    off = switched_off(lab, lab.nodes, 900)
+    program, *words = command(lab, "-e", f"kuberevive_backup={tmp_path}")
+    env = {**os.environ, "PYTHONPATH": f"{switching.ROOT / 'collections'}:{switching.ROOT / 'src'}"}
+    terminal = pexpect.spawn(program, words, cwd=tmp_path, env=env, timeout=600, encoding="utf-8")
+    terminal.expect_exact("Make a new key")
+    terminal.sendline("y")
+    terminal.expect_exact("Switch the whole cluster off now? It cannot be cancelled")
+    assert ("Proven" in terminal.before, "8. power off" in terminal.before) == (True, True), terminal.before
+    terminal.sendline("yes")
+    assert ("The cluster is stopped" in terminal.read(), terminal.wait()) == (True, 0), terminal.before
+    off()
+    assert switching.stopped(lab) == _CLEAN
 
 
 def test_a_low_battery_with_a_deaf_pod_a_hanging_volume_a_lock_a_dead_node_and_no_api(lab, tmp_path):

@@ -127,6 +127,7 @@ class Conductor:
     def stop(self) -> None:
         """Take all steps, and wait until the machines no longer answer."""
         self._began, self._ends = datetime.now(timezone.utc), self._schedule()
+        self._say("", "From here on, the nodes finish by themselves, also after Ctrl-C.", "")
         for step in STEPS[:-1]:
             self._say("", f"{self._elapsed()}: {step.title}", "")
             self._released += 1

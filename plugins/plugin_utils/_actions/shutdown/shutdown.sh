@@ -12,7 +12,7 @@
 KR_NO_JOURNAL=1
 
 # The command of a hook may have a password.
-kr_off_without_hook() { sed 's/&hook=[^&]*//'; }
+kr_off_without_hook() { sed 's/\([ &]\)hook=[^&]*/\1/g'; }
 
 kr_off_survey() {
   [ -d /run/systemd/system ] && kr_have systemd-run || kr_fail "this machine does not run systemd"
