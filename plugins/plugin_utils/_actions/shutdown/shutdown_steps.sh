@@ -31,13 +31,25 @@ kr_off_within() {
   kr_off_await "$1" kr_off_ended "$!"
 }
 
-# kr_off_save NAME: copy a file of this run to the disk, as shutdown.NAME.
-kr_off_save() {
-  set -- "$KR_OFF/$1" "$KR_OFF_SAVED/shutdown.$1"
-  mkdir -p "$KR_OFF_SAVED" && cat "$1" >"$2.new" && kr_flush "$2.new" && mv -f "$2.new" "$2" && sync "$KR_OFF_SAVED"
+# kr_off_save_record: put the record on the disk, and begin a new log there.
+kr_off_save_record() {
+  set -- "$KR_OFF_SAVED/shutdown.json"
+  mkdir -p "$KR_OFF_SAVED" && true >"$KR_OFF_SAVED/shutdown.log" && cat "$KR_OFF/json" >"$1.new" &&
+    kr_flush "$1.new" && mv -f "$1.new" "$1" && sync "$KR_OFF_SAVED" ||
+    kr_off_say note "the record of this shutdown could not be saved"
 }
 
-kr_off_keep_record() { kr_off_save json || kr_off_say note "the record of this shutdown could not be saved"; }
+kr_off_save_log() {
+  sed -n "/^$KR_OFF_STEP /p" "$KR_OFF/log" >>"$KR_OFF_SAVED/shutdown.log"
+  kr_flush "$KR_OFF_SAVED/shutdown.log" &
+}
+
+# kr_off_close WORD: end the log of this step, and copy that to the disk, which may hang.
+kr_off_close() {
+  echo "$KR_OFF_STEP $1" >>"$KR_OFF/log"
+  kr_tick
+  kr_off_within $((KR_TICK + 2)) kr_off_save_log
+}
 
 # kr_off_decoded TEXT: print a value of kr_fields as it was.
 kr_off_decoded() {
@@ -149,7 +161,7 @@ kr_off_step_volumes() {
 # Service loses its endpoints.
 kr_off_step_controllers() {
   kr_tick
-  [ ! -f "$KR_OFF/json" ] || kr_off_within $((KR_TICK + 3)) kr_off_keep_record
+  [ ! -f "$KR_OFF/json" ] || kr_off_within $((KR_TICK + 3)) kr_off_save_record
   kr_limit 5 systemctl stop kubelet.service || kr_limit 5 systemctl kill -s KILL kubelet.service
   [ -z "$KR_ARG_RUNTIME" ] || kr_off_containers kr_off_file ||
     kr_off_say problem "the container runtime does not answer, so only the power-off stops the containers"
@@ -175,9 +187,7 @@ kr_off_force() {
 }
 
 kr_off_power() {
-  echo "off began" >>"$KR_OFF/log"
-  kr_tick
-  kr_off_within $((KR_TICK + 2)) kr_off_save log
+  kr_off_close began
   # Leave the controller the time to release the other nodes, and to end if it runs here.
   { read -r kr_pause <"$KR_OFF/off.go" && sleep "$kr_pause"; } 2>/dev/null
   kr_limit 5 systemctl poweroff --ignore-inhibitors --no-block
@@ -198,8 +208,7 @@ kr_off_run() {
     kr_off_await "$kr_previous" test -e "$KR_OFF/$KR_OFF_STEP.go"
     [ "$KR_OFF_STEP" != off ] || break
     kr_off_within "$KR_OFF_END" "kr_off_step_$KR_OFF_STEP" 2>/dev/null || kr_off_say note "the step took all its time"
-    echo "$KR_OFF_STEP done" >>"$KR_OFF/log"
-    kr_off_save log &
+    kr_off_close "done"
     kr_previous=$KR_OFF_END
   done
   kr_off_power
