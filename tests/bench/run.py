@@ -21,6 +21,7 @@ quorum    a lost quorum restored by us, by etcd-recovery and by oracle_quorum.sh
 bulk      snapshots, copies and a member replacement at 200 MiB and 2 GiB ÷ etcdctl, ssh and a script: see bulk.py
 backup    backup.yml and restore-cluster.yml at 1 GiB ÷ etcdctl, ssh and age, and ÷ a script: see backup.py
 objects   diagnose with 5,000 Nodes, 3,000 ClusterRoles and 20,000 CSRs ÷ with a tenth of them: see many_objects.py
+pods      diagnose with 5,000 healthy pods ÷ that of 1.3.0, and with ten times as many; pretended: see many_pods.py
 encryption  which key opens which of 50,000 secrets ÷ `etcdctl get --prefix` of them into /dev/null;
           peak memory on both sides
 The 100 hosts are aliases of the lab's four nodes, each with an SSH connection of its own. Prints a Markdown table.
@@ -378,6 +379,14 @@ def objects(folder: Path, runs: int, profile: str) -> list[str]:
     return []
 
 
+def pods(folder: Path, runs: int, profile: str) -> list[str]:
+    """It needs no lab, and prints a table of its own."""
+    subprocess.run(
+        [BIN / "python", HERE / "many_pods.py", "--runs", str(runs)], env={**os.environ, **_BUILDERS}, check=True
+    )
+    return []
+
+
 def print_table(rows: Sequence[str]) -> None:
     """Of rows that line() has made."""
     print("\n| what | ours | yardstick | ratio | runs |\n|---|---|---|---|---|", *rows, sep="\n")
@@ -400,6 +409,7 @@ BENCHES: dict[str, Callable[[Path, int, str], list[str]]] = {
     "quorum": partial(script, "quorum.py"),
     "encryption": encryption,
     "objects": objects,
+    "pods": pods,
     "bulk": partial(script, "bulk.py"),
     "backup": partial(script, "backup.py"),
 }
