@@ -65,7 +65,7 @@ def _fleet(folder: Path, pods: int) -> Iterator[Path]:
 
     ca = Authority("bench")
     (folder / "ca.crt").write_text(ca.pem)
-    (folder / "pair.pem").write_text("".join(ca.sign("bench", "127.0.0.1")))
+    (folder / "pair.pem").write_text("".join(ca.sign("kube-apiserver", "127.0.0.1")))
     user = {"client-certificate": str(folder / "pair.pem"), "client-key": str(folder / "pair.pem")}
     (folder / "admin.conf").write_text(json.dumps({"users": [{"name": "a", "user": user}]}))
     with tls_server(Handler, ("127.0.0.1", 0), folder / "pair.pem", folder / "ca.crt") as port:
