@@ -11,7 +11,7 @@ from dataclasses import replace
 from datetime import datetime, timezone
 from urllib.parse import parse_qs, urlsplit
 
-from ansible_collections.kuberevive.cluster.plugins.plugin_utils._diagnose.applications import required, silence
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._diagnose.applications import question, required
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._diagnose.views.last_shutdown import ran_before
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._inspect.applications import applications as facts
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._inspect.applications import gathering
@@ -19,7 +19,19 @@ from ansible_collections.kuberevive.cluster.plugins.plugin_utils._inspect.lists 
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._inspect.text.logs import Line
 from builders.captured import captured, changed
 
-__all__ = ["DAY", "HOUR", "NOW", "Site", "booted", "crash_loop", "crashing", "quiet_cluster", "silenced", "waiting"]
+__all__ = [
+    "DAY",
+    "HOUR",
+    "NOW",
+    "Site",
+    "between_crashes",
+    "booted",
+    "crash_loop",
+    "crashing",
+    "quiet_cluster",
+    "silenced",
+    "waiting",
+]
 
 HOUR, DAY = 3600, 86400
 NOW = int(captured("current", "healthy").now.timestamp())
@@ -69,6 +81,12 @@ def crashing(starts, runs=1, code=1, reason="Error"):
     state = {"state": {"waiting": {"reason": "CrashLoopBackOff", "message": "back-off 5m0s restarting"}}}
     container = {**state, "lastState": {"terminated": ended}, "restartCount": len(starts) - 1}
     return {"status": "CrashLoopBackOff", "container": container, "unready": starts[-1] - runs, "starts": starts}
+
+
+def between_crashes(starts, runs):
+    """The fields of a pod that is ready, because its container has just been started once more."""
+    crashed = crashing(starts[:-1], runs)["container"]
+    return {"container": crashed | {"state": {"running": {"startedAt": _at(starts[-1])}}}, "starts": starts}
 
 
 def waiting(reason, since, message="", starts=()):
@@ -187,8 +205,8 @@ class Site:
         names = {
             name.rpartition("/")[2] for name in (*required.required_workloads(cluster.settings), *ran_before(cluster))
         }
-        question = gathering.Question(silence.silent_nodes(cluster), silence.off_on_purpose(cluster), names)
-        found = gathering.gather(gathering.Api(lambda paths: [*map(self.short_rows, paths)], self._wholes), question)
+        asked = question.question_about(cluster, names)
+        found = gathering.gather(gathering.Api(lambda paths: [*map(self.short_rows, paths)], self._wholes), asked)
         first = [facts.Boot(NOW - _LONG_AGO)]
         nodes = {
             node.name: facts.NodeRuns("", tuple(self.boots.get(node.name, first)), self.starts, self.words)

@@ -17,7 +17,6 @@ __all__ = ["ApplicationsWait"]
 
 _RECENT = 3600  # seconds after an outage in which a container in back-off gets another try
 _ROUTED = 60  # seconds in which a URL follows its pods
-_LONGEST_PROOF = 60  # seconds for which a container that has crashed has to stay up, at most
 
 
 @dataclass
@@ -32,8 +31,6 @@ class ApplicationsWait:
     # When a workload last got more ready pods than it has had in this wait.
     _progress: int = 0
     _most_ready: dict[str, int] = field(default_factory=dict)
-    # The workloads that were seen to crash -> the seconds for which they have to stay up, and until when.
-    _proofs: dict[str, tuple[int, int]] = field(default_factory=dict)
 
     def reason(self, judgement: Judgement, cluster: Cluster) -> str:
         """Take note of the newest facts. Return what is still worth waiting for, or ""."""
@@ -50,21 +47,14 @@ class ApplicationsWait:
             if now < until and due < deadline:
                 state = "is in back-off" if due else f"is not ready ({state_of(account, cluster)})"
                 return f"{title_of(account.workload)} {state}"
-        if crashed := next((name for name, (__, until) in self._proofs.items() if now < until), ""):
-            return f"{crashed} has crashed before, and has to stay up"
         failing = next((url for url, error in cluster.urls.items() if error), "")
         return f"{failing} does not answer" if failing and now < changed + _ROUTED else ""
 
     def _note(self, down: dict[str, Account], now: int) -> None:
-        """Note progress, and what has crashed. A container without a readiness probe is ready between two crashes."""
+        """Note progress. A workload that gains the same pod again only makes it once."""
         for name, most in self._most_ready.items():
             ready = down[name].workload.ready if name in down else maxsize
             if ready > most:
                 self._most_ready[name], self._progress = ready, now
-        for name, (seconds, until) in self._proofs.items():
-            self._proofs[name] = (seconds, 0 if name in down else until or now + seconds)
         for name, account in down.items():
             self._most_ready.setdefault(name, account.workload.ready)
-            endings = (container.ending for pod in account.workload.pods for container in pod.containers)
-            if account.error.ending and (runs := [ending.ended - ending.began for ending in endings if ending]):
-                self._proofs[name] = (min(_LONGEST_PROOF, max(runs) + 5), 0)

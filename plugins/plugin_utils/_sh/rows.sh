@@ -19,7 +19,8 @@ KR_SERVING='?includeObject=Object&fieldSelector=spec.signerName%3Dkubernetes.io%
 #   tenant      of a Node's whole pods: tolerates KEY for each taint that an application names, evicted COUNT REASON
 #   unbound     of a whole pod without a node: pending NAMESPACE/NAME KIND/OWNER CREATED SCHEDULER REASON MESSAGE
 #   doomed      of a whole Namespace: doomed NAME DELETED TYPE MESSAGE for each condition that is True, or once with -
-#   waiting     for each pod of that Node: uid UID; if unready: pod NAMESPACE/NAME UID STATUS CREATED KIND/OWNER; once
+#   waiting     for each pod of that Node: uid UID; if unready: pod NAMESPACE/NAME UID STATUS CREATED KIND/OWNER; if
+#               ready after a restart in the last ten minutes: restarted NAMESPACE/NAME COUNT (AGE ago); once
 #               ready SYSTEM-PODS OTHERS CREATED, where CREATED is of the newest started pod with its own address
 #   volume      of an attachment: volume NODE PERSISTENT-VOLUME
 #   request     pending certificate signing requests as JSON, only the three newest per requester
@@ -131,6 +132,8 @@ KR_ROWS='
     if (cell[3] == "Running" && of[1] == of[2]) readies[owner ~ /^(DaemonSet|Node)\//]++
     else if (cell[3] !~ /^(Completed|Evicted)$/ && waits++ < 500)
       print "pod", word(about, "namespace") "/" cell[1], word(about, "uid"), cell[3], at, owner
+    if (of[1] == of[2] && cell[4] ~ /^([2-9]|[0-9][0-9]+) [(]([0-9]+s|[0-9]m([0-9]+s)?) ago/ && restarts++ < 100)
+      print "restarted", word(about, "namespace") "/" cell[1], cell[4]
     kept["ready"] = "ready " (readies[1] + 0) " " (readies[0] + 0) " " (newest == "" ? "-" : newest)
   }
   function request(   text, spec, who, at, k, j) {

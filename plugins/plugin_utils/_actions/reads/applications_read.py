@@ -13,16 +13,17 @@ from ansible.errors import AnsibleError
 
 from ..._diagnose.addons.suspects import reader
 from ..._diagnose.applications.accounts import accounts
-from ..._diagnose.applications.outages import kubelet_started
+from ..._diagnose.applications.outages import api_lost_at, kubelet_started
+from ..._diagnose.applications.question import question_about
 from ..._diagnose.applications.required import required_workloads
-from ..._diagnose.applications.silence import host_of, off_on_purpose, silent_nodes, why_stale
+from ..._diagnose.applications.silence import host_of, why_stale
 from ..._diagnose.common.sizes import grouped
 from ..._diagnose.views.last_shutdown import ran_before
-from ..._diagnose.views.leases import lease_reporter, names_of
+from ..._diagnose.views.leases import heartbeats, lease_reporter, names_of
 from ..._inspect.addons.addon_facts import AddonFacts, ApiObject, with_objects
 from ..._inspect.applications import pod_runs
 from ..._inspect.applications.applications import Applications, NodeRuns
-from ..._inspect.applications.gathering import Api, Question, gather
+from ..._inspect.applications.gathering import Api, gather
 from ..._inspect.lists import Listed, read_lists
 from ..._repair.apiserver.apiserver_plan import asking_args
 from ..._run.proving import LAST_PHASE
@@ -37,6 +38,7 @@ __all__ = ["READ_AT", "list_workloads"]
 
 READ_AT = "applications-read"  # the note of when the newest read began; without it, the next evaluation reads again
 _DOWN = "applications-down"  # the note of Applications.down_before
+_AWAY = "applications-api-away"  # the note of Applications.api_away
 _LIMIT = 90  # seconds
 _AT_ONCE = 100  # whole objects that a node blanks within the time of one section
 _OTHERS = 10  # nodes that are only asked for their boots
@@ -52,7 +54,7 @@ def list_workloads(work: Reader, cluster: Cluster, names: Collection[str] | None
     if (why := why_stale(cluster)) or master is None:
         return Applications(unread=why)
     api = Api(partial(_tables, work, master), partial(_objects, work, cluster, master))
-    return gather(api, Question(silent_nodes(cluster), off_on_purpose(cluster), names))
+    return gather(api, question_about(cluster, names))
 
 
 def _tables(work: Reader, master: Node, paths: Sequence[str]) -> list[Listed]:
@@ -98,6 +100,17 @@ def _runs(work: Reader, store: RunStore, cluster: Cluster, uids: dict[str, list[
     return {node: store.note(f"pod-runs-{host}") for host, node in nodes.items()}
 
 
+def _api_away(store: RunStore, cluster: Cluster) -> tuple[int, int]:
+    """Remember when the API servers failed, which their repair hides, and when they were first seen to work again."""
+    lost, back = store.note(_AWAY) or (0, 0)
+    if heartbeats(cluster) is None:
+        lost, back = lost or api_lost_at(cluster), 0
+    elif lost:
+        back = back or int(cluster.now.timestamp())
+    store.put_note(_AWAY, (lost, back))
+    return lost, back
+
+
 def _due(known: Known) -> Iterator[Literal["read", "forget"]]:
     """Read for the operator and for the last phase. Between other phases, only if a finding explains a workload."""
     scope, cluster, at = known.scope, known.observed, known.store.note(READ_AT)
@@ -122,6 +135,7 @@ def _read(work: Reader, known: Known, due: Sequence[Literal["read", "forget"]]) 
     facts = list_workloads(work, cluster, {name.rpartition("/")[2] for name in names})
     down = store.note(_DOWN) or {}
     facts = replace(facts, nodes=_runs(work, store, cluster, _to_ask(facts, cluster)), down_before=down)
+    facts = replace(facts, api_away=_api_away(store, cluster))
     judged = accounts(replace(cluster, applications=facts, now=datetime.now(timezone.utc)))
     store.put_note(_DOWN, {name: account.since for name, account in judged.items() if account.outage} | down)
     return facts

@@ -12,7 +12,7 @@ from ..common.node_gates import briefly
 from ..views.last_shutdown import last_shutdown, ran_before
 from .last_error import LastError, last_error
 from .onset import Onset, has_started, onset
-from .outages import DAY, Outage, has_had_outage, outages
+from .outages import DAY, Outage, has_had_outage, kubelet_started, outages
 from .silence import host_of, silent_nodes
 
 __all__ = ["Account", "account_of", "accounts"]
@@ -110,7 +110,7 @@ def _seen_before(workload: Workload, facts: Applications) -> str:
 def _of_pod(pod: Pod, workload: Workload, facts: Applications, cluster: Cluster) -> Account:
     runs, host = facts.nodes.get(pod.node), host_of(pod.node, cluster)
     runs = None if runs is None or runs.unread else runs
-    began = onset(pod, runs, int(cluster.now.timestamp()))
+    began = onset(pod, runs, int(cluster.now.timestamp()), kubelet_started(host) if host else 0)
     error = last_error(pod, runs, host.kubelet.needs.pods if host and host.kubelet else None)
     elsewhere = [node for node in workload.ready_on.get(pod.revision, ()) if node != pod.node]
     evidence = tuple(_evidence(pod, began, error, elsewhere, facts))

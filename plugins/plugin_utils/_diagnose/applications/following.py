@@ -2,9 +2,11 @@
 
 from __future__ import annotations
 
+import re
 from collections.abc import Iterator, Sequence
 from dataclasses import replace
 
+from ..._inspect.applications.applications import Workload
 from ...model import Cluster, Finding
 from ..common.failure_rules import search
 from ..common.functions import BREAKS, shown_by
@@ -12,8 +14,9 @@ from ..complaints.errors import read_error, webhook_in
 from ..complaints.following import causes_of_pods_error
 from .accounts import Account, accounts
 from .silence import host_of, silent_nodes
+from .wording import title_of
 
-__all__ = ["CODES", "cause_of", "with_workload_causes"]
+__all__ = ["CODES", "cause_of", "needed_by", "with_workload_causes"]
 
 # The findings that say that an application does not work.
 CODES = ("workload.down", "workload.node_at_fault", "workload.required_down", "workload.url_failed")
@@ -33,7 +36,9 @@ def with_workload_causes(findings: tuple[Finding, ...], cluster: Cluster) -> tup
     def followed(finding: Finding) -> Finding:
         account = accounts(cluster).get(finding.object) if finding.code in CODES and not finding.cause else None
         cause = cause_of(account, findings, cluster) if account else None
-        return replace(finding, cause=cause.id) if cause else finding
+        servers = [title_of(server.workload) for server in needed_by(account, cluster)] if account else []
+        named = (f"the error of {finding.about} names {server}, which does not run either" for server in servers)
+        return replace(finding, cause=cause.id if cause else finding.cause, evidence=(*finding.evidence, *named))
 
     return tuple(map(followed, findings))
 
@@ -46,6 +51,23 @@ def cause_of(account: Account, findings: Sequence[Finding], cluster: Cluster) ->
     others = [finding for finding in findings if finding.code not in CODES]
     certain = _certain(account, others, cluster)
     return next(certain, None) or (None if account.is_own else next(_likely(account, others, cluster), None))
+
+
+def needed_by(account: Account, cluster: Cluster) -> list[Account]:
+    """Return the other workloads that do not run, and that the account's error names as a server which it lacks."""
+    text, space = account.error.text, account.workload.name.partition("/")[0]
+    if not account.error.is_logged:
+        return []
+
+    def is_named(other: Workload) -> bool:
+        other_space, __, name = other.name.partition("/")
+        rest = "" if other_space == space else rf"\.{other_space}"
+        return other is not account.workload and bool(
+            re.search(rf"(?<![\w.-]){re.escape(name)}(-\d+)?{rest}(?![\w-])", text)
+        )
+
+    lacks_server = search(text, "connection_fails", "application_lacks_server")
+    return [other for other in accounts(cluster).values() if lacks_server and is_named(other.workload)]
 
 
 def _certain(account: Account, findings: Sequence[Finding], cluster: Cluster) -> Iterator[Finding]:
@@ -68,6 +90,7 @@ def _likely(account: Account, findings: Sequence[Finding], cluster: Cluster) -> 
     """Yield the findings that can cause an error of this kind, and then those that break what every pod needs."""
     node, text = account.pod.node if account.pod else "", account.error.text
     host = host_of(node, cluster)
+    yield from (cause for server in needed_by(account, cluster) for cause in _certain(server, findings, cluster))
     for cause in causes_of_pods_error(read_error(text)):
         code, __, where = cause.partition("@")
         yield from (f for f in findings if f.code == code and (where or (host and f.host == host.name)))

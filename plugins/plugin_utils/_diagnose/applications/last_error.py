@@ -54,10 +54,12 @@ def _crash(pod: Pod, container: Container, runs: NodeRuns | None) -> LastError |
     """Return how the container has ended by itself, or None if it runs, or if only a boot has ended it."""
     ending = container.ending
     booted = runs.boots[-1].began if runs and runs.boots else 0
-    if ending is None or container.running_since or ending.reason in _CUT_OFF or 0 < ending.began < booted:
+    runs_well = container.running_since and not container.is_on_probation
+    if ending is None or runs_well or ending.reason in _CUT_OFF or 0 < ending.began < booted:
         return None
     how = "was killed for lack of memory" if ending.reason == "OOMKilled" else f"ends with exit code {ending.exit_code}"
     how = f"the container {container.name} {how}"
+    how += ", and has not yet run for longer than before that" if container.is_on_probation else ""
     if ending.reason in ("StartError", "ContainerCannotRun"):
         return LastError(innermost(ending.message), ending=how)
     said = "" if ending.reason == "OOMKilled" else _logged(pod, container, runs, errors_only=False) or ending.message

@@ -18,6 +18,8 @@ _SLACK = 30  # seconds that a start may take
 _CLOCKS = 10  # seconds by which two records of the same moment may differ
 _SHUTDOWN = 600  # seconds for which a node may run after its kubelet has ended the pods
 _LOOP = 3  # starts in quick succession that make a crash loop
+_LONG_LOOP = 7  # the same, if the time of its end is unknown: many pods fail a few times before they work
+_RESUMED = 300  # seconds around the start of a kubelet in which its containers start again
 
 
 @dataclass(frozen=True)
@@ -39,13 +41,16 @@ def back_off(failures: int) -> int:
     return min(LONGEST_BACK_OFF, 10 << min(max(failures - 1, 0), 5))
 
 
-def onset(pod: Pod, runs: NodeRuns | None, now: int) -> Onset:
-    """Return when the pod's failure began. Without the records of its node, it may be older."""
+def onset(pod: Pod, runs: NodeRuns | None, now: int, resumed: int = 0) -> Onset:
+    """Return when the pod's failure began. Without the records of its node, it may be older.
+
+    resumed: when the kubelet of that node started.
+    """
     since = pod.unready_since or pod.deleted or (now if has_started(pod) else pod.created)
     if runs is None:
         return Onset(since)
     starts = {container: runs.starts.get(f"{pod.uid}/{container.name}", ()) for container in pod.containers}
-    failing = (failures_in_a_row(c, times, runs.boots, now) for c, times in starts.items() if not c.is_ready)
+    failing = (failures_in_a_row(c, times, runs.boots, now, resumed) for c, times in starts.items() if not c.is_ready)
     since = min((since, *(times[0] for times in failing if times)))
     for boot in boots_of(runs):
         before = [time for times in starts.values() for time in times if time < boot.began]
@@ -57,7 +62,9 @@ def onset(pod: Pod, runs: NodeRuns | None, now: int) -> Onset:
     return Onset(since)
 
 
-def failures_in_a_row(container: Container, starts: Sequence[int], boots: Sequence[Boot], now: int) -> Sequence[int]:
+def failures_in_a_row(
+    container: Container, starts: Sequence[int], boots: Sequence[Boot], now: int, resumed: int = 0
+) -> Sequence[int]:
     """Return the last starts of the container, as far back as each was soon followed by the next."""
     ending = container.ending
     has_crashed = ending is not None and ending.began and not any(ending.began < boot.began for boot in boots)
@@ -71,7 +78,9 @@ def failures_in_a_row(container: Container, starts: Sequence[int], boots: Sequen
         failures = 1 + sum(time >= booted for time in starts[max(0, index - 6) : index])
         end = boot.after if boot else series[index + 1]
         if end - series[index] > back_off(failures) + 2 * run + _SLACK:
-            return False
+            # No container is started while the kubelet is stopped. A run may have restarted the kubelet once more.
+            was_stopped = boot is None and series[index] < resumed - _RESUMED < end < resumed + _RESUMED
+            return was_stopped and failures >= _LONG_LOOP and all(map(is_quick, range(index - _LONG_LOOP + 1, index)))
         earlier = range(index - _LOOP + 1, index)
         return boot is None or (failures >= _LOOP and all(map(is_quick, earlier)))
 

@@ -9,11 +9,13 @@ from ..._inspect.applications.applications import Boot, NodeRuns
 from ...model import Cluster, Node, once
 from .silence import host_of, silent_nodes
 
-__all__ = ["DAY", "Outage", "boots_of", "has_had_outage", "kubelet_started", "outages"]
+__all__ = ["DAY", "Outage", "api_lost_at", "boots_of", "has_had_outage", "kubelet_started", "outages"]
 
 DAY = 86400
 _AFTER = 120  # seconds in which the failures that an outage causes begin
 _EVICTED = 360  # seconds after which the pods of a silent node get successors, by default
+_OF_THE_API = ("apiserver", "apiserver-etcd-client")  # certificates
+_GOING = 3600  # seconds for which a node may have run after its last sign of life, and its pods were moved
 _BEFORE = 10  # seconds for which a program that was started again has certainly been away
 
 
@@ -36,6 +38,17 @@ def kubelet_started(host: Node) -> int:
     if host.host is None or host.kubelet is None or host.kubelet.active_for is None:
         return 0
     return int(host.host.node_time) - host.kubelet.active_for
+
+
+def api_lost_at(cluster: Cluster) -> int:
+    """Return when the API servers have failed, by the last lines of their logs or by a certificate; otherwise 0."""
+    servers = [master.apiserver for master in cluster.masters if master.apiserver is not None]
+    stopped = [max(server.log_written for server in servers)] if servers and not any(s.started for s in servers) else []
+    certs = (master.pki.cert(name) for master in cluster.masters if master.pki for name in _OF_THE_API)
+    expired = [
+        int(cert.not_after.timestamp()) for cert in certs if cert and cert.not_after and cert.expired(cluster.now)
+    ]
+    return min(filter(None, (*stopped, *expired)), default=0)
 
 
 def boots_of(runs: NodeRuns | None) -> list[Boot]:
@@ -63,11 +76,19 @@ def has_had_outage(cluster: Cluster, within: int) -> bool:
 def _boots(cluster: Cluster) -> Iterator[Outage]:
     for node, runs in (cluster.applications.nodes if cluster.applications else {}).items():
         for boot in boots_of(runs):
-            if boot.after:  # otherwise it is the node's first boot
-                yield Outage(boot.after, boot.began + _AFTER, f"the boot of {node}", node)
+            if not boot.after:  # the node's first boot
+                continue
+            # Of a node that was off for weeks, only the going and the coming disturb the others.
+            name, ended = f"the boot of {node}", boot.began + _AFTER
+            yield Outage(boot.after, min(boot.after + _GOING, ended), name, node)
+            if boot.after + _GOING < ended:
+                yield Outage(boot.began - _BEFORE, ended, name, node)
 
 
 def _starts(cluster: Cluster) -> Iterator[Outage]:
+    lost, back = cluster.applications.api_away if cluster.applications else (0, 0)
+    if lost:
+        yield Outage(lost - _BEFORE, back + _AFTER, "the outage of the control plane")
     for master in cluster.masters:
         if master.apiserver is not None and (started := master.apiserver.started):
             yield Outage(started - _BEFORE, started + _AFTER, f"the start of the API server on {master.name}")

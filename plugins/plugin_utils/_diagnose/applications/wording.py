@@ -46,4 +46,6 @@ def state_of(account: Account, cluster: Cluster) -> str:
         return "not scheduled"
     if pod.node in silent_nodes(cluster):
         return f"no kubelet reports on {pod.node}"
+    if any(container.is_on_probation for container in pod.containers):
+        return f"has just started again after crashes on {pod.node}"
     return f"{'runs, but is not ready' if pod.status == 'Running' else pod.status} on {pod.node}"

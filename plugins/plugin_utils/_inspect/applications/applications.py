@@ -61,6 +61,8 @@ class Container:
     message: str = ""
     # Its last run that has ended.
     ending: Ending | None = None
+    # It runs after repeated crashes, but not yet for as long as its last run took. It does not count as ready then.
+    is_on_probation: bool = False
 
 
 @dataclass(frozen=True)
@@ -215,3 +217,5 @@ class Applications:
     nodes: dict[str, NodeRuns] = field(default_factory=dict)
     # Workload.object -> since when it has been down, if an earlier read of this run has put that down to an outage.
     down_before: dict[str, int] = field(default_factory=dict)
+    # From when until when no API server worked, if this run has seen that and could tell when it began.
+    api_away: tuple[int, int] = (0, 0)

@@ -5,19 +5,21 @@ from __future__ import annotations
 import json
 from collections import Counter
 from collections.abc import Callable, Collection, Iterable, Mapping, Sequence
-from dataclasses import dataclass, replace
+from dataclasses import dataclass, field, replace
 
 from ..addons.addon_facts import ApiObject
 from ..functions.questions import CANARY
 from ..lists import Listed, why_unread
 from . import objects, tables
-from .applications import Applications, Pod, Workload
+from .applications import Applications, Container, Pod, Workload
 from .tables import KINDS, OVERVIEW, Row
 
 __all__ = ["Api", "Question", "gather"]
 
 _EXAMINED = 200  # workloads
 _PODS = 4  # of one workload
+_BACK_OFF = 9  # seconds between two runs from which on the kubelet has seen a second failure in a row
+_PROBATION = 600  # seconds of a run after which the kubelet forgets the earlier ones
 _ATTACHMENTS = "/apis/storage.k8s.io/v1/volumeattachments"
 _Objects = Mapping[str, Sequence[ApiObject]]
 
@@ -41,6 +43,9 @@ class Question:
     expected_down: Collection[str] = ()
     # The names, without kind and namespace, of workloads that are wanted even if they run. None stands for all.
     names: Collection[str] | None = ()
+    # NAMESPACE/NAME of each pod that may only be ready between two crashes -> when its kubelet started.
+    restarted: Mapping[str, int] = field(default_factory=dict)
+    now: int = 0
 
 
 class _Unread(Exception):
@@ -60,9 +65,12 @@ def gather(api: Api, question: Question) -> Applications:
 def _gathered(api: Api, question: Question) -> Applications:
     listed = _tables(api, [*OVERVIEW, *(("Pod", path) for path in tables.on_nodes(question.silent))])
     overview = [row for rows in listed[: len(OVERVIEW)] for row in rows if row.wanted and not _is_no_application(row)]
-    stranded = {pod.workload for rows in listed[len(OVERVIEW) :] for pod in rows if pod.node in question.silent}
-    rows, replaced = _identified(api, overview, stranded, question)
-    short = [row for row in rows if row.ready < row.wanted or (row.wanted and row.object in stranded)]
+    stranded = (pod for rows in listed[len(OVERVIEW) :] for pod in rows if pod.node in question.silent)
+    crashed = _on_probation(api, question)
+    question = replace(question, restarted={_name(pod): question.restarted[_name(pod)] for pod in crashed})
+    doubted = {pod.workload for pod in (*stranded, *crashed)}
+    rows, replaced = _identified(api, overview, doubted, question)
+    short = [row for row in rows if row.ready < row.wanted or (row.wanted and row.object in doubted)]
     short.sort(key=lambda row: (row.name not in (question.names or ()), row.ready > 0, row.object))
     examined = _examined(api, short[:_EXAMINED], question)
     workloads = [examined.get(row.object) or _counted(row) for row in rows]
@@ -86,17 +94,44 @@ def _tables(api: Api, wanted: Sequence[tuple[str, str]]) -> list[list[Row]]:
     return [parsed[path] for __, path in wanted]
 
 
+def _name(pod: Row) -> str:
+    return f"{pod.space}/{pod.name}"
+
+
+def _on_probation(api: Api, question: Question) -> list[Row]:
+    """Return the pods that may be in a crash loop, although they are ready: without a probe, each start is that."""
+    listed = _tables(api, [("Pod", tables.of_pod(name)) for name in list(question.restarted)[:_EXAMINED]])
+    ready = [pod for rows in listed for pod in rows if pod.ready and not _is_no_application(pod)]
+    wholes = _objects(api, map(tables.path_of, ready))
+    read = ((row, _pod(row, whole, question)) for row in ready for whole in wholes.get(tables.path_of(row), ()))
+    return [row for row, pod in read if any(container.is_on_probation for container in pod.containers)]
+
+
+def _pod(row: Row, whole: ApiObject, question: Question) -> Pod:
+    """Return the facts of a pod, in which a container on probation is not ready."""
+
+    def judged(container: Container) -> Container:
+        ending, since = container.ending, question.restarted.get(_name(row), question.now)
+        if ending is None or ending.began < since or container.running_since - ending.ended < _BACK_OFF:
+            return container
+        is_young = question.now - container.running_since <= ending.ended - ending.began + 5 <= _PROBATION
+        return replace(container, is_ready=False, is_on_probation=True) if is_young else container
+
+    pod = objects.pod_of(row, whole)
+    return replace(pod, containers=tuple(map(judged, pod.containers)))
+
+
 def _is_no_application(row: Row) -> bool:
     """Tell whether the row is a canary, or the mirror of a static pod, which the checks of its node judge."""
     return row.name.startswith(CANARY.partition("/")[2]) or (bool(row.node) and row.name.endswith(f"-{row.node}"))
 
 
-def _identified(api: Api, overview: list[Row], stranded: set[str], question: Question) -> tuple[list[Row], int]:
+def _identified(api: Api, overview: list[Row], doubted: set[str], question: Question) -> tuple[list[Row], int]:
     """Return the rows with metadata of the workloads that may not run, and of the wanted ones.
 
     Also count the pods in the overview that have ended, and that their controller replaces.
     """
-    asked = {*(question.names or ()), *(name.rpartition("/")[2] for name in stranded)}
+    asked = {*(question.names or ()), *(name.rpartition("/")[2] for name in doubted)}
     names = {(row.kind, row.name) for row in overview if row.ready < row.wanted or row.name in asked}
     counted = {(row.kind, row.name) for row in overview}
     names |= {(kind, name) for kind in KINDS for name in question.names or ()}  # it may be scaled to zero
@@ -129,7 +164,9 @@ def _examined(api: Api, rows: Sequence[Row], question: Question) -> dict[str, Wo
     short = [row for row in rows if row.object in chosen]
     paths = [tables.path_of(each) for row in short for each in (row, *chosen[row.object])]
     wholes = _objects(api, paths)
-    workloads |= {row.object: _detailed(workloads[row.object], row, chosen[row.object], wholes) for row in short}
+    workloads |= {
+        row.object: _detailed(workloads[row.object], row, chosen[row.object], wholes, question) for row in short
+    }
     return workloads | _with_events(api, {row.uid: workloads[row.object] for row in short})
 
 
@@ -139,7 +176,7 @@ def _objects(api: Api, paths: Iterable[str]) -> _Objects:
 
 
 def _is_ready(pod: Row, question: Question) -> bool:
-    return bool(pod.ready) and pod.node not in question.silent
+    return bool(pod.ready) and pod.node not in question.silent and _name(pod) not in question.restarted
 
 
 def _recounted(row: Row, pods: Sequence[Row], question: Question) -> Workload:
@@ -173,19 +210,21 @@ def _chosen(pods: Sequence[Row], question: Question) -> list[Row]:
     return [pod for __, pod in sorted(ranked, key=lambda entry: entry[0])[:_PODS]]
 
 
-def _detailed(workload: Workload, row: Row, chosen: Sequence[Row], wholes: _Objects) -> Workload:
+def _detailed(workload: Workload, row: Row, chosen: Sequence[Row], wholes: _Objects, question: Question) -> Workload:
     """Add what the whole objects say. A workload that was deleted meanwhile wants no pod."""
     if any(tables.path_of(each) not in wholes for each in (row, *chosen)):
         return workload
     whole = next(iter(wholes[tables.path_of(row)]), None)
     if whole is None:
         return replace(workload, wanted=0)
-    pods = [objects.pod_of(pod, found) for pod in chosen for found in wholes[tables.path_of(pod)]]
+    pods = [_pod(pod, found, question) for pod in chosen for found in wholes[tables.path_of(pod)]]
     nodes = set(workload.unready_on)
+    # An operator creates the pod of a server again after an outage. The pod of a task is new work.
+    is_replaced = row.kind == "Pod" and row.has_controller and all(pod.restart_policy == "Always" for pod in pods)
     return replace(
         workload,
         is_examined=True,
-        changed=0 if row.has_controller and row.kind == "Pod" else objects.changed_at(whole),
+        changed=0 if is_replaced else objects.changed_at(whole),
         unavailable_since=objects.unavailable_since(whole) if row.kind == "Deployment" else 0,
         pods=tuple(pod for pod in pods if pod.unready_since or pod.phase != "Running" or pod.node in nodes),
         events=objects.failures_of(whole) if row.kind == "Deployment" else (),

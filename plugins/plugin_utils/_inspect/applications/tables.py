@@ -13,7 +13,7 @@ from urllib.parse import quote
 
 from ..lists import Listed
 
-__all__ = ["KINDS", "OVERVIEW", "Row", "named", "on_nodes", "path_of", "pods_of", "rows_of"]
+__all__ = ["KINDS", "OVERVIEW", "Row", "named", "of_pod", "on_nodes", "path_of", "pods_of", "rows_of"]
 
 KINDS = ("Deployment", "StatefulSet", "DaemonSet", "Pod")
 _CACHED = "resourceVersion=0"
@@ -79,6 +79,12 @@ def named(kind: str, names: Collection[str] | None) -> list[str]:
     if names is None or len(names) > _SINGLY:
         return [_ALL[kind]]
     return [f"{_ALL[kind]}&fieldSelector=metadata.name%3D{quote(name, '')}" for name in sorted(names)]
+
+
+def of_pod(name: str) -> str:
+    """Return the path of a table that has the pod NAMESPACE/NAME, or no row."""
+    space, __, own = name.partition("/")
+    return f"/api/v1/namespaces/{space}/pods?{_CACHED}&fieldSelector=metadata.name%3D{quote(own, '')}"
 
 
 def on_nodes(nodes: Collection[str]) -> list[str]:

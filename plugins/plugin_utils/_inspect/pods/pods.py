@@ -87,6 +87,8 @@ class Pods:
     placement: Placement = field(default_factory=Placement)
     # The UIDs of the pods that have files on the node, and that the API server has not listed.
     unlisted: tuple[str, ...] = ()
+    # NAMESPACE/NAME -> the seconds since a container last ended, of ready pods that were restarted more than once.
+    restarted: dict[str, int] = field(default_factory=dict)
 
     @property
     def failing(self) -> tuple[StartError, ...]:
@@ -113,6 +115,7 @@ def parse(section: Section) -> Pods:
     kept = (name.rpartition("_")[2] for name in section.all("kept_pod") if rows)
     return Pods(
         unlisted=tuple(uid for uid in kept if "-" in uid and uid not in listed),
+        restarted={row[1]: _seconds(row[3]) for row in rows if row[0] == "restarted" and len(row) == 5},
         is_listed=not why_unread(lists),
         unread=why_unread(lists) if bound else "",
         waiting=tuple(
@@ -137,6 +140,11 @@ def _errors(text: str, names: dict[str, str], now: int) -> tuple[StartError, ...
         for r in rows
         if len(r) == 6 and r[1] in _AGAIN and r[2].isdecimal()
     )
+
+
+def _seconds(age: str) -> int:
+    """Convert an age as kubectl shows it, such as 4m10s."""
+    return sum(int(number) * (60 if unit == "m" else 1) for number, unit in re.findall(r"(\d+)([ms])", age))
 
 
 def _ago(text: str, now: int) -> int:

@@ -6,7 +6,18 @@ from dataclasses import replace
 from datetime import timedelta
 
 import pytest
-from builders.applications import DAY, HOUR, NOW, Site, booted, crash_loop, crashing, quiet_cluster, waiting
+from builders.applications import (
+    DAY,
+    HOUR,
+    NOW,
+    Site,
+    between_crashes,
+    booted,
+    crash_loop,
+    crashing,
+    quiet_cluster,
+    waiting,
+)
 
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._run.applications_wait import ApplicationsWait
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._run.judgement import judged
@@ -57,10 +68,13 @@ def test_the_limit_begins_anew_when_a_workload_comes_up_but_not_when_it_flaps():
     assert [bool(reason(wait, cluster, later)) for cluster, later in steps] == [True, True, True, True, False]
 
 
-def test_a_container_that_is_ready_after_a_crash_has_to_outlast_its_last_run():
-    wait, ready = ApplicationsWait(NOW, 240, 0), after_boot(200, web={})
-    assert reason(wait, after_boot(200, web=crashing([DAY, *crash_loop(180, 20, runs=20)], runs=20)))
-    assert [bool(reason(wait, ready, later)) for later in (10, 30, 36)] == [True, True, False]
+@pytest.mark.parametrize(("running_for", "waits"), [(3, True), (24, True), (30, False)])
+def test_a_container_that_is_ready_after_a_crash_has_to_outlast_its_last_run(running_for, waits):
+    starts, boot = [DAY, *(running_for + ago for ago in (92, 71, 40))], running_for + 110
+    site, before = Site(), after_boot(boot, web=crashing(starts, runs=20))
+    site.boots["w1"] = [booted(boot)]
+    cluster = site.workload("Deployment", "shop/web", between_crashes([*starts, running_for], 20)).read(before)
+    assert bool(reason(ApplicationsWait(NOW, 240, 0), cluster)) is waits
 
 
 @pytest.mark.parametrize(("repaired", "waits"), [(NOW - 10, True), (0, False)])

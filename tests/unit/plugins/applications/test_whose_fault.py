@@ -5,13 +5,26 @@ from __future__ import annotations
 from dataclasses import replace
 
 import pytest
-from builders.applications import DAY, HOUR, NOW, Site, booted, crash_loop, crashing, quiet_cluster, silenced, waiting
-from builders.captured import changed
+from builders.applications import (
+    DAY,
+    HOUR,
+    NOW,
+    Site,
+    between_crashes,
+    booted,
+    crash_loop,
+    crashing,
+    quiet_cluster,
+    silenced,
+    waiting,
+)
+from builders.captured import captured, changed
 
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._diagnose.applications.census import census
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._diagnose.applications.following import (
     with_workload_causes,
 )
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._diagnose.applications.outages import api_lost_at
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._report.report import end
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._run.judgement import judged
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils.model import Finding, Node
@@ -267,3 +280,65 @@ def test_an_error_is_quoted_without_its_command_or_mount_options(message):
     cluster = rebooted().workload("Deployment", "shop/web", pod).read()
     assert message.split()[-1] in findings(cluster)[0].summary
     assert "hunter2" not in repr(cluster.applications)
+
+
+@pytest.mark.parametrize(("ended", "expected"), [(320, {"shop/web": "unknown"}), (HOUR - 5, {})])
+def test_a_crash_loop_counts_also_in_a_moment_in_which_its_container_is_ready(ended, expected):
+    cluster = changed(quiet_cluster(), "w1", "kubelet", active_for=HOUR)
+    needs = cluster.node("w1").kubelet.needs
+    restarted = replace(needs, pods=replace(needs.pods, restarted={"shop/web-0": ended}))
+    pod = between_crashes([WEEK, *crash_loop(HOUR - 30, 350, runs=40), 350, 10], 40) | {"log": ["FATAL: no licence"]}
+    cluster = (
+        rebooted().workload("Deployment", "shop/web", pod).read(changed(cluster, "w1", "kubelet", needs=restarted))
+    )
+    assert faults(cluster) == expected
+    assert all(finding.summary.endswith("since the boot of w1: FATAL: no licence") for finding in findings(cluster))
+
+
+@pytest.mark.parametrize(("looped_until", "fault"), [(DAY, "own"), (WEEK - 60, "unknown")])
+def test_a_stopped_kubelet_does_not_make_an_old_crash_loop_a_new_one(looped_until, fault):
+    pod = crashing([*crash_loop(WEEK, looped_until), *crash_loop(590)])
+    cluster = changed(quiet_cluster(), "w1", "kubelet", active_for=600)
+    assert faults(Site().workload("Deployment", "shop/web", pod).read(cluster)) == {"shop/web": fault}
+
+
+def test_a_node_that_was_off_for_weeks_does_not_explain_all_that_failed_meanwhile():
+    site = rebooted(600, off_for=3 * WEEK, node="m2").workload("Deployment", "shop/old", {"unready": WEEK})
+    site.workload("Deployment", "shop/new", {"unready": 560})
+    assert faults(site.read()) == {"shop/old": "own", "shop/new": "unknown"}
+
+
+def test_what_failed_while_the_control_plane_was_away_belongs_to_that_outage():
+    site = Site().workload("Deployment", "shop/old", {"unready": DAY})
+    cluster = site.workload("Deployment", "shop/new", {"unready": 5 * HOUR}).read()
+    cluster = replace(cluster, applications=replace(cluster.applications, api_away=(NOW - 6 * HOUR, NOW - 60)))
+    assert faults(cluster) == {"shop/old": "own", "shop/new": "unknown"}
+
+
+def test_expired_certificates_tell_when_the_control_plane_failed():
+    broken = captured("current", "power-loss")
+    assert 0 < api_lost_at(broken) <= broken.node("m1").pki.cert("apiserver").not_after.timestamp()
+    assert api_lost_at(quiet_cluster()) == 0
+
+
+@pytest.mark.parametrize(("policy", "fault"), [("Always", "unknown"), ("Never", "own")])
+def test_a_task_that_a_controller_creates_after_a_boot_is_new_work(policy, fault):
+    pod = waiting("ImagePullBackOff", HOUR - 60, NO_IMAGE) | {"created": HOUR - 60, "policy": policy}
+    assert faults(rebooted().pod("ci/step", owner="Operator", **pod).read()) == {"ci/step": fault}
+
+
+@pytest.mark.parametrize(
+    ("log", "follows"),
+    [
+        ("connect to db:5432: connection refused", True),
+        ("lookup db-0.db.shop.svc: no such host", True),
+        ("connect to db-proxy:5432: connection refused", False),
+        ("the db schema is too old", False),
+    ],
+)
+def test_an_error_that_names_another_workload_is_followed_to_the_cause_of_that(log, follows):
+    site = rebooted().workload("StatefulSet", "shop/db", waiting("ContainerCreating", HOUR - 20, starts=[WEEK]))
+    cluster = site.workload("Deployment", "shop/web", crashing([WEEK, *crash_loop(HOUR - 30)]) | {"log": [log]}).read()
+    stuck = Finding("node.volume", "w1", "critical", "", explains=("shop/db-0",))
+    (web,) = (f for f in with_workload_causes((*findings(cluster), stuck), cluster) if f.about == "shop/web")
+    assert (web.cause == stuck.id, "names StatefulSet shop/db" in web.evidence[-1]) == (follows, follows)

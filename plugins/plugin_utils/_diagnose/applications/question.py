@@ -1,0 +1,33 @@
+"""What the reader of the workloads has to know about the nodes. Pure."""
+
+from __future__ import annotations
+
+from collections.abc import Collection, Iterator
+
+from ..._inspect.applications.gathering import Question
+from ...model import Cluster
+from .outages import kubelet_started
+from .silence import host_of, off_on_purpose, silent_nodes
+
+__all__ = ["question_about"]
+
+_ADOPTED = 15  # seconds after its start within which a kubelet finds the containers that a boot has ended
+
+
+def question_about(cluster: Cluster, names: Collection[str] | None) -> Question:
+    """Return the question for this cluster. `names` is as in Question."""
+    restarted = dict(_restarted(cluster))
+    return Question(silent_nodes(cluster), off_on_purpose(cluster), names, restarted, int(cluster.now.timestamp()))
+
+
+def _restarted(cluster: Cluster) -> Iterator[tuple[str, int]]:
+    """Yield each pod that has crashed lately, by the last read or by its node's list, with the start of its kubelet."""
+    for workload in cluster.applications.workloads if cluster.applications else ():
+        for pod in workload.pods:
+            started = kubelet_started(host) if (host := host_of(pod.node, cluster)) else 0
+            if started and any(c.ending and c.ending.began >= started for c in pod.containers):
+                yield pod.name, started
+    for node in cluster.nodes:
+        if node.kubelet is not None and (started := kubelet_started(node)):
+            oldest = (node.kubelet.active_for or 0) - _ADOPTED
+            yield from ((name, started) for name, ago in node.kubelet.needs.pods.restarted.items() if ago < oldest)
