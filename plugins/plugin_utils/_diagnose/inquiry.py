@@ -8,7 +8,7 @@ from dataclasses import dataclass
 from functools import cache
 from pathlib import Path
 
-from ..model import LAYERS, Cluster, Finding, Judgement, once
+from ..model import LAYERS, Cluster, Finding, Judgement, Refusal, Step, once
 from .addons.faults import fault_of
 from .common.clues import MEANS, SYMPTOM_CODES, Clues, Means, Part, joined
 from .common.node_gates import briefly
@@ -60,7 +60,8 @@ def _passed(judgement: Judgement, hosts: Collection[str]) -> Clues:
 
 def unsolved(judgement: Judgement, cluster: Cluster) -> list[Finding]:
     """Return the symptoms for which no repair is left to try or to allow."""
-    offers = (*judgement.steps, *judgement.undecided, *(no for no in judgement.refusals if no.consent or no.later))
+    possible = (no for no in judgement.refusals if no.consent or no.later)
+    offers: list[Step | Refusal] = [*judgement.steps, *judgement.undecided, *possible]
     untried = (offer for offer in offers if (offer.kind, offer.host) not in cluster.attempts)
     covered = {(code, offer.host) for offer in untried for code in offer.codes}
     return [found for found in symptoms(judgement.findings, cluster) if (found.code, found.host) not in covered]

@@ -4,7 +4,7 @@
 kuberevive_allow: [] # noqa: var-naming[no-role-prefix]
 # Directory on the controller for report.json and certificates.json; empty: no files.
 kuberevive_report_dir: "{{ lookup('ansible.builtin.env', 'PWD') }}" # noqa: var-naming[no-role-prefix]
-# Whether logs are copied to that directory before the first repair of a broken cluster.
+# Whether logs are copied to that directory before the first repair of a broken cluster, and if no cause is found.
 kuberevive_evidence: true # noqa: var-naming[no-role-prefix]
 # Whether a diagnosis saves its facts and logs there, for kuberevive diagnose --evidence.
 kuberevive_save_evidence: false # noqa: var-naming[no-role-prefix]

@@ -14,7 +14,7 @@ argument_specs:
         type: str
         default: "{{ lookup('ansible.builtin.env', 'PWD') }}"
       kuberevive_evidence:
-        description: Whether logs are copied to that directory before the first repair of a broken cluster.
+        description: Whether logs are copied to that directory before the first repair of a broken cluster, and if no cause is found.
         type: bool
         default: true
       kuberevive_save_evidence:
