@@ -120,4 +120,4 @@
   codes:
     - cold.repair_not_lasting
 - reason: A consequence of a dead node in worker-freed, and what is left when that node returns at its end.
-  codes: [node.pods_stranded, node.out_of_service]
+  codes: [node.pods_stranded, node.volume_stranded, node.out_of_service]

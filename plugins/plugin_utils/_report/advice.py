@@ -120,6 +120,9 @@ _ADVICE = {
     "node.role_lost": Advice("give it the label and the taint of its role", "kubeadm init phase mark-control-plane"),
     "node.missing": Advice("start that machine, or delete its Node object if it is gone", "kubectl get nodes -o wide"),
     "node.pod": Advice("remove the cause of the warnings about its pods", _EVENTS),
+    "node.pods_stranded": Advice("bring that node back, or turn it off", "kubectl get nodes -o wide"),
+    "node.volume_stranded": Advice("bring that node back, and keep the claim", "kubectl get persistentvolumes"),
+    "node.out_of_service": Advice("reboot it, so that it forgets its earlier volumes", "findmnt -t ext4,xfs,nfs4"),
     "node.pods_killed": Advice("find what kills its containers, and stop that", "journalctl --since -10min --no-pager"),
     "node.pod_network_broken": Advice("check kube-proxy, DNS and the network plugin", _PODS),
     "node.large_packets_lost": Advice(

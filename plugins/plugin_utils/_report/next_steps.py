@@ -12,6 +12,7 @@ from .._diagnose.common.sizes import age, grouped
 from .._diagnose.site_findings import SiteFinding
 from .._diagnose.starting import makes_progress, sign_of_progress
 from .._diagnose.views.backups import last_backup
+from .._repair.binding import to_give
 from .._repair.consents import names_in
 from .._repair.step_report import StepReport
 from .._run import rerun
@@ -203,7 +204,7 @@ def _consent(tree: Sequence[Finding], stopped: Stopped) -> str:
     """Return the consent that the root cause needs, or a consequence's if the root cause can never be repaired."""
     own = stopped.get((tree[0].code, tree[0].host))
     asking = tree[:1] if tree[0].repair and not (own and own.is_final) else tree
-    return next((no.consent for f in asking if (no := stopped.get((f.code, f.host))) and no.consent), "")
+    return next((to_give(no) for f in asking if (no := stopped.get((f.code, f.host))) and no.consent), "")
 
 
 def _for_problem(
@@ -246,7 +247,7 @@ def _for_refusal(no: Refusal, cluster: Cluster, again: Collection[str]) -> NextS
     """Return the next step for a refused repair of a problem that outlasts its root cause."""
     what = f"{', '.join(no.codes)} on {no.host}"
     if no.consent:
-        return _asking(what, no.consent, cluster, again)
+        return _asking(what, to_give(no), cluster, again)
     return NextStep(f"Solve this by hand: {what}: {tidy(no.reason)}. Then run:", tuple(again))
 
 

@@ -26,7 +26,7 @@ LAST_PHASE = "functions"
 # With this word in that option, only the repairs of what has made a step fail are due.
 _CAUSES = "causes"
 # What these repair may only show once an API server or a kubelet is back, after their phase.
-_OF_OBJECTS = ("rbac_objects", "node_mark")
+_OF_OBJECTS = ("rbac_objects", "node_mark", "node_unfence")
 _AFTER_CANARIES = (*_OF_OBJECTS, "trial_close")  # the goal of a trial may need a canary for its test
 _NO_OBSTACLE = ("webhook_restore", "trial_close")  # their failure says nothing about their node
 _SAMPLE = 5  # nodes that get a canary although nothing is known against them

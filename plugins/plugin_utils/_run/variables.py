@@ -38,8 +38,8 @@ VARIABLES = {
         "urls": "required_urls",
         # This kind has no reader: load_site_checks validates the definitions.
         "checks": "checks",
-        "text": "backup backup_endpoint backup_key break_lock etcd_snapshot fresh_snapshot inventory known_hosts "
-        "kubeconfig kubelet_config kubelet_kubeconfig manifests_dir pki_dir report_dir run runtime_socket "
+        "text": "backup backup_endpoint backup_key break_lock etcd_snapshot fence_command fresh_snapshot inventory "
+        "known_hosts kubeconfig kubelet_config kubelet_kubeconfig manifests_dir pki_dir report_dir run runtime_socket "
         "shutdown_back_on shutdown_within",
     }.items()
     for name in names.split()

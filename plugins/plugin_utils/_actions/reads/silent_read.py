@@ -10,6 +10,7 @@ from dataclasses import replace
 from ansible.errors import AnsibleError
 
 from ..._diagnose.nodes.stranded import Stranded, may_hold, silent_nodes, stranded_of
+from ..._diagnose.starting import is_starting
 from ..._diagnose.views.leases import STALE, heartbeats, lease_reporter
 from ..._inspect.fencing import silent
 from ..._inspect.fencing.silent import Sign, SilentNode
@@ -31,21 +32,24 @@ def _due(known: Known) -> Iterator[tuple[str, tuple[str, ...]]]:
     reporter = lease_reporter(cluster)
     if reporter is None or known.scope.purpose in ("wait", "trial") or cluster.asks_next_boot:
         return
+    local = {name for volume in (reporter.controllers.volumes if reporter.controllers else ()) for name in volume.nodes}
     names = [
         name
         for name, (there, host) in silent_nodes(cluster).items()
-        if may_hold(there) and not (host is not None and _may_return(host, known))
+        if (may_hold(there) or name in local) and not (host is not None and _may_return(host, known))
     ][:_MOST]
     if names and not set(names) <= set(reporter.silent or ()):
         yield reporter.name, tuple(names)
 
 
 def _may_return(host: Node, known: Known) -> bool:
+    """Tell whether the host answers, and is starting or has a repair that this run has not tried yet."""
+    cluster = known.cluster
     if host.kubelet is None:
         return False
-    is_starting = host.kubelet.running and (host.kubelet.active_for or 0) < 2 * STALE
-    is_repaired = any(name == host.name for __, name in known.cluster.predicted)
-    return is_starting or is_repaired or any(step.host == host.name for step in known.judgement.steps)
+    is_new = host.kubelet.running and (host.kubelet.active_for or 0) < 2 * STALE
+    untried = (step.host for step in known.judgement.steps if (step.kind, step.host) not in cluster.attempts)
+    return is_new or is_starting(cluster, host) or host.name in (*untried, *(name for __, name in cluster.predicted))
 
 
 def _read(work: Reader, known: Known, host: str, names: tuple[str, ...]) -> dict[str, SilentNode]:

@@ -60,7 +60,7 @@ RUNBOOKS = {
     "node-is-not-ready": "node.not_ready",
     "packets-are-lost": "network.packets_lost network.service_rules_missing",
     "pods-have-no-network": "host.bridge_unfiltered host.ip_forward_off host.ipv6_forward_off node.pod_network_broken",
-    "pods-stay-terminating": "node.pods_stranded node.pods_terminating node.out_of_service",
+    "pods-stay-terminating": "node.pods_stranded node.volume_stranded node.pods_terminating node.out_of_service",
     "pods-stay-pending": "controllers.lease_stale controllers.unauthorized",
     "no-nodes-are-available": "node.none_schedulable node.pods_pending node.pressure_lingers node.takes_no_pods",
     "probe-failed-with-statuscode-401": "apiserver.probe_unauthorized",

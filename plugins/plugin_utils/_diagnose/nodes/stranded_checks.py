@@ -24,54 +24,69 @@ _LISTED = 10
     needs=("controllers",),
     at_boot="may_pass",
     reported_by=lease_reporter,
+    also={"node.volume_stranded": ()},
 )
 def pods_stranded(node: Node, cluster: Cluster) -> Iterator[Verdict]:
     """A silent node holds pods or volumes that Kubernetes does not start or attach elsewhere.
 
-    Repair: `node_fence`, with consent and a proof that the node writes no more. A local volume is only named.
+    Repair: `node_fence`, with consent and a proof that the node writes no more.
+
+    `node.volume_stranded`: A silent node has a local volume, whose pod can run nowhere else.
+
+    Repair: reported only: bring the node back. The claim is never deleted.
     """
-    gone = {there.name for there in left_objects(cluster).values()}  # node.gone reports these
-    verdicts = [_verdict(held, cluster) for name, held in stranded(cluster).items() if name not in gone]
-    yield from verdicts or [NotApplicable("no silent node was found to have more than the usual system pods")]
+    gone = {there.name for there in left_objects(cluster).values()}  # node.gone reports their pods
+    verdicts: list[Verdict] = []
+    for name, held in stranded(cluster).items():
+        if held.facts.unread:
+            verdicts.append(CouldNotTell(f"what the silent node {name} holds could not be read: {held.facts.unread}"))
+            continue
+        names = {name, held.host.name if held.host else name, *held.there.addresses}
+        is_expected = bool(expected_down(cluster.settings) & names)
+        if name not in gone and (held.can_be_freed or (held.writers and not is_expected)):
+            verdicts.append(_found("node.pods_stranded", held, dict(_pods(held)), is_expected))
+        if not is_expected and (volumes := dict(_local_volumes(held))):
+            verdicts.append(_found("node.volume_stranded", held, volumes, is_expected))
+    yield from verdicts or [NotApplicable("no silent node was found to hold what cannot start elsewhere")]
 
 
-def _verdict(held: Stranded, cluster: Cluster) -> Verdict:
-    name, host = held.there.name, held.host
-    if held.facts.unread:
-        return CouldNotTell(f"the pods and volumes of the silent node {name} could not be read: {held.facts.unread}")
-    is_expected = bool(expected_down(cluster.settings) & {name, host.name if host else name, *held.there.addresses})
-    staying = [] if is_expected else [*held.bound, *(pod for pod in held.writers if pod.is_tolerant)]
-    if not held.can_be_freed and not staying:
-        return Ok()
-    pods = [pod.name for pod in (*held.waiting, *staying)]
-    what = briefly(pods) if pods else f"the volume {briefly(list(held.attachments.values()))}"
+def _found(code: str, held: Stranded, things: dict[str, str], is_expected: bool) -> Found:
+    """Return the finding about the things that the node holds, each of which comes with its line of evidence."""
+    name, host, lines = held.there.name, held.host, list(things.values())
     cause = "" if host is None or is_expected else "node.not_ready" if host.reachable else "host.unreachable"
-    evidence = list(_evidence(held))
     return Found(
         "critical",
-        f"{name} has been silent since {held.there.since or 'its last report'}, and holds {what}",
-        (*evidence[:_LISTED], *([f"and {len(evidence) - _LISTED} more"] if evidence[_LISTED:] else [])),
+        f"{name} has been silent since {held.there.since or 'its last report'}, and holds {briefly(list(things))}",
+        (*lines[:_LISTED], *([f"and {len(lines) - _LISTED} more"] if lines[_LISTED:] else [])),
+        code=code,
         cause=f"{cause}@{host.name}" if host is not None and cause else "",
         about=name,
         object=f"node/{name}",
     )
 
 
-def _evidence(held: Stranded) -> Iterator[str]:
+def _pods(held: Stranded) -> Iterator[tuple[str, str]]:
+    """Yield each pod that does not start elsewhere, and each other attached volume, with a line of evidence."""
     name = held.there.name
-    for pod in held.bound:
-        for volume in (volume for volume in pod.volumes if volume.is_local):
-            yield (
-                f"{pod.name} can only run on {name}, which has its local volume {volume.name}: "
-                f"bring {name} back, and keep the claim {volume.claim}"
-            )
     for pod in held.waiting:
         volumes = f"; its volumes: {briefly([volume.name for volume in pod.volumes])}" if pod.volumes else ""
-        yield f"{pod.name} cannot start elsewhere while {name} may still run it{volumes}"
+        yield pod.name, f"{pod.name} cannot start elsewhere while {name} may still run it{volumes}"
     for pod in (pod for pod in held.writers if pod.is_tolerant):
-        yield f"{pod.name} tolerates every taint, so only a return of {name} or the deletion of its Node frees it"
+        yield pod.name, f"{pod.name} tolerates every taint: only a return of {name}, or its deletion, frees that pod"
     named = {volume.name for pod in held.waiting for volume in pod.volumes}
-    yield from (f"{volume} is attached to {name}" for volume in held.attachments.values() if volume not in named)
+    for volume in (volume for volume in held.attachments.values() if volume not in named):
+        yield f"the volume {volume}", f"{volume} is attached to {name}"
+
+
+def _local_volumes(held: Stranded) -> Iterator[tuple[str, str]]:
+    """Yield each local volume of the node's pods with a line of evidence. The taint may have removed these pods."""
+    name, users = held.there.name, {volume: pod.name for pod in held.bound for volume in pod.volumes}
+    for volume in (volume for volume in held.facts.local if volume in users or held.facts.taint is not None):
+        yield (
+            f"the local volume {volume.name}",
+            f"only {name} has the volume {volume.name}{f' of {users[volume]}' if volume in users else ''}: "
+            f"bring {name} back, and keep the claim {volume.claim}",
+        )
 
 
 @check("node.out_of_service", layer="controllers", needs=("host", "kubelet"), at_boot="may_pass")

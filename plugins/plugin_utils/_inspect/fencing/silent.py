@@ -80,6 +80,8 @@ class SilentNode:
     pods: tuple[HeldPod, ...] = ()
     # The name of each VolumeAttachment -> its PersistentVolume.
     attachments: dict[str, str] = field(default_factory=dict)
+    # The claimed volumes that no other node can have.
+    local: tuple[HeldVolume, ...] = ()
     # The installed programs that fence nodes or free their pods.
     operators: tuple[str, ...] = ()
     # The rest is only read if the node holds something.
@@ -120,6 +122,7 @@ def parse(text: str, names: Sequence[str], others: frozenset[str]) -> dict[str, 
                 for row in attachments
                 if row.get("node") == [name]
             },
+            local=tuple(volume for volume in by_claim.values() if volume.is_local and volume.claim != "/"),
             operators=operators,
         )
     return found

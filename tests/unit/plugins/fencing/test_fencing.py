@@ -26,7 +26,7 @@ from ansible_collections.kuberevive.cluster.plugins.plugin_utils._repair.plan im
 
 FREE, WORD, GONE = "node.free_pods=w1", "node.is_off=w1", ("host.gone=w1", "node.gone=w1")
 NAMES = (FREE, WORD, "repair.apply=node_fence")
-CODES = ("node.pods_stranded", "node.gone", "node.out_of_service")
+CODES = ("node.volume_stranded", "node.pods_stranded", "node.gone", "node.out_of_service")
 IS_OFF = Power("off")
 PING, ARP = Sign("10.77.0.21 answers a ping from m2"), Sign("10.77.0.21 answers ARP from m1", is_arp=True)
 REACHED = node("w1", kubelet=parsed_kubelet(node_name="w1", running=False))
@@ -135,9 +135,16 @@ def test_a_local_volume_is_named_with_its_node_and_nothing_is_offered(machine, s
     (finding,), steps, refusals = decided(silent(replace(facts, power=IS_OFF), FREE))
     assert (steps, refusals, finding.cause) == ((), (), "host.unreachable@w1")
     assert finding.evidence == (
-        "shop/db-0 can only run on w1, which has its local volume pv-1: "
-        "bring w1 back, and keep the claim shop/data-db-0",
+        "only w1 has the volume pv-1 of shop/db-0: bring w1 back, and keep the claim shop/data-db-0",
     )
+
+
+def test_a_local_volume_is_still_named_after_the_node_was_freed(machine):
+    lists = {"pods": [], "volumeattachments": [], "persistentvolumes": [volume("pv-1", "data-db-0", "w1")]}
+    assert decided(silent(read(machine, **lists))) == ((), (), ())
+    ours = node_object({"key": OUT_OF_SERVICE, "value": f"kuberevive-{BOOT}", "effect": "NoExecute"})
+    (finding,), (), () = decided(silent(read(machine, ours, **lists)))
+    assert finding.evidence == ("only w1 has the volume pv-1: bring w1 back, and keep the claim shop/data-db-0",)
 
 
 def test_a_pod_that_would_get_an_empty_directory_needs_a_consent_for_that(machine):
