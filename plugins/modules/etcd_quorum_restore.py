@@ -11,8 +11,8 @@ version_added: 1.0.0
 description:
   - "Stops etcd on all other control plane nodes, and makes the surviving member the only one of its cluster: etcd does
     that itself (C(--force-new-cluster)), with a copy of the data. The copy replaces the data only after it has answered
-    a linearizable read. Its revision is raised where C(etcdutl) can do that. The previous data is moved to the run
-    directory."
+    a linearizable read. Its revision is raised, so that clients read their objects again. The previous data is moved to
+    the run directory."
   - "Before that, the data of every member is copied with checksums: to its run directory if that has room; that of the
     other members to another control plane node if not."
   - "If no member starts with its data, for example because the write-ahead logs are damaged, new data is made from a
@@ -29,6 +29,10 @@ description:
     the consent C(etcd.start_empty) lets the cluster begin anew.
   - The same is done if etcd was started without its data, and the cluster is new and empty, and if C(restore-etcd.yml)
     asks for it.
+  - Before a restore from a file, the pods and volumes of the nodes are compared with it. Pods whose name or volume the
+    file gives to another pod are stopped first, with their kubelets. A claim that would get an empty volume needs the
+    consent C(etcd.claims_emptied), and a pod that may have moved to a node that cannot be inspected
+    C(etcd.pods_unseen).
   - Afterwards, M(kuberevive.cluster.etcd_member_replace) adds the other members again, one at a time.
   - Changes that only the other members had stored are lost, so it needs the consent C(etcd.quorum_restore=HOST) with
     the name of the surviving member, or C(etcd.snapshot_restore=HOST:PATH) with the snapshot. One with another CA or

@@ -24,8 +24,10 @@ from ._inspect.edits.history import History
 from ._inspect.encryption.encryption import EncryptionProof
 from ._inspect.etcd.etcd import EtcdFacts
 from ._inspect.etcd.etcd_cluster_match import addresses, remote
+from ._inspect.etcd.placed import Placed
 from ._inspect.etcd.salvage import Salvage
 from ._inspect.experiments.experiments import Experiment
+from ._inspect.fencing.running import Running
 from ._inspect.fencing.silent import SilentNode
 from ._inspect.functions.questions import Asked, Services
 from ._inspect.host.host import HostFacts
@@ -123,6 +125,8 @@ class Node:
     messages: Messages | None = None
     # What this master has read about silent nodes since its inspection, by the name of their Node.
     silent: dict[str, SilentNode] | None = None
+    # The pods that the node really runs; only read before a restore of etcd.
+    running: Running | None = None
 
     def seen(self, layer: str) -> datetime | None:
         """Return the time at which the layer was read."""
@@ -181,6 +185,8 @@ class Cluster:
     backup: Backup | None = None
     # (host, path) -> what can be salvaged from that etcd file. Read only if the cluster may have to continue from one.
     salvages: dict[tuple[str, str], Salvage] = field(default_factory=dict)
+    # (host, path) -> the pods and volumes in that etcd file. Only read for the source of a restore.
+    placed: dict[tuple[str, str], Placed] = field(default_factory=dict)
     # Host -> public key -> path of a copy of the private key. Searched for only if the cluster has lost a key.
     found_keys: dict[str, dict[str, str]] = field(default_factory=dict)
     # Host -> what its pods were asked. A large cluster has only a sample.

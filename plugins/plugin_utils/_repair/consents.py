@@ -76,6 +76,14 @@ CONSENTS: dict[str, str] = {
         "change or replace a manifest, a unit or a configuration file that was edited by hand, and restart its "
         "component. What the edit was meant to do may be lost; the file is saved on the node"
     ),
+    "etcd.claims_emptied": (
+        "restore etcd although the listed claims then get a new, empty volume or an earlier one, and their pods start "
+        "with that. The present volumes keep their data, but no object names them: note their names first"
+    ),
+    "etcd.pods_unseen": (
+        "restore etcd although the listed pods may have moved to a node that cannot be inspected. If they still run "
+        "there, two pods write to one volume: make sure that this node is off"
+    ),
     "etcd.data_corrupt": (
         "replace an etcd member whose data differs from that of a majority of the members, which all have the same data"
     ),

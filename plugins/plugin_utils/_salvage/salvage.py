@@ -21,7 +21,7 @@ from .stream import Files, ReadFailed, Stream, Unsalvageable, Value
 from .tree import END, Gaps, Tree
 from .wire import coded
 
-__all__ = ["Remains", "blank", "examine"]
+__all__ = ["Remains", "blank", "examine", "newest"]
 
 _LISTED = 200
 _TRANSIENT = ("", "events", "leases", "masterleases", "peerserverleases")  # kinds whose loss matters to nobody
@@ -178,11 +178,7 @@ def examine(files: Files, keys: Keys | None = None) -> Remains:
 
     The files are read twice, and again after data keys were fetched or garbage was found.
     """
-    read: list[tuple[Pages, wal.Log]] = []
-    files.read(lambda stream: read.append((scan(stream, files.database), wal.read(stream, files))))
-    if not read:
-        raise ReadFailed("its files could not be read")
-    found = _without_garbage(files, *read.pop(), keys or Keys())
+    found = _without_garbage(files, *_scanned(files), keys or Keys())
     if not found.state.items:
         raise Unsalvageable("no object is left in it")
     if found.state.revision >= 1 << 62:
@@ -190,6 +186,19 @@ def examine(files: Files, keys: Keys | None = None) -> Remains:
     if not found.tree.gaps.ranges and not found.state.gaps.ranges:  # a missing owner was deleted on purpose then
         found.protection = Protection(closed=found.protection.closed)
     return found
+
+
+def newest(files: Files) -> Remains:
+    """Find the newest version of each object, without testing its value. The files are read once."""
+    return _best(files, *_scanned(files))
+
+
+def _scanned(files: Files) -> tuple[Pages, wal.Log]:
+    read: list[tuple[Pages, wal.Log]] = []
+    files.read(lambda stream: read.append((scan(stream, files.database), wal.read(stream, files))))
+    if not read:
+        raise ReadFailed("its files could not be read")
+    return read.pop()
 
 
 def _without_garbage(files: Files, pages: Pages, log: wal.Log, keys: Keys) -> Remains:

@@ -23,7 +23,7 @@ from ..views.etcd_log import is_blank
 from ..views.etcd_membership import REVISION_SLACK, condition
 from ..views.rbac import started_empty
 
-__all__ = ["CONSENT", "Source", "revision_known", "sources", "to_examine"]
+__all__ = ["CONSENT", "Source", "file_to_restore", "revision_known", "sources", "to_examine"]
 
 CONSENT = "etcd.quorum_restore=HOST"
 _AS_LARGE = 0.9  # of the bytes in use: members with the same data differ a little, one that has lost keys by more
@@ -315,6 +315,15 @@ def _has_checksum(source: Source) -> bool:
     """Return whether the file ends with a SHA-256, which etcd's tool verifies when it restores the file."""
     sizes = (each.size for each in facts_of(source.node, EtcdFacts).snapshots if each.path == source.path)
     return source.is_archived or next(sizes, 0) % 512 == 32
+
+
+def file_to_restore(cluster: Cluster, findings: Collection[Finding]) -> Source | None:
+    """Return the source of the restore that the findings call for, unless it is a member that is not known to lag."""
+    codes = ("etcd.quorum_lost", "etcd.cluster_empty", "etcd.restore_asked")
+    asking = [finding for finding in findings if finding.code in codes]
+    found = sources(cluster, any(finding.code != codes[0] for finding in asking)) if asking else ()
+    best = next((source for source in found if source.node.name == asking[0].host), None)
+    return None if best is None or (best.kind == "member" and best.revision >= best.newest) else best
 
 
 def to_examine(cluster: Cluster, findings: Collection[Finding]) -> list[tuple[str, str]]:

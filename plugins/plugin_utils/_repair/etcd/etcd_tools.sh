@@ -62,3 +62,27 @@ kr_restored_status() {
   kr_revision=$(printf '%s\n' "$kr_said" | sed -n 's/.*"revision":\([0-9]*\).*/\1/p')
   [ "${kr_keys:-0}" -gt 0 ]
 }
+
+# kr_integer_at FILE OFFSET BYTES: print the integer that is stored there in the machine's byte order, as bbolt does it.
+kr_integer_at() { od -An -j "$2" -N "$3" -t "u$3" "$1" | tr -d ' '; }
+
+# kr_raise DATABASE: raise the revision where the tool could not, and add that to kr_revision. etcd continues at the
+# revision of its last compaction if that is the highest, and rejects all earlier ones. That number is in the root page,
+# which has no checksum. Fail without a change if it is not there, as in a database that was never compacted.
+kr_raise() {
+  kr_page=$(kr_integer_at "$1" 24 4) kr_meta=0
+  [ "${kr_page:-0}" -ge 4096 ] && [ "$(kr_integer_at "$1" 16 4)" = 3977042669 ] || return 1
+  [ "$(kr_integer_at "$1" 64 8)" -gt "$(kr_integer_at "$1" $((kr_page + 64)) 8)" ] || kr_meta=$kr_page
+  kr_top=$(kr_integer_at "$1" $((kr_meta + 32)) 8)
+  kr_pages=$(($(kr_integer_at "$1" $((kr_top * kr_page + 12)) 4) + 1))
+  kr_at=$(dd if="$1" bs="$kr_page" skip="$kr_top" count="$kr_pages" 2>/dev/null | od -An -v -t x1 | tr -d '\n' |
+    awk -v key="$(printf finishedCompactRev | od -An -t x1 | tr -d '\n')" '
+      (at = index($0, key)) && substr($0, at + 26 * 3, 3) == " 5f" && !index(substr($0, at + 1), key) {
+        print (at - 1) / 3 + 18
+      }')
+  [ -n "$kr_at" ] || return 1
+  kr_raised=$((kr_revision + KR_ARG_BUMP)) kr_octal=
+  for kr_bits in 56 48 40 32 24 16 8 0; do kr_octal="$kr_octal\\0$(printf %o $((kr_raised >> kr_bits & 255)))"; done
+  printf %b "$kr_octal" | dd of="$1" bs=1 seek=$((kr_top * kr_page + kr_at)) conv=notrunc 2>/dev/null || return 1
+  KR_BUMPED=yes kr_revision=$kr_raised
+}

@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+from dataclasses import replace
 from typing import Any
 
 from ...._diagnose.common.node_gates import gone_consent
@@ -9,6 +10,7 @@ from ...._diagnose.etcd.etcd_sources import CONSENT, Source, revision_known, sou
 from ...._diagnose.etcd.etcd_split import clusters
 from ...._diagnose.etcd.etcd_stale_members import gone_hosts
 from ...._diagnose.etcd.salvage_text import losses, saved
+from ...._diagnose.etcd.since_snapshot import Changes, changes_since, lines_of
 from ...._diagnose.network.lost_addresses import moves
 from ...._diagnose.pki.certificate_names import ca_keys
 from ...._diagnose.views import etcd_membership as view
@@ -27,6 +29,7 @@ from ....model import Cluster, Finding, Node, facts_of
 from ...registry import Case, Planned, Refuse, Restarts, StepKind, Undoing, Visits
 from ..etcd_args import PeerArgs, api_args, peer_args
 from ..etcd_plan import HoldArgs, plan_hold, unusable_certificate, with_new_data
+from .moved_pods import Rivals, dangers, rivals_of
 
 __all__ = ["RestoreArgs"]
 
@@ -93,6 +96,9 @@ class RestoreArgs(HoldArgs, PeerArgs):
     others: dict[str, HoldArgs]
     other_urls: list[str]
     restart: list[str]
+    rivals: Rivals
+    # How the nodes differ from the restored data, for the operator.
+    changes: list[str]
 
 
 def _plan(node: Node, cluster: Cluster, findings: tuple[Finding, ...]) -> Planned[RestoreArgs]:
@@ -121,7 +127,8 @@ def _plan(node: Node, cluster: Cluster, findings: tuple[Finding, ...]) -> Planne
     silent = [n for n in count.good if not revision_known(facts_of(cluster.node(n), EtcdFacts))]
     if silent and len(count.good) > 1:
         raise Refuse(f"the etcd member of {', '.join(silent)} does not answer, and may have newer data", later=True)
-    consent = _consent(best, cluster, findings)
+    changes = changes_since(cluster, node.name, best.path) or Changes()
+    consent = _consent_with(changes, best, cluster, findings)
     others = [n for n in cluster.etcd_hosts if n.name != node.name and n.etcd is not None and n.etcd.here]
     held: dict[str, HoldArgs] = {n.name: {**plan_hold(n, cluster, ()).args, **api_args(n)} for n in others}
     elsewhere = [n.name for n in cluster.masters if n.etcd is not None and not n.etcd.here and n.apiserver is not None]
@@ -160,6 +167,8 @@ def _plan(node: Node, cluster: Cluster, findings: tuple[Finding, ...]) -> Planne
         "others": held,
         "other_urls": urls,
         "restart": elsewhere,
+        "rivals": rivals_of(changes, cluster),
+        "changes": list(lines_of(changes)),
     }
     title = f"restore the etcd quorum from the {best.kind} on {node.name} alone"
     if best.is_archived:
@@ -218,8 +227,18 @@ def _bump(best: Source, cluster: Cluster) -> int:
     return seen - best.revision + _BUMP * (2 if was_rewound else 1) + _BUSY * max(0, int(age))
 
 
-def _consent(best: Source, cluster: Cluster, findings: tuple[Finding, ...]) -> str:
-    """Return the consent that names this source. If it is not given, refuse and say what would be lost."""
+def _consent_with(changes: Changes, best: Source, cluster: Cluster, findings: tuple[Finding, ...]) -> str:
+    """Return the consent that names this source. A question also lists how the nodes differ from that source."""
+    lacking = dangers(changes, cluster)
+    try:
+        return _consent(best, cluster, findings, list(lacking))
+    except Refuse as no:
+        covers = [item for items in lacking.values() for item in items]
+        raise replace(no, diff=tuple(lines_of(changes)), covers=covers or no.covers) from None
+
+
+def _consent(best: Source, cluster: Cluster, findings: tuple[Finding, ...], lacking: list[str]) -> str:
+    """Return the consent that names this source. Without it or with others lacking, refuse and say what is lost."""
     node = best.node
     consent = CONSENT.replace("HOST", node.name)
     if not best.path:
@@ -228,7 +247,7 @@ def _consent(best: Source, cluster: Cluster, findings: tuple[Finding, ...]) -> s
         consent = restore_consent(cluster)
     elif best.kind == "snapshot":
         consent = _OF_SNAPSHOT.replace("HOST", node.name).replace("PATH", "?".join(best.path.split()))
-    further = [each for each in _further_consents(best) if each not in cluster.allow]
+    further = [each for each in _further_consents(best) if each not in cluster.allow] + lacking
     if consent not in cluster.allow or further:
         consent = " ".join((consent, *further))
         if best.kind == "member" and facts_of(node, EtcdFacts).manifest_held and best.revision < best.newest:
@@ -350,8 +369,8 @@ StepKind[RestoreArgs](
 
 Stops etcd on all other control plane nodes, and makes the surviving member the only one of its cluster: etcd does that
 itself (C(--force-new-cluster)), with a copy of the data. The copy replaces the data only after it has answered a
-linearizable read. Its revision is raised where C(etcdutl) can do that. The previous data is moved to the run
-directory.
+linearizable read. Its revision is raised, so that clients read their objects again. The previous data is moved to the
+run directory.
 
 Before that, the data of every member is copied with checksums: to its run directory if that has room; that of the
 other members to another control plane node if not.
@@ -373,6 +392,10 @@ consent C(etcd.start_empty) lets the cluster begin anew.
 
 The same is done if etcd was started without its data, and the cluster is new and empty, and if C(restore-etcd.yml) asks
 for it.
+
+Before a restore from a file, the pods and volumes of the nodes are compared with it. Pods whose name or volume the file
+gives to another pod are stopped first, with their kubelets. A claim that would get an empty volume needs the consent
+C(etcd.claims_emptied), and a pod that may have moved to a node that cannot be inspected C(etcd.pods_unseen).
 
 Afterwards, M(kuberevive.cluster.etcd_member_replace) adds the other members again, one at a time.
 

@@ -26,6 +26,7 @@ from .etcd_history import later_changes
 from .etcd_keep import keep
 from .etcd_quorum_plan import RestoreArgs
 from .etcd_source import stored_members
+from .moved_pods import Stopped
 from .salvage import files_on, sender
 from .salvage_keys import keys_of
 
@@ -47,6 +48,8 @@ def apply(work: Work, step: Step[RestoreArgs]) -> Iterator[Part]:
     """
     if why := step.args.get("certificates"):
         raise StepRefused("certificate", f"etcd could not return to service ({why}): repair that first")
+    if changes := step.args.get("changes"):
+        yield did(False, *changes)
     make = next((each for name, each in _MAKERS.items() if step.args.get(name)), None)
     if make is None:
         yield from _restore(work, step, step.args)
@@ -129,6 +132,14 @@ def _restore(work: Work, step: Step[RestoreArgs], searched: RestoreArgs) -> Iter
     yield work.outcome(work.pipe(_RESTORE, rehearsal, _LIMIT), f"try {step.args['database']}")
     if step.args["has_quorum"] and not step.args.get("running"):
         yield later_changes(etcd, step.args["source_revision"])
+    with _kubelets(work, step) as kubelets:
+        yield from _replace(work, step, etcd, kubelets, revision, sorted(others))
+
+
+def _replace(
+    work: Work, step: Step[RestoreArgs], etcd: EtcdClient, kubelets: Stopped, revision: str, others: list[str]
+) -> Iterator[Part]:
+    """Replace the data while no other member, and no pod that has moved, runs. `others` has the members' URLs."""
     with _released(work, step) as held:
         # This note tells the next run why a member with good data was stopped, even if this run fails.
         note = f"restoring {work.store.run_id} etcd is to be restored from the data on {etcd.peer}"
@@ -137,11 +148,12 @@ def _restore(work: Work, step: Step[RestoreArgs], searched: RestoreArgs) -> Iter
                 held.append(host)
             hold = {**args, "why": args["why"] or note}
             yield work.outcome(work.pipe(MEMBER_SCRIPTS, hold, at=host), f"keep etcd on {host} from starting")
-        if running := etcd.answering(sorted(others)) or _heard_elsewhere(work, step, sorted(others)):
+        if running := etcd.answering(others) or _heard_elsewhere(work, step, others):
             raise StepRefused("alive", f"another etcd member still answers at {', '.join(running)}")
         for host, args in step.args["others"].items():
             peers = [name for name in (*step.args["others"], step.host) if name != host]
             yield from keep(work, host, args["data_dir"], peers)
+        yield from kubelets.stop()  # after the holds, which start a kubelet again
         stopped, held[:] = list(held), []
         answer = work.pipe(_RESTORE, {**step.args, "revision": revision, "host": step.host}, _LIMIT)
         if answer.values.get("kept") and not answer.late:
@@ -153,7 +165,9 @@ def _restore(work: Work, step: Step[RestoreArgs], searched: RestoreArgs) -> Iter
         yield work.outcome(
             work.pipe(MEMBER_SCRIPTS, {**args, **gone}, at=host), f"note that the cluster continues without {host}"
         )
+    yield from kubelets.start(step.host)  # it runs etcd
     yield from _prove(etcd, step, is_bumped=bool(answer.values.get("bumped")))
+    yield from kubelets.start()
 
 
 def _election(step: Step[RestoreArgs]) -> int:
@@ -185,6 +199,16 @@ def _heard_elsewhere(work: Work, step: Step[RestoreArgs], urls: list[str]) -> li
             if found := [url for url, answer in zip(urls, answers, strict=True) if heard(answer)]:
                 return found
     return []
+
+
+@contextmanager
+def _kubelets(work: Work, step: Step[RestoreArgs]) -> Iterator[Stopped]:
+    """Start the stopped kubelets again after a failure, except those that would end their pods for an empty cluster."""
+    kubelets = Stopped(work, step.args.get("rivals", {}))
+    try:
+        yield kubelets
+    finally:
+        kubelets.give_up(step.host if "etcd.cluster_empty" in step.codes else "")
 
 
 @contextmanager

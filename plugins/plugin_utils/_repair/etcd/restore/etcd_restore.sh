@@ -142,11 +142,11 @@ kr_minor_version() { sed -n '1s/^[^0-9]*\([0-9]*\.[0-9]*\).*/\1/p'; }
 kr_bump() {
   kr_idle=$(kr_df "$KR_TRIAL" 4)
   [ -z "${KR_ARG_UNFENCED:-}" ] && [ "${kr_idle:-0}" -gt $((2 * ${kr_need:-0} + 262144)) ] || return 0
-  kr_choose_tool
-  case $KR_CAN in *--bump-revision*) ;; *) return 0 ;; esac
+  kr_choose_tool || return 0
   [ "$(kr_tool version | kr_minor_version)" = "$("$KR_TRIAL/bin/etcd" --version | kr_minor_version)" ] || return 0
   kr_proven_at=$kr_revision
   if kr_restore_file "$KR_TRIAL/member/snap/db" --skip-hash-check && kr_restored_status &&
+    { [ -n "$KR_BUMPED" ] || kr_raise "$KR_TRIAL/new/member/snap/db"; } &&
     [ "${kr_revision:-0}" -ge $((kr_proven_at + KR_ARG_BUMP)) ]; then
     mv "$KR_TRIAL/member" "$KR_TRIAL/replayed" && mv "$KR_TRIAL/new/member" "$KR_TRIAL/member" ||
       kr_fail "could not move $KR_TRIAL/new/member"
@@ -173,6 +173,8 @@ kr_from_database() {
   echo "error: it has no namespace kube-system" >"$KR_TRIAL/log"
   [ -n "${KR_ARG_ORIGIN:-}" ] || kr_bulk "search for the namespace kube-system" "$KR_BYTES" kr_has_kube_system ||
     kr_not_restored "$?"
+  [ -z "${KR_ARG_ORIGIN:-}" ] || KR_BUMPED=yes # the controller has written it with higher revisions
+  [ -n "$KR_BUMPED" ] || kr_raise "$KR_TRIAL/new/member/snap/db" || :
   mv "$KR_TRIAL/new/member" "$KR_TRIAL/member" || kr_fail "could not move $KR_TRIAL/new/member"
   kr_note "restored ${KR_ARG_ORIGIN:-$KR_ARG_DATABASE}: $kr_keys keys"
 }

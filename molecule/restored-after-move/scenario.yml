@@ -1,0 +1,24 @@
+says: >-
+  Since the snapshot, the database has moved to another node, and has got a second volume. The restore names both, and the volume gets no second
+  writer.
+profile: v1.31
+layout: shop
+topology: 1+1
+breaks:
+  - {fault: shop.moved_since_snapshot}
+playbook: restore-etcd
+settings: {kuberevive_etcd_snapshot: /var/backups/etcd/nightly.db, kuberevive_etcd_restore: true}
+allow: ["etcd.snapshot_restore=m1:/var/backups/etcd/nightly.db"]
+finds:
+  etcd.restore_asked: [m1]
+steps:
+  etcd_quorum_restore: [m1]
+also:
+  kubelet_start: [m1]
+  kubelet_backoff_reset: [m1]
+  controller_backoff_reset: [m1]
+  controller_restart: [m1]
+undo: false # it would move the database again
+shows:
+  - 'shop/db-0 is on m1 with pvc-\S+, and the restored\s+data\s+has\s+it\s+on\s+w1'
+  - 'the claim shop/data-db-1 gets a new, empty volume'

@@ -1,0 +1,67 @@
+"""Before a restore of etcd from a file, read which pods and volumes that file has, and which the nodes have."""
+
+from __future__ import annotations
+
+from collections.abc import Callable, Iterator, Sequence
+
+from ansible.errors import AnsibleError
+
+from ..._diagnose.etcd.etcd_sources import Source, file_to_restore
+from ..._inspect.etcd.placed import Placed
+from ..._inspect.fencing.running import Running
+from ..._repair.etcd.restore.salvage import files_on
+from ..._repair.etcd.restore.salvage_keys import keys_of
+from ..._repair.fencing.running import read_running
+from ..._repair.transfer.archived import unpacked
+from ..._repair.work import StepStopped
+from ..._salvage.placement import placement
+from ..._salvage.stream import Files, ReadFailed, Stream, Unsalvageable
+from .read import ClusterRead, Known, NodeRead, Reader
+
+__all__: list[str] = []
+
+_File = tuple[str, str]  # host and path
+_BLOCK = 4096  # bytes; a snapshot's checksum follows its last block
+
+
+def _source(known: Known) -> Source | None:
+    if known.scope.purpose in ("wait", "trial"):
+        return None
+    return file_to_restore(known.cluster, known.judgement.findings)
+
+
+def _due_file(known: Known) -> Iterator[_File]:
+    if (source := _source(known)) and (source.node.name, source.path) not in known.cluster.placed:
+        yield source.node.name, source.path
+
+
+def _read_file(work: Reader, known: Known, files: Sequence[_File]) -> dict[_File, Placed]:
+    (host, path), backup = files[0], known.cluster.backup
+
+    def of_backup(use: Callable[[Stream], None]) -> None:
+        with unpacked(work) as unpacker:
+            use(Stream(unpacker.member(unpacker.index.snapshot)))
+
+    try:
+        if backup is not None and path == backup.name:
+            found = placement(Files(backup.index.snapshot.size // _BLOCK * _BLOCK, (), of_backup), keys_of(work))
+        elif work.streams(host):
+            found = placement(files_on(work, host, path), keys_of(work))
+        else:
+            found = Placed("the connection is neither ssh nor paramiko")
+    except (AnsibleError, ReadFailed, StepStopped, Unsalvageable) as error:
+        found = Placed(str(error) or "the transfer failed")
+    return {**known.cluster.placed, (host, path): found}
+
+
+def _due_nodes(known: Known) -> Iterator[tuple[str, None]]:
+    nodes = known.observed.nodes if _source(known) else ()
+    return ((node.name, None) for node in nodes if node.reachable and node.running is None)
+
+
+def _read_node(work: Reader, known: Known, host: str, __: None) -> Running | None:
+    return read_running(work, known.observed.node(host))
+
+
+ClusterRead("placed", 52, "the pods and volumes that a restore brings back", _due_file, _read_file).register()
+NodeRead("running", 54, "the pods and volumes of the nodes", _due_nodes, _read_node).register()

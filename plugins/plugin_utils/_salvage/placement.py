@@ -1,0 +1,74 @@
+"""Reads from a file of etcd where its pods are, and which volumes their claims have."""
+
+from __future__ import annotations
+
+from dataclasses import replace
+
+from .._inspect.etcd.placed import Placed, StoredClaim, StoredPod, StoredSet, StoredVolume
+from .cipher import Keys, NoKey
+from .objects import kind_of, name_of
+from .salvage import newest
+from .stream import Files, Stream
+from .syntax import PROTOBUF
+from .wire import Malformed, Span, fields, number, parse_message, part
+
+__all__ = ["placement"]
+
+_KINDS = ("pods", "persistentvolumeclaims", "persistentvolumes", "statefulsets")
+
+
+def placement(files: Files, keys: Keys) -> Placed:
+    """Read the files twice, and again if a KMS plugin has given further keys. Raises Unsalvageable or ReadFailed."""
+    remains, found = newest(files), Placed()
+    ended, unread = set[str](), list[str]()
+
+    def read(stream: Stream) -> None:
+        unread.clear()
+        for key, value in remains.values(stream):
+            if (kind := kind_of(key)) in _KINDS:
+                try:
+                    _add(found, ended, kind, keys.open(key, value).plain)
+                except (NoKey, ValueError):
+                    unread.append(name_of(key))
+
+    files.read(read)
+    while unread and keys.fetch():
+        files.read(read)
+    if unread:
+        return Placed(f"{unread[0]} cannot be decrypted, or is not protobuf")
+    return replace(found, ended=tuple(sorted(ended)))
+
+
+def _add(found: Placed, ended: set[str], kind: str, data: bytes) -> None:
+    """Add one object. The numbers are those of the fields in the API's generated.proto."""
+
+    def at(span: Span, *path: int) -> Span:
+        for field in path:
+            span = part(parse_message(data, span), field)
+        return span
+
+    def text(span: Span, *path: int) -> str:
+        return data[slice(*at(span, *path))].decode(errors="replace")
+
+    def repeated(span: Span, field: int) -> list[Span]:
+        return [value for place, value, __ in fields(data, span) if place == field and isinstance(value, tuple)]
+
+    if not data.startswith(PROTOBUF):
+        raise Malformed
+    whole = at((len(PROTOBUF), len(data)), 2)
+    metadata, spec = at(whole, 1), at(whole, 2)
+    space, uid = text(metadata, 3), text(metadata, 5)
+    name = f"{space}/{text(metadata, 1)}".removeprefix("/")
+    if kind == "pods" and text(whole, 3, 1) in ("Succeeded", "Failed"):
+        ended.add(uid)
+    elif kind == "pods":
+        volumes = {text(volume, 1): text(volume, 2, 10, 1) for volume in repeated(spec, 1)}
+        claims = tuple(f"{space}/{claim}" for claim in volumes.values() if claim)
+        found.pods[uid] = StoredPod(name, text(spec, 10), claims, tuple(v for v in volumes if not volumes[v]))
+    elif kind == "persistentvolumeclaims":
+        found.claims[name] = StoredClaim(uid, text(spec, 3))
+    elif kind == "persistentvolumes":
+        found.volumes[name] = StoredVolume(text(spec, 2, 3, 1) or text(spec, 2, 20, 1))
+    else:
+        templates = tuple(text(template, 1, 1) for template in repeated(spec, 4))
+        found.sets[name] = StoredSet(number(parse_message(data, spec), 1), templates)
