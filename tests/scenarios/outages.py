@@ -214,7 +214,8 @@ def _driver_unregistered(site: Site) -> Outage:
     site.until("csinode w2", ".spec.drivers[*].name", "lab.csi")
     site.sh("w2", "sleep 3; rm /var/lib/kubelet/plugins_registry/*")
     site.api("scale statefulset db --replicas=1")
-    return Outage("the storage driver runs after the boot, but is not registered", ("w2", "driver", "regist"))
+    says = "the storage driver runs after the boot, but is not registered"
+    return Outage(says, ("w2", "driver", "regist"), "repaired")
 
 
 def _addresses_leaked(site: Site) -> Outage:
