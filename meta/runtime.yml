@@ -70,6 +70,7 @@ plugin_routing:
     kubelet_serving: {redirect: kuberevive.cluster.step}
     kubelet_serving_approve: {redirect: kuberevive.cluster.step}
     kubelet_start: {redirect: kuberevive.cluster.step}
+    layer_restore: {redirect: kuberevive.cluster.step}
     manifest_copy_remove: {redirect: kuberevive.cluster.step}
     manifest_restore: {redirect: kuberevive.cluster.step}
     module_load: {redirect: kuberevive.cluster.step}
@@ -87,6 +88,7 @@ plugin_routing:
     object_change: {redirect: kuberevive.cluster.step}
     packet_path: {redirect: kuberevive.cluster.step}
     pod_addresses: {redirect: kuberevive.cluster.step}
+    pod_again: {redirect: kuberevive.cluster.step}
     pod_resolver: {redirect: kuberevive.cluster.step}
     pod_tokens: {redirect: kuberevive.cluster.step}
     proxy_relist: {redirect: kuberevive.cluster.step}
@@ -101,10 +103,13 @@ plugin_routing:
     runtime_start: {redirect: kuberevive.cluster.step}
     service_start: {redirect: kuberevive.cluster.step}
     static_pod_restart: {redirect: kuberevive.cluster.step}
+    stored_token: {redirect: kuberevive.cluster.step}
     swap_off: {redirect: kuberevive.cluster.step}
     trial_close: {redirect: kuberevive.cluster.step}
     unit_limit: {redirect: kuberevive.cluster.step}
     unit_restore: {redirect: kuberevive.cluster.step}
     upgrade_undo: {redirect: kuberevive.cluster.step}
+    volume_attach: {redirect: kuberevive.cluster.step}
+    volume_release: {redirect: kuberevive.cluster.step}
     webhook_ignore: {redirect: kuberevive.cluster.step}
     webhook_restore: {redirect: kuberevive.cluster.step}

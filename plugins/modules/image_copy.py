@@ -12,9 +12,9 @@ description:
   - "Exports an image that the kubelet cannot pull from the container runtime of another node, and imports and pins it
     under the same name. The other images of the static pods and of kube-system follow if missing: the kubelet only
     names them once it has the pause image. Then a pause container must run."
-  - Images are never renamed. A damaged one is removed, with the files of its exited containers, when a copy with the
-    same ID is on the node; not while a container of it is running. A damaged layer that other images share is not
-    replaced.
+  - Images are never renamed. The damaged files of an image are written again, as by
+    M(kuberevive.cluster.layer_restore). If none is found, the image is removed, with the files of its exited
+    containers, when a copy with the same ID is on the node; not while a container of it is running.
   - If containerd cannot import it because of snapshot directories that its database has forgotten, these are moved to
     C(kuberevive-RUN) in its directory.
   - After an interrupted pull, a kubelet with C(KubeletEnsureSecretPulledImages) gives the image to no pod. Its record

@@ -38,9 +38,12 @@ from ._inspect.layout import Layout
 from ._inspect.logs.messages import Messages
 from ._inspect.network.traces import Traces
 from ._inspect.pki.pki import PkiFacts
+from ._inspect.pki.stored_tokens import StoredTokens
 from ._inspect.pods.canary import PodCanary
+from ._inspect.pods.volume_state import VolumeState
 from ._inspect.precheck import Precheck
 from ._inspect.rbac.rbac import RbacFacts
+from ._inspect.runtime.layers import ImageDamage
 from ._inspect.runtime.runtime import RuntimeFacts
 from ._inspect.site.site import SiteResult
 from .codec import INTERNAL, from_plain
@@ -121,6 +124,8 @@ class Node:
     boot: BootFacts | None = None
     # What a cold start of the cluster needs; check-reboot reads it on one control plane node.
     cold: ColdFacts | None = None
+    # What the node shows of the volumes for which pods wait; None if no pod waits for one of its volumes.
+    volume_state: VolumeState | None = None
     # What its programs have logged; only read for a symptom without a cause, and on its peer.
     messages: Messages | None = None
     # What this master has read about silent nodes since its inspection, by the name of their Node.
@@ -189,6 +194,10 @@ class Cluster:
     placed: dict[tuple[str, str], Placed] = field(default_factory=dict)
     # Host -> public key -> path of a copy of the private key. Searched for only if the cluster has lost a key.
     found_keys: dict[str, dict[str, str]] = field(default_factory=dict)
+    # (host, image) -> what is damaged. Only the images with which pods fail are compared.
+    image_damage: dict[tuple[str, str], ImageDamage] = field(default_factory=dict)
+    # Whether the API server accepts the tokens in the Secrets of failing pods.
+    stored_tokens: StoredTokens = field(default_factory=StoredTokens)
     # Host -> what its pods were asked. A large cluster has only a sample.
     asked: dict[str, Asked] = field(default_factory=dict)
     services: Services = field(default_factory=Services)

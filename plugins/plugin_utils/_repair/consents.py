@@ -243,6 +243,11 @@ CONSENTS: dict[str, str] = {
         "move a damaged state file away in which the kubelet may have stored the devices, CPUs or memory of running "
         "pods"
     ),
+    "node.volume_stuck": (
+        "unmount the listed dead mounts, move damaged records of volumes aside and restart the kubelet, restart the "
+        "sidecar that registers a storage driver, or detach a volume from a node that does not use it. Pods that "
+        "still have a dead mount are replaced"
+    ),
     "object.change=OBJECT": (
         "change, create or delete that object of the API as the diff shows, and replace the pods that read it. What "
         "somebody meant the present value to do is lost. The change is taken back unless it helps"
@@ -274,6 +279,10 @@ CONSENTS: dict[str, str] = {
         "replace the pods of kube-proxy and CoreDNS; a second question lists the others. What the newer keys have "
         "signed is rejected afterwards; they are saved on the node"
     ),
+    "pki.stored_token_rejected": (
+        "give the listed Secrets new tokens, and replace the pods that fail with them. Copies of the old tokens stay "
+        "invalid, even if their key is found again"
+    ),
     "pki.user_kubeconfig": (
         "write the new administrator credentials to old copies of admin.conf that belong to users other than root: "
         "check first whether these users should still have them"
@@ -298,9 +307,17 @@ CONSENTS: dict[str, str] = {
         "recreate the objects that kubeadm created for joining nodes, although they let anonymous requests read "
         "`cluster-info`, or approve the certificates of new nodes automatically"
     ),
+    "runtime.layer_damaged": (
+        "write the damaged files of the listed images again, or replace an image that has lost a layer, and restart "
+        "the kubelet. A change that somebody has made inside a layer is lost"
+    ),
     "volume.wrong_disk=HOST:VOLUME": (
         "let the pods of that volume start although its disk is not mounted there. A database then makes a new, empty "
         "one on the wrong disk, and serves it: mount the disk instead if it still exists"
+    ),
+    "workload.pod_failed": (
+        "save the listed pods, which have no controller, delete them, and make them again. Their logs are lost. Make "
+        "sure that nobody has started another pod in their place"
     ),
 }
 

@@ -138,7 +138,7 @@ def _drivers(node: Node, cluster: Cluster) -> list[Verdict]:
     """Pods wait for a CSI driver that the kubelet does not know. A warning if only one workload needs it, and no
     driver's pod is down.
 
-    Repair: repair its cause; otherwise reported.
+    Repair: repair its cause. If the driver runs, `volume_release`, with consent: restarts its registrar.
     """
     is_down = any(role_of(workload_of(pod)) is STORAGE for pod in daemons_down(node))
     return [
@@ -148,6 +148,7 @@ def _drivers(node: Node, cluster: Cluster) -> list[Verdict]:
             (f"waiting: {briefly([pod.name for pod in pods])}",),
             settling=True,
             about=driver,
+            explains=tuple(pod.name for pod in pods),
         )
         for driver, pods in unregistered_drivers(node).items()
     ] or [Ok()]

@@ -10,6 +10,7 @@
 #            harmless, undecryptable, forbidden, dates, names, authority, credential, unreachable, unknown
 #                        a running program repeats it, and complaints/following.py has the causes of each kind
 #            node        a pod does not start, and its node is at fault
+#            volume      a pod does not start, and the device of its volume is at fault
 #            addon       an add-on ends because of its configuration
 #            addon_host  an add-on ends because of its node
 #            server      a program ends because of a server that it needs
@@ -712,6 +713,37 @@
 - name: storage_driver_missing
   pattern: 'driver name (?P<subject>\S+) not found in the list of registered CSI drivers'
   sample: driver name driver.longhorn.io not found in the list of registered CSI drivers
+# Why a pod has ended for good: the reason in its status, a colon, and the message.
+- name: pod_ended_by_itself
+  pattern:
+    - '^(DeadlineExceeded|SysctlForbidden|PodOS\w+):'
+    - 'exceeds the total limit|exceeded its local ephemeral storage limit|Usage of EmptyDir volume'
+  sample: 'Evicted: Usage of EmptyDir volume "cache" exceeds the limit "1Gi".'
+- name: pod_turned_away
+  pattern: '^(NodeAffinity|NodePorts|OutOf\S+|UnexpectedAdmissionError|TopologyAffinityError):|Pod (was rejected|Predicate)'
+  sample: "NodeAffinity: Pod was rejected: Predicate NodeAffinity failed"
+- name: pod_ended_by_node
+  pattern: '^(Evicted|Preempting|Terminated|Shutdown|NodeShutdown):'
+  sample: "Terminated: Pod was terminated in response to imminent node shutdown."
+# Why a volume is not mounted.
+- name: volume_needs_fsck
+  kind: volume
+  pattern: "UNEXPECTED INCONSISTENCY|'fsck' found errors on device|[Ss]tructure needs cleaning|can't read superblock"
+  advice: take a snapshot of the volume, scale its workload to zero, and check the file system yourself
+  sample: "'fsck' found errors on device /dev/longhorn/pvc-1 but could not correct them"
+- name: volume_device_busy
+  kind: volume
+  pattern: 'already mounted or mount point busy|apparently in use by the system'
+  advice: if the volume is among them, put its device on the blacklist of /etc/multipath.conf, and restart multipathd
+  sample: "mount: /var/lib/kubelet/plugins/a: /dev/longhorn/pvc-1 already mounted or mount point busy."
+- name: volume_device_missing
+  pattern:
+    - '(?i:(?:no|failed to (?:find|get)|could not find|unable to find) (?:the )?(?:block )?device)'
+    - '(?i:device (?:path )?(?:\S+ ){0,3}(?:not found|does not exist))'
+  sample: "MountVolume.MountDevice failed: Failed to find device path /dev/xvdba"
+- name: mount_is_dead
+  pattern: '[Ee]ndpoint is not connected|Socket not connected|Stale (NFS )?file handle|connection abort'
+  sample: Transport endpoint is not connected
 - name: unplaced_by_own_demand
   pattern: "didn't match (Pod's )?node|Insufficient "
   sample: "0/2 nodes are available: 2 node(s) didn't match Pod's node affinity/selector."

@@ -10,6 +10,8 @@ RUNBOOKS = {
     "a-file-system-is-not-mounted": (
         "host.mount_missing host.volume_unmounted host.volume_on_wrong_disk kubelet.start_unsafe boot.volume_lost"
     ),
+    "a-pod-stays-failed": "workload.pod_failed workload.pod_not_made",
+    "a-volume-is-stuck": "kubelet.volume_stuck node.attachment_stale node.volume_unusable node.storage_driver_missing",
     "a-list-fails": "apiserver.list_fails apiserver.record_undecodable apiserver.record_stale",
     "after-a-power-loss": "kubelet.down apiserver.down etcd.member_unreachable host.unit_damaged",
     "an-empty-cluster-answers": "etcd.data_dir_empty etcd.data_not_kept etcd.start_unsafe",
@@ -20,7 +22,7 @@ RUNBOOKS = {
     "certificate-is-not-yet-valid": "host.clock_wrong pki.cert_not_yet_valid kubelet.client_cert_not_yet_valid",
     "certificate-signed-by-unknown-authority": (
         "pki.account_key_differs pki.ca_differs pki.ca_missing pki.shared_key_damaged pki.ca_copy_differs "
-        "pki.cert_untrusted pki.tokens_rejected pki.keys_not_loaded"
+        "pki.cert_untrusted pki.tokens_rejected pki.keys_not_loaded pki.stored_token_rejected"
     ),
     "coredns-crashloopbackoff": (
         "addon.dns_broken addon.failing addon.network_broken addon.proxy_broken addon.storage_broken"
@@ -35,6 +37,7 @@ RUNBOOKS = {
     "etc-kubernetes-was-deleted": "host.directory_lost",
     "etcd-database-is-damaged": "etcd.quorum_lost",
     "etcdserver-corrupt-cluster": "etcd.data_corrupt etcd.data_inconsistent",
+    "exec-format-error": "runtime.layer_damaged",
     "failed-calling-webhook": (
         "apiserver.admission_failing apiserver.conversion_failing apiserver.webhook_unavailable "
         "apiserver.webhook_ignored apiserver.webhook_bypassed apiserver.admission_blocks"

@@ -146,13 +146,13 @@ def ca_copy_outdated(node: Node, cluster: Cluster) -> Verdict:
 def tokens_rejected(node: Node, cluster: Cluster) -> Verdict:
     """Pods have tokens that a wrong service account key has signed.
 
-    Repair: `pod_tokens`; tokens in Secrets are reported only.
+    Repair: `pod_tokens`; for tokens in Secrets, see `pki.stored_token_rejected`.
     """
     tokens = rejected_tokens(node, cluster)
     if not tokens:
         return Ok()
     pods = list(dict.fromkeys(token.pod for token in tokens))
-    advice = "from a Secret: delete the Secret, which is created again, and then the pod"
+    advice = "from a Secret, which needs a new token"
     evidence = tuple(f"{token.pod}: {advice if token.stored else 'a projected token'}" for token in tokens)
     summary = f"{counted(pods, 'pod has a token', 'pods have tokens')} signed with a wrong key: {briefly(pods)}"
     return Found("warning", summary, evidence)

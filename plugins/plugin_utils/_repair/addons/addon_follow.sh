@@ -3,7 +3,7 @@
 # (KR_ARG_NEW_KEYS).
 # Changes the ConfigMaps and the rejected tokens in Secrets. Then notes in the mark KR_ARG_PODS_MARK, with the time,
 # that the pods which have started by now are outdated.
-# Needs: addon_lib.sh address_text.sh
+# Needs: addon_lib.sh address_text.sh token_lib.sh
 # Requires: pods_mark
 # Optional: ca new_ca new_keys old
 
@@ -32,28 +32,6 @@ kr_follow_map() {
   kr_send 20 PUT "$kr_map_path" json "$kr_text"
   [ "$KR_CODE" = 200 ] || kr_fail "ConfigMap $1/$2 could not be changed (HTTP $KR_CODE)"
   kr_did "updated ConfigMap $1/$2; the old one is in $KR_KEPT_MAP"
-}
-
-# kr_token_of PATH: print the token of that Secret in base64.
-kr_token_of() {
-  kr_with 8 GET "$1?pretty=0"
-  kr_field data.token
-}
-
-kr_has_token() { [ -n "$(kr_token_of "$1")" ]; }
-
-# kr_is_rejected PATH: succeed only if a TokenReview rejects the Secret's token. The token is in no argument.
-kr_is_rejected() {
-  kr_token=$(kr_token_of "$1" | base64 -d | tr -cd 'A-Za-z0-9._-') && [ -n "$kr_token" ] || return 1
-  kr_send 20 POST '/apis/authentication.k8s.io/v1/tokenreviews?pretty=0' json \
-    "{\"apiVersion\":\"authentication.k8s.io/v1\",\"kind\":\"TokenReview\",\"spec\":{\"token\":\"$kr_token\"}}"
-  [ "$KR_CODE" = 201 ] && [ "$(kr_field status.authenticated)" != true ]
-}
-
-# kr_renew_token PATH: remove the token from its Secret, and wait until kube-controller-manager fills in a new one.
-kr_renew_token() {
-  kr_send 20 PATCH "$1" merge-patch+json '{"data":{"token":null}}'
-  [ "$KR_CODE" = 200 ] && kr_wait 120 "a new token" kr_has_token "$1"
 }
 
 # kr_follow_tokens: renew the rejected tokens in Secrets. A Secret keeps its name, so pods still find it.

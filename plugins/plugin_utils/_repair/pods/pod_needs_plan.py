@@ -7,6 +7,7 @@ from typing import Any
 
 from ..._diagnose.common.node_gates import briefly
 from ..._diagnose.common.unfinished import OF_IMAGES
+from ..._diagnose.runtime.layers import roots_of
 from ..._diagnose.runtime.runtime_data import damaged_images
 from ..._diagnose.start_needs import lacks
 from ..._diagnose.views.backups import or_backup
@@ -63,20 +64,21 @@ def _plan_images(node: Node, cluster: Cluster, findings: tuple[Finding, ...]) ->
     damaged = list(damaged_images(node))
     names = briefly([*damaged, *images]) or "the images of kube-system"
     peers = image_donors(node, cluster)
-    if not peers:
+    if not peers and not (damaged and runtime.kind == "containerd"):  # containerd may have the blobs
         raise Refuse(f"no other node with {runtime.kind} can be reached to copy {names} from")
     args: ImageCopyArgs = {
         "images": images,
         "damaged": damaged,
         "also": [pod.image for pod in kubelet.pods if pod.image],
         "peers": peers,
+        "roots": roots_of((node.name, *peers), cluster),
         "runtime": runtime.kind,
         "socket": runtime.socket,
         "healthz": kubelet.healthz_at,
         "kubelet_root": kubelet.root,
         "unheld": unheld(node, cluster),
     }
-    removal = f"; first remove {briefly(damaged)} here, with the exited containers" if damaged else ""
+    removal = f"; write the damaged files of {briefly(damaged)} again, or else remove it first" if damaged else ""
     return Planned(f"copy {names} from another node{removal}", args)
 
 
@@ -123,8 +125,9 @@ Exports an image that the kubelet cannot pull from the container runtime of anot
 the same name. The other images of the static pods and of kube-system follow if missing: the kubelet only names them
 once it has the pause image. Then a pause container must run.
 
-Images are never renamed. A damaged one is removed, with the files of its exited containers, when a copy with the same
-ID is on the node; not while a container of it is running. A damaged layer that other images share is not replaced.
+Images are never renamed. The damaged files of an image are written again, as by M(kuberevive.cluster.layer_restore).
+If none is found, the image is removed, with the files of its exited containers, when a copy with the same ID is on the
+node; not while a container of it is running.
 
 If containerd cannot import it because of snapshot directories that its database has forgotten, these are moved to
 C(kuberevive-RUN) in its directory.

@@ -156,7 +156,7 @@ kr_remove_users() {
 kr_replace() {
   kr_users
   if [ -z "${KR_ARG_ONLY:-}" ]; then
-    kr_mark_unfinished images
+    if [ -n "${KR_ARG_OWN:-}" ]; then KR_ARG_ONLY=yes; else kr_mark_unfinished images; fi
     kr_trap_signals
     trap kr_start_kubelet EXIT
     kr_stop_kubelet

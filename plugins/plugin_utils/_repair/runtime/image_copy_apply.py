@@ -1,4 +1,4 @@
-"""Copy images that a node lacks, or that are damaged there, from the container runtime of another node."""
+"""Give a node the images that it lacks, and restore those that are damaged there."""
 
 from __future__ import annotations
 
@@ -12,17 +12,20 @@ from ansible.errors import AnsibleConnectionFailure, AnsibleError
 
 from ..._diagnose.common.sizes import human
 from ..._diagnose.runtime.runtime_data import PAUSE
+from ..._inspect.runtime.layers import DamagedFiles
 from ..._transport.answer import Answer
 from ...model import Step
 from ..pods.pod_needs_plan import ImageCopyArgs
 from ..step_report import Part
 from ..transfer.node_files import agreed, transfer
 from ..work import StepRefused, Work
+from .layer_comparison import Comparison
 from .runtime_plan import DatabaseArgs, ImageArgs, NeededArgs
 
-__all__ = ["apply", "copy_held", "copy_needed", "load_own", "own_images"]
+__all__ = ["apply", "copy_held", "copy_needed", "load_own", "own_images", "restore"]
 
-_SCRIPT = "image.sh"
+_SCRIPT, _FILES = "image.sh", "layer_files.sh"
+_COMPARING = 1800  # seconds
 # The refusal code if a peer is unreachable or has no room. A failed export does not count: with
 # discard_unpacked_layers, it fails for good.
 _NOT_NOW = "not_now"
@@ -57,7 +60,10 @@ def _copy_named(work: Work, step: Step[ImageCopyArgs], refusals: list[StepRefuse
     for image in dict.fromkeys((*step.args["damaged"], *step.args["images"])):
         is_damaged = image in step.args["damaged"]
         try:
-            yield from _replace_pause(work, step) if image == PAUSE else [_copy(work, step, image, is_damaged)]
+            if image == PAUSE:
+                yield from _replace_pause(work, step)
+            else:
+                yield from restore(work, step, image) if is_damaged else [_copy(work, step, image)]
         except StepRefused as refusal:
             if image == PAUSE or "/pause" in image:  # without that one, no pod starts
                 raise
@@ -132,7 +138,7 @@ def copy_held(work: Work, step: Step[ImageArgs]) -> Iterator[Part]:
     lacking = work.pipe(_SCRIPT, {**step.args, "do": "lacking"}, 240).values
     if image := lacking.get("damaged_etcd"):
         try:
-            yield _copy(work, step, image, is_damaged=True, is_only=True)
+            yield from restore(work, step, image, is_only=True)
         except StepRefused as refusal:
             raise StepRefused(refusal.code, f"{image} is damaged, and {refusal}") from refusal
     damaged = lacking.get("damaged_apiserver", "").split()
@@ -175,7 +181,7 @@ def _replace_pause(work: Work, step: Step[ImageArgs]) -> Iterator[Part]:
     refusals = []
     for image in broken:
         try:
-            yield _copy(work, step, image, is_damaged=True)
+            yield from restore(work, step, image)
         except StepRefused as refusal:
             refusals.append(refusal)
     if len(refusals) == len(broken):
@@ -190,6 +196,58 @@ def _store(step: Step[ImageArgs]) -> dict[str, Any]:
 def _listed(work: Work, step: Step[ImageArgs], which: str, host: str = "") -> list[str]:
     """Return the images that image.sh lists for `which`, on this node or on `host`."""
     return work.pipe(_SCRIPT, {**_store(step), "do": which}, 60, at=host).values.get("images", "").split()
+
+
+def restore(
+    work: Work, step: Step[ImageArgs], image: str, *, is_only: bool = False, may_replace: bool = True
+) -> Iterator[Part]:
+    """Restore a damaged image: write its damaged files again, or else replace all of it with that of a peer.
+
+    The files are written into the layer, so all images that share the layer are whole afterwards, and their containers
+    keep running. Raises StepRefused if no whole copy is at hand.
+    """
+    comparison = Comparison(
+        work, work.host, image, step.args["peers"], _store(step), step.args.get("roots", {}), _COMPARING
+    )
+    left = comparison.damage().parts
+    if not left and may_replace:
+        yield _copy(work, step, image, is_damaged=True, is_only=is_only)
+    for __ in range(2):  # only a whole blob shows what else its layer lacks
+        if not (at_hand := [files for files in left if files.source]):
+            break
+        yield from (_write_again(work, step, image, files) for files in at_hand)
+        left = comparison.damage().parts
+    if left and left[0].source:
+        raise AnsibleError(f"{left[0].directory}/{left[0].files[0]} is damaged again: check the disk with dmesg")
+    if left:
+        raise StepRefused("no_image", f"no other node has a whole copy of {image}: {_BY_HAND}")
+
+
+def _write_again(work: Work, step: Step[ImageArgs], image: str, damaged: DamagedFiles) -> Part:
+    """Write these files from the node's own blob, or from an archive that their source host makes of them."""
+    args = {**_store(step), "image": image, "files": list(damaged.files)}
+    unpack = {**args, "do": "unpack", "directory": damaged.directory, "are_blobs": damaged.are_blobs}
+    if not damaged.host:
+        return work.outcome(work.pipe(_FILES, {**unpack, "archive": damaged.source, "source": "its blob"}), step.title)
+    packed = work.pipe(_FILES, {**args, "do": "pack", "directory": damaged.source}, at=damaged.host)
+    if not (file := packed.values.get("file")):
+        raise StepRefused("no_image", f"{damaged.host} could not give its files of {image}: {packed.why}")
+    with _fetched(work, step, image, damaged.host, file):
+        return work.outcome(work.pipe(_FILES, {**unpack, "archive": file, "source": damaged.host}), step.title)
+
+
+@contextmanager
+def _fetched(work: Work, step: Step[ImageArgs], image: str, host: str, file: str) -> Iterator[None]:
+    """Copy the host's archive to the same path on this node, and remove both at the end."""
+    try:
+        source = agreed(work, file, [host])
+        work.say("runtime", f"copying {image} ({human(source.size)}) from {host}")
+        transfer(work, source, file)
+        yield
+    finally:
+        for where in (host, ""):
+            with suppress(AnsibleConnectionFailure, AnsibleError):  # a later export removes the file
+                work.pipe(_SCRIPT, {**_store(step), "do": "drop", "file": file}, 30, at=where)
 
 
 def _copy(work: Work, step: Step[ImageArgs], image: str, is_damaged: bool = False, is_only: bool = False) -> Part:
@@ -208,16 +266,9 @@ def _copy(work: Work, step: Step[ImageArgs], image: str, is_damaged: bool = Fals
         )
     args["id"] = own.get("id", "")
     host, file = _export_on_peer(work, step, {**args, "machine": own.get("machine", "")})
-    try:
-        source = agreed(work, file, [host])
-        work.say("runtime", f"copying {image} ({human(source.size)}) from {host}")
-        transfer(work, source, file)
+    with _fetched(work, step, image, host, file):
         how = {"do": "replace" if own.get("there") else "load", "file": file, "peer": host, "only": is_only}
-        loaded = work.pipe("image.sh", {**args, **how})
-    finally:
-        for where in (host, ""):
-            with suppress(AnsibleConnectionFailure, AnsibleError):  # a later export removes the file
-                work.pipe(_SCRIPT, {**args, "do": "drop", "file": file}, 30, at=where)
+        loaded = work.pipe(_SCRIPT, {**args, **how, "own": step.args.get("own", False)})
     return work.outcome(loaded, step.title)
 
 

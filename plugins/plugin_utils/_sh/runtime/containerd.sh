@@ -104,6 +104,30 @@ kr_rt_extract() {
   "$3"
   kr_ctr 60 images unmount --rm "$2" >/dev/null 2>&1 || umount "$2"
 }
+# The labels of the blobs name an image's parts, also if a blob is damaged. Only the snapshot of a container tells the
+# directories of its layers without a change on the node.
+kr_rt_layers() {
+  kr_index=$(kr_ctr 20 images ls "name==$2" 2>/dev/null | awk 'NR == 2 { print $3 }')
+  kr_blobs=$(kr_ctr 30 content ls | grep -F -e "$2" -e "${kr_index:-$2}") || return 1
+  kr_top=$(printf '%s\n' "$kr_blobs" | sed -n "/^$2/s/.*gc.ref.snapshot.$CONTAINERD_SNAPSHOTTER=\([^,]*\).*/\1/p")
+  kr_holder=$(kr_ctr 30 snapshots ls | awk -v top="$kr_top" '$2 == top && $3 == "Active" { print $1; exit }')
+  kr_lower=$(kr_ctr 20 snapshots mounts / "${kr_holder:-none}" | sed -n 's/.*lowerdir=\([^,]*\).*/\1/p')
+  printf '%s\n' "$kr_blobs" | awk -v id="$2" -v lower="$kr_lower" \
+    -v store="${KR_ARG_ROOT:-/var/lib/containerd}/io.containerd.content.v1.content/blobs/sha256/" '
+    { print "record - -", store substr($1, 8) }
+    !n && index($0, "gc.ref.content.config=" id) {
+      for (i = split($NF, label, ","); i; i--) if (sub(/.*gc.ref.content.l./, "", label[i])) {
+        number = label[i] + 1; blob[number] = store substr(label[i], index(label[i], ":") + 1)
+        if (number > n) n = number
+      }
+    }
+    END {
+      if (unpacked = split(lower, directory, ":")) n = unpacked
+      for (i = n; i; i--) print "layer", i, (unpacked ? directory[n - i + 1] : "-"), (i in blob ? blob[i] : "-")
+    }'
+}
+# The CRI plugin reads an image again whenever its record is written.
+kr_rt_reread() { kr_ctr 20 images label "$(kr_ctr_name "$1")" io.cri-containerd.image=managed; }
 kr_rt_users() {
   kr_listed=$(kr_ctr 30 containers ls 2>/dev/null) && kr_tasks=$(kr_ctr 30 tasks ls 2>/dev/null) || return 1
   KR_USERS=$(printf '%s\n' "$kr_listed" | awk -v names=" $(kr_rt_names "$1" | tr '\n' ' ')" \

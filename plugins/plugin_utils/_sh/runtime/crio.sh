@@ -53,6 +53,11 @@ kr_rt_extract() {
   kr_podman 60 rm "$kr_unstarted" >/dev/null 2>&1
   "$3"
 }
+kr_rt_layers() {
+  kr_podman 20 image inspect --format '{{.GraphDriver.Data.UpperDir}}:{{index .GraphDriver.Data "LowerDir"}}' "$2" |
+    awk -F : '{ n = NF - ($NF !~ /^\//); for (i = 1; i <= n; i++) if ($i ~ /^\//) print "layer", n - i + 1, $i, "-" }'
+}
+kr_rt_reread() { :; }
 # podman does not remove an image that a container of CRI-O uses, so those need no other protection.
 kr_rt_users() {
   KR_USERS=$(kr_cri ps -aq --image "$1") && KR_OWN_USERS=$KR_USERS && KR_BUSY_USERS=$(kr_cri ps -q --image "$1")

@@ -61,6 +61,11 @@ kr_rt_extract() {
   kr_docker 60 rm "$kr_unstarted" >/dev/null 2>&1
   "$3"
 }
+kr_rt_layers() {
+  kr_docker 20 image inspect --format '{{.GraphDriver.Data.UpperDir}}:{{index .GraphDriver.Data "LowerDir"}}' "$2" |
+    awk -F : '{ n = NF - ($NF !~ /^\//); for (i = 1; i <= n; i++) if ($i ~ /^\//) print "layer", n - i + 1, $i, "-" }'
+}
+kr_rt_reread() { :; }
 kr_rt_users() {
   # List only once: the kubelet keeps creating containers that exit at once.
   kr_listed=$(kr_docker 30 ps -a --filter "ancestor=$2" \

@@ -52,6 +52,11 @@ kr_rt_pull() { kr_cri_pull "$1"; }
 kr_rt_tag() { false; }
 # kr_rt_extract IMAGE DIRECTORY COMMAND: run COMMAND while DIRECTORY has the image's usr/local/bin and usr/bin.
 kr_rt_extract() { false; }
+# kr_rt_layers IMAGE ID: print "layer NUMBER DIRECTORY BLOB" for each layer, the newest first, and "record - - BLOB" for
+# the image's manifests and configuration. The oldest layer has number 1. "-" stands for what is not known.
+kr_rt_layers() { false; }
+# kr_rt_reread IMAGE: let the runtime read the image's manifest and configuration again.
+kr_rt_reread() { :; }
 # kr_rt_users IMAGE ID: set KR_USERS to the containers that use the image and so keep its layers, KR_OWN_USERS to those
 # created by Kubernetes or by us, and KR_BUSY_USERS to the running ones.
 kr_rt_users() { false; }

@@ -1,0 +1,44 @@
+"""Check of the tokens that applications have from Secrets."""
+
+from __future__ import annotations
+
+from collections.abc import Iterator
+
+from ...model import Cluster, Node
+from ..common.checklist import CouldNotTell, Found, Ok, Verdict, check
+from ..common.node_gates import briefly
+from ..views.leases import lease_reporter
+from .stored_tokens import failing_with
+
+__all__: list[str] = []
+
+
+@check(
+    "pki.stored_token_rejected",
+    on="masters",
+    layer="controllers",
+    needs=(),
+    at_boot="risk",
+    reported_by=lease_reporter,
+    explained_by=("pki.account_key_differs@master", "pki.account_key_lost@any"),
+)
+def _rejected(__: Node, cluster: Cluster) -> Iterator[Verdict]:
+    """A Secret of a pod has a token that the API server rejects, because its key is lost. A warning if no pod fails
+    with it.
+
+    Repair: `stored_token`, with consent: gives the Secret a new token, and replaces the pods that fail.
+    """
+    facts = cluster.stored_tokens
+    for secret in facts.rejected:
+        pods = failing_with(secret, cluster)
+        summary = f"the API server rejects the token in the Secret {secret}"
+        yield Found(
+            "critical" if pods else "warning",
+            f"{summary}, with which pods fail: {briefly(pods)}" if pods else summary,
+            ("Kubernetes never renews such a token, so it ends with the service account key that has signed it",),
+            about=secret,
+            object=f"secret/{secret}",
+            explains=tuple(pods),
+        )
+    if not facts.rejected:
+        yield CouldNotTell(f"the tokens in Secrets could not be tested: {facts.unread}") if facts.unread else Ok()

@@ -1,0 +1,20 @@
+# shellcheck shell=sh
+# Saves and deletes the VolumeAttachment KR_ARG_ATTACHMENT of KR_ARG_VOLUME, and waits until its driver has detached.
+# Needs: admin.sh fields.sh
+# Requires: attachment volume
+KR_ATTACHMENT=/apis/storage.k8s.io/v1/volumeattachments/$KR_ARG_ATTACHMENT
+
+kr_is_detached() {
+  kr_with 8 GET "$KR_ATTACHMENT?pretty=0"
+  case $KR_CODE in 404) ;; 200) [ "$(kr_field metadata.uid)" != "$kr_uid" ] ;; *) false ;; esac
+}
+
+kr_admin
+if ! kr_absent "$KR_ATTACHMENT"; then
+  kr_delete_seen "$KR_ATTACHMENT" "volumeattachment-$KR_ARG_ATTACHMENT.json"
+  case $KR_CODE in 20?) ;; *) kr_fail "the attachment of $KR_ARG_VOLUME could not be deleted: $(kr_answered)" ;; esac
+  kr_journal "unrecorded volumeattachments/$KR_ARG_ATTACHMENT"
+  kr_did "deleted the VolumeAttachment $KR_ARG_ATTACHMENT of $KR_ARG_VOLUME"
+  kr_wait 180 "the driver to detach" kr_is_detached ||
+    kr_fail "the driver has not detached $KR_ARG_VOLUME: look at the log of its controller"
+fi

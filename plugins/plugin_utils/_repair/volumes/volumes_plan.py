@@ -1,0 +1,135 @@
+"""Plans of the repairs volume_release and volume_attach."""
+
+from __future__ import annotations
+
+from typing import TypedDict
+
+from ..._diagnose.common.node_gates import briefly
+from ..._diagnose.pods.stuck_volumes import dead_mounts, stale_attachments, torn_records
+from ..._diagnose.views.working_apiservers import serving
+from ..._inspect.kubelet.kubelet import KubeletFacts
+from ...model import Cluster, Finding, Node, facts_of
+from ..etcd.etcd_start import unheld
+from ..kubelet.kubelet_start_plan import plan_own_start
+from ..pods.pod_network_plan import NetworkPodArgs
+from ..rbac.rbac_plan import admin_args
+from ..registry import Case, Planned, Refuse, Restarts, StepKind, Undoing
+
+__all__ = ["AttachArgs", "ReleaseArgs"]
+
+_CONSENT = "node.volume_stuck"
+
+
+def _master(cluster: Cluster) -> Node:
+    """Return a control plane node whose API server works, or refuse."""
+    if not serving(cluster):
+        raise Refuse("no API server works, so the kubelet would mount no volume", later=True)
+    return serving(cluster)[0]
+
+
+# volume_release
+
+
+class ReleaseArgs(NetworkPodArgs):
+    records: list[str]
+    mounts: list[str]
+
+
+def _has_registrar(finding: Finding, node: Node, cluster: Cluster) -> bool:
+    """Tell whether the driver runs on the node, so that only its registration is lost."""
+    return node.volume_state is not None and finding.about in node.volume_state.registrars
+
+
+def _plan_release(node: Node, cluster: Cluster, findings: tuple[Finding, ...]) -> Planned[ReleaseArgs]:
+    master, kubelet, dead = _master(cluster), facts_of(node, KubeletFacts), dead_mounts(node, cluster)
+    records, mounts = sorted(torn_records(node, cluster)), sorted((mount.mount for mount in dead), reverse=True)
+    drivers = sorted(finding.about for finding in findings if finding.code == "node.storage_driver_missing")
+    args: ReleaseArgs = {"master": master.name, "records": records, "mounts": mounts}
+    if records or mounts:
+        plan_own_start(node, cluster, ())
+        args["unheld"] = unheld(node, cluster)
+    # A container keeps the mounts with which it has started.
+    running = {pod.name for pods in dead.values() for pod in pods if any(c.running_since for c in pod.containers)}
+    if running:
+        args["replaces"] = {"what": "named", "names": sorted(running)}
+    acts = (
+        drivers and f"restart the sidecar that registers {briefly(drivers)}",
+        records and f"move {briefly(records)} aside",
+        mounts and f"unmount {briefly(mounts)}",
+        (records or mounts) and "restart the kubelet",
+    )
+    sh = {**admin_args(master), "root": kubelet.root, "healthz": kubelet.healthz_at, "drivers": drivers}
+    title = ", ".join(str(act) for act in acts if act)
+    return Planned(title, args, _CONSENT, sh=sh, covers=(*drivers, *records, *mounts))
+
+
+StepKind[ReleaseArgs](
+    "volume_release",
+    "controllers",
+    66,
+    _plan_release,
+    answers=("kubelet.volume_stuck", Case("node.storage_driver_missing", when=_has_registrar)),
+    limit=300,
+    precheck_at=lambda args: args["master"],
+    restarts=Restarts("kubelet", when=lambda args: args["records"] or args["mounts"]),
+    may_fail=True,
+    undo=Undoing("never", "the volume would be stuck again; the damaged records are among the saved files"),
+    doc="""Let the kubelet release or mount a volume that is stuck on its node.
+
+With the kubelet stopped, unmounts what has lost its FUSE daemon or its server, and moves a damaged C(vol_data.json) to
+the run directory if nothing is mounted beside it. The kubelet then mounts the volume before it starts a container.
+Pods whose containers still have the dead mount are replaced. A mount that works, hangs or is busy stays, and no
+directory is deleted.
+
+If a CSI driver runs but the kubelet does not know it, only the sidecar that registers it is restarted.
+
+Needs the consent C(node.volume_stuck).
+""",
+).register()
+
+
+# volume_attach
+
+
+class _Stale(TypedDict):
+    attachment: str
+    volume: str
+    digest: str
+
+
+class AttachArgs(TypedDict):
+    master: str
+    stale: list[_Stale]
+
+
+def _plan_attach(node: Node, cluster: Cluster, findings: tuple[Finding, ...]) -> Planned[AttachArgs]:
+    master, named = _master(cluster), {finding.about for finding in findings}
+    stale: list[_Stale] = [
+        {"attachment": attachment.name, "volume": need.volume, "digest": need.digest}
+        for attachment, need in stale_attachments(node, cluster).items()
+        if attachment.name in named
+    ]
+    volumes = [one["volume"] for one in stale]
+    sh = {**admin_args(master), "root": facts_of(node, KubeletFacts).root}
+    title = f"detach {briefly(volumes)} from {node.name}, so that Kubernetes attaches it anew"
+    return Planned(title, {"master": master.name, "stale": stale}, _CONSENT, sh=sh, covers=volumes)
+
+
+StepKind[AttachArgs](
+    "volume_attach",
+    "controllers",
+    68,
+    _plan_attach,
+    answers=("node.attachment_stale",),
+    limit=300,
+    may_fail=True,
+    undo=Undoing("never", "Kubernetes attaches the volume where its pod is"),
+    doc="""Delete a VolumeAttachment that does not tell the truth about a living node.
+
+Right before that, the node must show that it has not mounted the volume, and runs no pod that has it. The object is
+saved on a control plane node. Its finalizer stays, so the driver detaches the volume. kube-controller-manager notices
+that within about a minute, and attaches the volume where its pod is.
+
+Needs the consent C(node.volume_stuck).
+""",
+).register()

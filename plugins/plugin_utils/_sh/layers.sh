@@ -1,0 +1,74 @@
+# shellcheck shell=sh
+# Compares the layers of an image with what they were unpacked from. Only reads. KR_ARG_DO is one of:
+# places   print the ID of KR_ARG_IMAGE, and what kr_rt_layers knows of it
+# compare  the same, then "damaged BLOB" for each blob that does not have its digest, and for each layer with a whole
+#          blob "differs NUMBER FILE" and "compared NUMBER". The newest layer comes first: a power cut hits that one
+# sums     print "layer NUMBER" for each line "NUMBER DIRECTORY" of KR_ARG_LAYERS, its files as cksum does, and "whole"
+# filled   print the number of bytes other than NUL in each of KR_ARG_FILES, which are in KR_ARG_DIRECTORY
+# Needs: layer_lib.sh
+# Requires: do runtime
+# Optional: directory files image layers root
+
+kr_layers_places() {
+  kr_image_id=$(kr_rt_id "$KR_ARG_IMAGE")
+  [ -n "$kr_image_id" ] || return 1
+  kr_value id "$kr_image_id"
+  kr_layers=$(kr_rt_layers "$KR_ARG_IMAGE" "$kr_image_id" 2>/dev/null)
+  printf '%s\n' "$kr_layers"
+}
+
+kr_members() { nice tar --quoting-style=literal --numeric-owner -tvf "$1" 2>/dev/null; }
+
+# kr_unlike DIRECTORY BLOB: print the files, links and directories of the blob that the directory lacks, or has with
+# other content. Owners and times do not count, nor whiteouts, nor a name that the blob has twice. Fail if tar cannot
+# read the blob, or if the whole directory is lost and needs whiteouts, which only the runtime can make.
+kr_unlike() {
+  if [ -d "$1" ]; then
+    kr_said=$(nice tar --quoting-style=literal -df "$2" -C "$1" 2>&1)
+    [ $? -le 1 ] || printf '%s\n' "$kr_said" | grep -q ': No such file or directory$' || return 1
+    case $kr_said in *'Error is not recoverable'*) return 1 ;; esac
+    kr_names=$(printf '%s\n' "$kr_said" | sed -En -e '/(^|[ \/])[.]wh[.]/d' \
+      -e 's/: (Size differs|Contents differ|Symlink differs)$//p' \
+      -e 's/^tar: (.*): Cannot (stat|readlink): No such file or directory$/\1/p' | sed 's/: Warning$//')
+  else
+    kr_names=$(nice tar --quoting-style=literal -tf "$2" 2>/dev/null) || return 1
+    case $NL$kr_names in *"$NL".wh.* | */.wh.*) return 1 ;; esac
+  fi
+  [ -n "$kr_names" ] || return 0
+  { printf '%s\n\n' "$kr_names"; kr_members "$2"; } | awk '
+    !listing { if ($0 == "") listing = 1; else { sub(/\/$/, ""); unlike[$0] }; next }
+    { name = $0; sub(/^[^ ]+ +[^ ]+ +[^ ]+ +[^ ]+ +[^ ]+ /, "", name); sub(/\/$/, "", name); target = "" }
+    /^l/ { name = substr(name, 1, index(name, " -> ") - 1) }
+    /^h/ { at = index(name, " link to "); target = substr(name, at + 9); name = substr(name, 1, at - 1) }
+    /^[-ldh]/ && (name in unlike || target in times) && !times[name]++ { found[++n] = name }
+    END { for (i = 1; i <= n; i++) if (times[found[i]] == 1) print found[i] }' | kr_inside "$1"
+}
+
+kr_layers_compare() {
+  kr_layers_places || return 0
+  printf '%s\n' "$kr_layers" | while read -r kr_kind kr_number kr_directory kr_blob; do
+    [ -f "$kr_blob" ] || continue
+    kr_sum=$(kr_sha256 <"$kr_blob") || continue
+    if [ "$kr_sum" != "${kr_blob##*/}" ]; then echo "damaged $kr_blob"; continue; fi
+    [ "$kr_kind" = layer ] && [ "$kr_directory" != - ] && kr_has_gnu_tar || continue
+    kr_files=$(kr_unlike "$kr_directory" "$kr_blob" </dev/null) || continue
+    [ -z "$kr_files" ] || printf '%s\n' "$kr_files" | sed "s/^/differs $kr_number /"
+    echo "compared $kr_number"
+  done
+}
+
+kr_layers_sums() {
+  printf '%s\n' "$KR_ARG_LAYERS" | while read -r kr_number kr_directory; do
+    echo "layer $kr_number"
+    ! (cd "$kr_directory" && nice find . -type f -exec cksum {} +) 2>/dev/null </dev/null || echo whole
+  done
+}
+
+kr_layers_filled() {
+  printf '%s\n' "$KR_ARG_FILES" | while IFS= read -r kr_file; do
+    [ ! -r "$KR_ARG_DIRECTORY/$kr_file" ] ||
+      printf 'filled %s %s\n' "$(($(tr -d '\000' <"$KR_ARG_DIRECTORY/$kr_file" | wc -c)))" "$kr_file"
+  done
+}
+
+"kr_layers_$KR_ARG_DO" || :
