@@ -16,7 +16,7 @@ from ..._transport.answer import Answer
 from ..._transport.waiting import scaled
 from ...model import Cluster
 
-__all__ = ["Bench", "Fields", "Response", "Untried"]
+__all__ = ["Bench", "Fields", "Response", "Untried", "finished"]
 
 _SCRIPT = "experiment_requests.sh"
 # The fields of one object as (name, value), in the order of its JSON.
@@ -60,12 +60,10 @@ class Bench:
         """Return the time until the deadline, in the seconds that a node multiplies by the time factor."""
         return max(0, int((self.deadline - time.monotonic()) / scaled(1)))
 
-    def pipe(self, script: str, args: Mapping[str, object], host: str) -> Answer:
-        """Run a script that only reads. Raise Untried unless it ends well."""
-        answer = self.work.pipe(script, args, self.seconds_left + 40, host)
-        if not answer.done:
-            raise Untried(f"{host}: {answer.late or answer.why}")
-        return answer
+    @property
+    def limit(self) -> int:
+        """Return the time limit of a script, whose last request may begin just before the deadline."""
+        return self.seconds_left + 40
 
     def send(self, host: str, requests: Sequence[str], seconds: int) -> list[Response]:
         """Send each "METHOD PATH [BODY]" to the host's API server. If the time is up, there are fewer responses."""
@@ -93,7 +91,15 @@ class Bench:
         if not (masters := [self.cluster.node(host)] if host else askable(self.cluster)):
             raise Untried("no API server answers")
         master = masters[0]
-        return self.pipe(_SCRIPT, {**asking_args(master), "confs": master.layout.admin_confs, **args}, master.name)
+        given = {**asking_args(master), "confs": master.layout.admin_confs, **args}
+        return finished(self.work.pipe(_SCRIPT, given, self.limit, master.name), master.name)
+
+
+def finished(answer: Answer, host: str) -> Answer:
+    """Return the answer of a script on that host. Raise Untried unless the script has ended well."""
+    if not answer.done:
+        raise Untried(f"{host}: {answer.late or answer.why}")
+    return answer
 
 
 def _responses(answer: Answer) -> list[Response]:

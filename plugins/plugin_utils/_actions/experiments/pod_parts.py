@@ -10,16 +10,13 @@ from ..._diagnose.experiments.subjects import lease_update
 from ..._diagnose.views.leases import names_of
 from ..._diagnose.views.node_names import owns_address
 from ..._inspect.experiments.experiments import Attempt, Split
-from .bench import Bench, Fields, Untried
+from .bench import Bench, Fields, Untried, finished
+from .services import ports_in, service_at
 
 __all__ = ["endpoints", "stages"]
 
 _MOST = 30  # endpoints of one Service
 _OF_THE_API = "default/kubernetes"
-_SERVICE = (
-    "name=metadata.name namespace=metadata.namespace address=spec.clusterIP address=spec.clusterIPs"
-    " port_name=spec.ports.*.name protocol=spec.ports.*.protocol port=spec.ports.*.port"
-)
 _SLICE = (
     "address=endpoints.*.addresses ready=endpoints.*.conditions.ready pod=endpoints.*.targetRef.name"
     " node=endpoints.*.nodeName port_name=ports.*.name protocol=ports.*.protocol port=ports.*.port"
@@ -50,7 +47,7 @@ class _Endpoint:
 
 def endpoints(bench: Bench, split: Split) -> Iterator[Attempt]:
     """Ask each ready endpoint of the Service alone, from where its client is."""
-    service, port_name = _service(bench, split)
+    service, port_name = service_at(bench, split)
     namespace, __, name = service.partition("/")
     path = f"/apis/discovery.k8s.io/v1/namespaces/{namespace}/endpointslices"
     (slices,) = bench.fields([f"{path}?labelSelector=kubernetes.io/service-name%3D{name}"], _SLICE)
@@ -62,8 +59,8 @@ def endpoints(bench: Bench, split: Split) -> Iterator[Attempt]:
         return
     args = {"questions": "", "pid": split.pid or "", "dns_name": split.dns_name}
     asked = [f"{endpoint.address} {endpoint.port}" for endpoint in ready[:_MOST]]
-    answer = bench.pipe("endpoint_questions.sh", {**args, "endpoints": asked}, split.host)
-    outcomes = {row[1]: row[2:] for row in map(str.split, answer.rest) if row[0] == "endpoint"}
+    answer = bench.work.pipe("endpoint_questions.sh", {**args, "endpoints": asked}, bench.limit, split.host)
+    outcomes = {row[1]: row[2:] for row in map(str.split, finished(answer, split.host).rest) if row[0] == "endpoint"}
     for endpoint in ready[:_MOST]:
         yield _attempt(bench, split, service, endpoint, outcomes.get(endpoint.address) or ["unknown"])
     if len(ready) > _MOST:
@@ -89,31 +86,9 @@ def _attempt(bench: Bench, split: Split, service: str, endpoint: _Endpoint, outc
     return Attempt(name, "fails", result, endpoint.address, "", host, program, further=further)
 
 
-def _service(bench: Bench, split: Split) -> tuple[str, str | None]:
-    """Return NAMESPACE/NAME of the Service, and the name of its port. None stands for the first port."""
-    if "/" in split.subject:
-        return split.subject, None
-    address, __, port = split.subject.rpartition(":")
-    wanted = ("UDP" if split.dns_name else "TCP", port)
-    for fields in bench.fields(["/api/v1/services"], _SERVICE)[0]:
-        names = [name for name, protocol, number in _ports(fields) if (protocol, number) == wanted]
-        if ("address", address) in fields and names:
-            return "{namespace}/{name}".format_map(dict(fields)), names[0]
-    raise Untried(f"no Service has the address {split.subject}")
-
-
-def _ports(fields: Fields) -> Iterator[tuple[str, str, str]]:
-    """Yield the name, protocol and number of each port. The number is the last of these in the JSON."""
-    port: dict[str, str] = {}
-    for field, value in fields:
-        port[field] = value
-        if field == "port":
-            yield port.pop("port_name", ""), port.pop("protocol", "TCP"), value
-
-
 def _ready(fields: Fields, port_name: str | None) -> list[_Endpoint]:
     """Return the ready endpoints of one EndpointSlice that has the port."""
-    port = next((number for name, __, number in _ports(fields) if port_name in (name, None)), "")
+    port = next((port.number for port in ports_in(fields) if port_name in (port.name, None)), "")
     found: list[_Endpoint] = []
     for field, value in fields:
         if field == "address":

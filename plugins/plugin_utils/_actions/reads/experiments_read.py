@@ -94,5 +94,5 @@ def _made(bench: Bench, split: Split) -> Experiment:
     return Experiment(split, tuple(attempts))
 
 
-# After the connections, whose findings explain many symptoms, and before the logs of the parts that fail.
-ClusterRead("experiments", 110, "the parts of the failing paths", _due, _read).register()
+# After the connections, whose findings explain many symptoms, and before the consents and the logs.
+ClusterRead("experiments", 105, "the parts of the failing paths", _due, _read).register()

@@ -5,12 +5,15 @@ from __future__ import annotations
 import re
 from collections.abc import Collection, Iterator
 from ipaddress import ip_address
+from urllib.parse import urlsplit
 
 from ..._inspect.experiments.experiments import Split
 from ...model import Cluster, Finding, Node, once
+from ..applications.accounts import Account, accounts
+from ..applications.silence import host_of
 from ..common.failure_rules import search
 from ..complaints.complaints import API, complaint_behind, logged
-from ..complaints.errors import Unknown, Unreachable
+from ..complaints.errors import Unknown, Unreachable, read_error
 from ..controllers.controllers import COMPONENTS
 from ..views.leases import names_of
 from ..views.working_apiservers import serving
@@ -20,6 +23,7 @@ __all__ = ["askable", "for_lists", "for_services", "for_symptom", "openings"]
 
 _MOST = 6  # experiments to begin with
 _BACK_OFF = "controllers.crash_loop_backoff"
+_PORTS = {"http": 80, "https": 443}
 _NODES = 2  # on which the same symptom is followed
 
 
@@ -47,6 +51,8 @@ def openings(symptoms: Collection[Finding], findings: Collection[Finding], clust
 
 def for_symptom(symptom: Finding, cluster: Cluster) -> Iterator[Split]:
     """Yield the experiments on the path of what the symptom says to fail."""
+    if not askable(cluster):
+        return
     code, host = symptom.code, symptom.host
     if code in ("controllers.lease_stale", "controllers.down", _BACK_OFF):
         name = next((name for name in COMPONENTS if name in symptom.quoted), COMPONENTS[0])
@@ -66,9 +72,31 @@ def for_symptom(symptom: Finding, cluster: Cluster) -> Iterator[Split]:
         yield from (Split("stages", pod.name, host) for pod in kubelet.needs.pods.waiting[:1])
     elif code == "node.pod_network_broken":
         yield from (split for split in for_services(cluster) if split.host == host)
-    complaint = complaint_behind(symptom, cluster)
-    if complaint and isinstance(error := complaint.error, Unreachable) and _is_service(error.address, cluster):
-        yield Split("endpoints", f"{error.address}:{error.port}", complaint.host)
+    elif code == "workload.url_failed":
+        urls = (url for url in map(urlsplit, cluster.urls) if symptom.object == f"url/{url.netloc}")
+        yield from (Split("endpoints", f"{url.hostname}:{url.port or _PORTS[url.scheme]}", host) for url in urls)
+    elif account := accounts(cluster).get(symptom.object):
+        yield from _for_application(account, cluster)
+    if complaint := complaint_behind(symptom, cluster):
+        yield from _for_server(complaint.line, complaint.host, cluster)
+
+
+def _for_application(account: Account, cluster: Cluster) -> Iterator[Split]:
+    """Yield the creation of a missing pod; or the start of a pod that has none yet, and the Service in its error."""
+    if (pod := account.pod) is None:
+        yield creation("pods", account.workload.object.split("/")[1])
+    elif node := host_of(pod.node, cluster) if pod.node else askable(cluster)[0]:
+        if not account.error.ending:
+            yield Split("stages", pod.name, node.name)
+        yield from _for_server(account.error.text, node.name, cluster) if node.reachable else ()
+
+
+def _for_server(line: str, host: str, cluster: Cluster) -> Iterator[Split]:
+    """Yield the experiment on the Service to which the error in this line says that a connection has failed."""
+    if isinstance(error := read_error(line), Unreachable):
+        address = error.address or error.host
+        if _is_service(address, cluster):
+            yield Split("endpoints", f"{address}:{error.port}", host)
 
 
 def _is_service(address: str, cluster: Cluster) -> bool:
@@ -76,7 +104,7 @@ def _is_service(address: str, cluster: Cluster) -> bool:
     try:
         return any(ip_address(address) in network for network in networks)
     except ValueError:
-        return False
+        return ".svc." in f"{address}."
 
 
 @once

@@ -22,9 +22,9 @@ def status_update(node: str) -> Split:
     return Split("servers", f"/api/v1/nodes/{node}/status", verb="update")
 
 
-def creation(resource: str) -> Split:
-    """Return the experiment that creates an object where the canaries are."""
-    return Split("servers", f"/api/v1/namespaces/kube-system/{resource}", verb="create")
+def creation(resource: str, namespace: str = "kube-system") -> Split:
+    """Return the experiment that creates an object, by default where the canaries are."""
+    return Split("servers", f"/api/v1/namespaces/{namespace}/{resource}", verb="create")
 
 
 def resource_of(path: str) -> str:

@@ -14,7 +14,7 @@ __all__ = ["Attempt", "Experiment", "Kind", "Mark", "Split", "Verb"]
 #   kinds      the lists of the API      the words of an error, which may name the list
 #   ranges     the ranges of keys        the path of a list
 #   copies     each member's copy        a key of etcd
-#   endpoints  the endpoints             ADDRESS:PORT or NAMESPACE/NAME of a Service
+#   endpoints  the endpoints             HOST:PORT or NAMESPACE/NAME of a Service
 #   stages     the stages of a start     NAMESPACE/NAME of a pod
 Kind = Literal["servers", "admission", "members", "kinds", "ranges", "copies", "endpoints", "stages"]
 # To create and to update are dry runs.

@@ -193,7 +193,7 @@ def test_no_note_is_lost_while_another_webhook_is_ignored() -> None:
     """Two of one configuration: one was ignored before, and only the other one has failed now."""
     subject = configured()
     master = next(n for n in subject.masters if n.rbac is not None)
-    hook, __ = master.rbac.webhooks  # type: ignore[union-attr]  # never None here
+    __, hook = master.rbac.webhooks  # type: ignore[union-attr]  # never None here
     earlier = replace(hook, place=0, name="earlier", closed=False, ignored=True, ready=False)
     nodes = [
         replace(n, rbac=replace(n.rbac, webhooks=(earlier, hook))) if n.rbac and n.is_master else n

@@ -8,6 +8,7 @@ from dataclasses import replace
 from urllib.parse import urlencode
 
 import pytest
+from builders.applications import DAY, HOUR, Site, booted, crash_loop, crashing, waiting
 from builders.captured import changed
 from builders.complaining import logs, outcome, settled
 from builders.reading import read_once
@@ -189,6 +190,68 @@ def test_one_dead_endpoint_among_good_ones_is_named_with_its_pod():
 @pytest.mark.parametrize("outcomes", [["answered"] * 2, ["timeout no answer"] * 2, ["answered", "unknown"]])
 def test_no_endpoint_is_blamed_unless_it_fails_while_a_peer_works(outcomes):
     assert outcome(missed(outcomes))[0] == {}
+
+
+def crashed(line):
+    return crashing([7 * DAY, *crash_loop(HOUR - 30)]) | {"log": [line]}
+
+
+@pytest.mark.parametrize(
+    ("pods", "splits"),
+    [
+        ([], [subjects.creation("pods", "shop")]),
+        ([waiting("ContainerCreating", HOUR - 20, starts=[7 * DAY])], [Split("stages", "shop/web-0", "w1")]),
+        ([crashed("FATAL: dial tcp 10.96.4.4:5432: i/o timeout")], [Split("endpoints", "10.96.4.4:5432", "w1")]),
+        ([crashed("FATAL: dial tcp 192.0.2.1:5432: i/o timeout")], []),
+        ([crashed("FATAL: the ledger is sealed")], []),
+    ],
+)
+def test_an_application_that_is_down_since_an_outage_gets_the_experiments_on_its_path(pods, splits):
+    site = Site()
+    site.boots["w1"] = [booted(HOUR)]
+    cluster = site.workload("Deployment", "shop/web", *pods, wanted=1, unavailable=HOUR).read()
+    found = list(outcome(cluster)[0].values())
+    assert [finding.code for finding in found] == ["workload.down"]
+    assert list(openings(found, found, cluster)) == splits
+
+
+def behind(url):
+    """Return the Services whose endpoints are looked up because this required URL fails."""
+    ports = [("port_name", "admin"), ("port", "81"), ("port_name", "web"), ("port", "80"), ("node_port", "30080")]
+    ingress = [("namespace", "shop"), ("host", "shop.example.org"), ("service", "front"), ("host", "two.example.org")]
+    lists = {
+        "services": [("name", "web"), ("namespace", "shop"), *ports, ("address", "192.0.2.7")],
+        "ingresses": [*ingress, ("service", "one"), ("service", "other")],
+        "endpointslices": [("address", "10.244.1.2"), ("ready", "true"), *ports[:4]],
+    }
+
+    def answers(script, args, host):
+        if script == "endpoint_questions":
+            return f"endpoint 10.244.1.2 refused at port {args['endpoints'][0].split()[1]}\n@done"
+        return f"object {urlencode(lists[args['requests'][0].partition('?')[0].rpartition('/')[2]])}\n@code=200\n@done"
+
+    cluster = replace(settled(), urls={url: "HTTP 502"})
+    (found,) = outcome(cluster)[0].values()
+    return clues_of(narrowed(cluster, answers, *openings([found], [found], cluster)), found)
+
+
+@pytest.mark.parametrize(
+    ("url", "service", "port"),
+    [
+        ("http://192.0.2.7/health", "shop/web", 80),
+        ("http://any-node:30080/", "shop/web", 80),
+        ("http://web.shop.svc:81/", "shop/web", 81),
+        ("https://shop.example.org/", "shop/front", 81),
+    ],
+)
+def test_a_url_is_followed_to_the_endpoints_of_its_service(url, service, port):
+    (part,) = behind(url).failing
+    assert (part.name.split()[-1], part.result.split()[-1]) == (service, str(port))
+
+
+@pytest.mark.parametrize("url", ["https://two.example.org/", "https://elsewhere.example.org/", "http://192.0.2.7:82/"])
+def test_no_service_is_guessed_for_a_url(url):
+    assert (behind(url).failing, len(behind(url).untried)) == ((), 1)
 
 
 def copy(key, mark="unleased", state="works"):

@@ -2,7 +2,7 @@
 # Saves the record of the key KR_ARG_ETCD_KEY (base64) on this node as the file KR_ARG_SAVED_AS, and deletes the key if
 # its last change is still that of KR_ARG_REVISION. The record may be a secret, so it stays on the node.
 # Writes only: the saved record.
-# Requires: etcd_key peer_ca peer_cert peer_endpoint peer_key revision saved_as title
+# Requires: etcd_key peer_endpoint revision saved_as title
 kr_kv() { kr_etcd_request 10 -d "$2" "$KR_ARG_PEER_ENDPOINT/v3/kv/$1" 2>&1; }
 
 kr_key="\"key\":\"$KR_ARG_ETCD_KEY\""
