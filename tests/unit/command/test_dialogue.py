@@ -190,3 +190,17 @@ def test_an_allowed_step_that_had_no_turn_is_offered_once_more(state: str, runs:
 
     repair(run, [], Operator(*["y"] * runs))
     assert len(cluster.runs) == runs
+
+
+def test_the_word_that_a_node_is_off_is_asked_for_although_its_name_was_given() -> None:
+    word = bind("node.is_off=w2", "node_fence", "m1", ["uid"])
+    refusal = {"kind": "ours", "host": "m1", "reason": "silent", "consent": "node.is_off=w2", "bound_consent": word}
+    cluster = Cluster()
+
+    def run(allow: Sequence[str], *, check: bool = False) -> Result:
+        result = cluster(allow, check=check)
+        result.report["refused"] = [] if is_covered(word, parsed(allow)) else [refusal]
+        return result
+
+    repair(run, ["node.is_off=w2"], Operator("yes", "y"))
+    assert cluster.runs == [["node.is_off=w2", word]]

@@ -24,11 +24,18 @@ from builders.judged import judge
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._diagnose.etcd.etcd_sources import sources
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._inspect.etcd.etcd import EtcdFacts
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._inspect.etcd.etcd_snapshots import Snapshot
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._inspect.etcd.placed import Placed, StoredSet
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._inspect.etcd.salvage import Salvage
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._inspect.fencing.running import (
+    NodePod,
+    PodVolume,
+    Running,
+)
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._repair.plan import plan
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._repair.predict import predict
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._repair.visits import order
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._report.next_steps import next_steps
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._run.judgement import with_consents
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._run.preflight import problems
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils.model import Judgement, Node
 
@@ -254,6 +261,25 @@ def test_where_all_data_is_lost_the_newest_snapshot_is_offered() -> None:
     assert sorted(restore.args["others"]) == ["m1", "m2"]
     after = predict(before, [restore])
     assert "etcd.quorum_lost" not in " ".join(codes(decide(after)[0]))
+
+
+def test_the_consent_to_an_empty_volume_covers_the_claims_that_were_shown() -> None:
+    restore = f"etcd.snapshot_restore=m1:{NIGHTLY.path}"
+
+    def decided(volume, *allow):
+        lost = cluster(facts(1, **EMPTY, snapshots=(NIGHTLY,)))
+        running = Running(pods=(NodePod("new", "shop/db-0", True, (PodVolume(volume, True, False),)),))
+        nodes = tuple(replace(node, running=running if node.is_master else Running()) for node in lost.nodes)
+        placed = {("m1", NIGHTLY.path): Placed(sets={"shop/db": StoredSet(1, ("data",))})}
+        _, steps, refusals = decide(with_consents(replace(lost, nodes=nodes, placed=placed), allow))
+        return next(item for item in (*steps, *refusals) if item.kind == "etcd_quorum_restore")
+
+    asked = decided("pv-2")
+    assert asked.consent == decided("pv-2", restore).consent == f"{restore} etcd.claims_emptied"
+    assert asked.diff[0] == "the claim shop/data-db-0 gets a new, empty volume; its data is now on pv-2"
+    assert decided("pv-2", *asked.bound_consent.split()).args["changes"] == list(asked.diff)
+    assert decided("pv-3", *asked.bound_consent.split()).reason
+    assert decided("pv-3", *asked.consent.split()).args
 
 
 def test_consent_to_a_snapshot_is_none_to_the_next_older_one() -> None:

@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import json
+from dataclasses import replace
 from types import SimpleNamespace
 from typing import Any
 
@@ -77,6 +78,30 @@ def test_members_that_had_their_data_run_again_after_a_failure(
             break
     assert part.failed
     assert work.done == done
+
+
+@pytest.mark.parametrize(
+    ("code", "fails", "done"),
+    [
+        ("etcd.restore_asked", "stop w1", ["stop w1", "release m2", "release m3", "start w1"]),
+        ("etcd.restore_asked", "restore", ["stop w1", "restore", "release m2", "release m3", "start w1"]),
+        ("etcd.cluster_empty", "restore", ["stop w1", "restore", "release m2", "release m3"]),  # it would end its pods
+    ],
+)
+def test_a_pod_that_has_moved_is_stopped_before_the_data_is_replaced(monkeypatch, code, fails, done) -> None:
+    class WithKubelets(Nodes):
+        def pipe(self, *args, **more):
+            answer = super().pipe(*args, **more)
+            answer.values["was_on"] = "yes"
+            return answer
+
+    monkeypatch.setattr(EtcdClient, "ask", lambda self, urls, *rest, **more: [REFUSED for _ in urls])
+    work: Any = WithKubelets(fails, kept=True)
+    step = restore(has_quorum=True)
+    assert any(
+        part.failed for part in apply(work, replace(step, codes=(code,), args={**step.args, "rivals": {"w1": {}}}))
+    )
+    assert work.done == ["try", *HELD, *done]
 
 
 def restore(has_quorum: bool) -> Step:
