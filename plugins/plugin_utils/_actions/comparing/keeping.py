@@ -8,7 +8,7 @@ from ansible.utils.display import Display
 
 from ..._report.private_file import private_file
 from ..reporting import Report
-from .kept_runs import FOLDER, healthy_file, prune, read_healthy, with_today
+from .kept_runs import FOLDER, healthy_file, prune, with_today
 
 __all__ = ["keep"]
 
@@ -23,7 +23,7 @@ def keep(report: Report, directory: Path) -> str:
         is_kept = bool(report.save(own))
         if is_real and report.end[0] == "healthy" and (path := healthy_file(directory, cluster)):
             with private_file(path) as file:
-                file.write(with_today(read_healthy(directory, cluster), cluster).encode())
+                file.write(with_today(directory, cluster).encode())
         prune(directory)
     except OSError as error:  # the cluster is no worse for that
         Display().warning(f"this run could not be kept in {own.parent}: {error}")

@@ -45,9 +45,10 @@ def read_healthy(directory: Path, cluster: Cluster) -> LastHealthy:
         return LastHealthy(why=f"{path.name} cannot be read")
 
 
-def with_today(earlier: LastHealthy, cluster: Cluster) -> str:
+def with_today(directory: Path, cluster: Cluster) -> str:
     """Return the text of the file after a healthy run. A host that --limit excludes keeps its earlier traits."""
-    kept = {node.name: earlier.traits[node.name] for node in cluster.unseen if node.name in earlier.traits}
+    earlier = read_healthy(directory, cluster).traits if cluster.unseen else {}
+    kept = {node.name: earlier[node.name] for node in cluster.unseen if node.name in earlier}
     today = {host: traits_of(cluster, host) for host in (OBJECTS, *(node.name for node in cluster.hosts))}
     return json.dumps(to_plain(LastHealthy(kept | today)), separators=(",", ":"))
 

@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import re
+from dataclasses import replace
 
 from ..._inspect.comparing.views import Subject
 from ...model import Cluster, Finding
@@ -11,6 +12,7 @@ from ..common.node_gates import briefly
 from ..common.sizes import grouped
 from ..edits.components import broken
 from ..host.gauges import shortages
+from ..host.symptoms import LATELY
 from ..views.comparisons import comparison_of
 from ..views.leases import heartbeats
 from ..workloads.pods import obstacles
@@ -40,13 +42,21 @@ def _views(symptom: Finding, cluster: Cluster) -> Clues:
     host = symptom.host
     made = {name: found for subject, name in _SUBJECTS.items() if (found := comparison_of(cluster, subject, host))}
     same = [name for name, found in made.items() if found.compared and not found.differences and not found.unread]
-    leads = [Part(f"{file.component} on {host}", file.state, host) for file in held_files(cluster, host)]
-    leads += [Part(f"on {host},", shortage.state, host) for shortage in shortages(cluster, host)]
-    return Clues(
+    errors = _errors(symptom, cluster)
+    leads = [
+        _weighed(
+            Part(f"{file.component} on {host}", file.state, host), file.path if _is_named(file.path, errors) else ""
+        )
+        for file in held_files(cluster, host)
+    ]
+    for shortage in shortages(cluster, host):
+        refusal = next(filter(None, map(shortage.refusal_in, errors)), "")
+        leads.append(_weighed(Part(f"on {host},", shortage.state, host), refusal))
+    rest = Clues(
         ruled_out=(Part(", ".join(same), f"show no difference on {host}"),) if same else (),
-        differences=tuple(leads),
         untried=tuple(f"comparing {name} on {host}: {found.unread}" for name, found in made.items() if found.unread),
     )
+    return joined((*leads, rest))
 
 
 @means(21)
@@ -95,9 +105,18 @@ def _lead(change: Change, hosts: list[str], result: str, pointer: str) -> Clues:
     name = {"default": "the default route", "default6": "the default route of IPv6"}.get(thing, "")
     name = name if change.kind == "route" and name else f"the {change.kind} {thing}"
     name += "" if hosts == [OBJECTS] else f" on {briefly(hosts)}"
-    if pointer:
-        return Clues(failing=(Part(name, f'{result}, and an error says "{pointer}"', hosts[0]),))
-    return Clues(differences=(Part(name, result, hosts[0]),))
+    return _weighed(Part(name, result, hosts[0]), pointer)
+
+
+def _weighed(difference: Part, pointer: str) -> Clues:
+    """Return the difference as a lead, or as the failing part if an error points at it with these words."""
+    if not pointer:
+        return Clues(differences=(difference,))
+    return Clues(failing=(replace(difference, result=f'{difference.result}, and an error says "{pointer}"'),))
+
+
+def _is_named(word: str, errors: list[str]) -> bool:
+    return any(names(error, word) for error in errors)
 
 
 def _how(change: Change) -> str:
@@ -117,7 +136,10 @@ def _unlike(change: Change, peers: list[str]) -> str:
 
 def _errors(symptom: Finding, cluster: Cluster) -> list[str]:
     """Return the texts in which an error may point at a difference."""
-    return [*symptom.quoted, *(error.text for error in errors_on(cluster, symptom.host))]
+    logs = cluster.node(symptom.host).messages
+    recent = (message for message in logs.logged if logs.now - message.last < LATELY) if logs else ()
+    logged = (message.text for message in recent if message.level in ("fatal", "error"))
+    return [*symptom.quoted, *(error.text for error in errors_on(cluster, symptom.host)), *logged]
 
 
 def _pointer(change: Change, errors: list[str], *, by_name: bool) -> str:
@@ -128,4 +150,4 @@ def _pointer(change: Change, errors: list[str], *, by_name: bool) -> str:
         return next((match[0] for match in found), "") if change.difference.own is None and thing == "default" else ""
     # Each error names its node or its program, so only these names are rare enough.
     is_rare = change.kind in ("mount", "webhook", "APIService", "address", "manifest", "network file", "sysctl")
-    return thing if by_name and is_rare and any(names(error, thing) for error in errors) else ""
+    return thing if by_name and is_rare and _is_named(thing, errors) else ""

@@ -19,11 +19,11 @@ __all__ = [
     "FOLLOWING",
     "due_comparisons",
     "etcd_age",
-    "has_stale_view",
     "is_early",
     "may_have_gone_back",
     "members",
     "node_object",
+    "stale_hosts",
 ]
 
 # The subjects whose own view follows the other one, with a delay.
@@ -42,7 +42,7 @@ def due_comparisons(
     failing = {f.host for f in findings if f.code in SYMPTOM_CODES and f.severity == "critical" and not f.cause}
     failing |= {symptom.host for symptom in symptoms}
     # One stale view is a reason to doubt all others.
-    is_general = may_have_gone_back(cluster) or has_stale_view(cluster)
+    is_general = may_have_gone_back(cluster) or bool(stale_hosts(cluster))
     masters = [node.name for node in serving(cluster) if node_object(cluster, node.name)]
     clients = sorted(_clients(cluster), key=lambda node: not (_is_behind(node, cluster) or node.name in failing))
     wanted: dict[Subject, list[str]] = {
@@ -54,14 +54,15 @@ def due_comparisons(
         "limits": [host for host in reachable if host in failing],
     }
     for subject, hosts in wanted.items():
-        chosen = hosts if subject in FOLLOWING and has_stale_view(cluster) else hosts[:_MOST]
+        chosen = hosts if subject in FOLLOWING and stale_hosts(cluster) else hosts[:_MOST]
         yield from ((subject, host) for host in chosen if comparison_of(cluster, subject, host) is None)
 
 
 @once
-def has_stale_view(cluster: Cluster) -> bool:
-    """Tell whether this run has proven that some view does not follow etcd, even if that is repaired by now."""
-    return any(made.has_differed for (subject, __), made in cluster.comparisons.items() if subject in FOLLOWING)
+def stale_hosts(cluster: Cluster) -> frozenset[str]:
+    """Return the hosts on which this run has proven a view of the API to be stale, even if that is repaired by now."""
+    made = cluster.comparisons.items()
+    return frozenset(host for (subject, host), result in made if subject in FOLLOWING and result.has_differed)
 
 
 def node_object(cluster: Cluster, host: str) -> str:

@@ -3,31 +3,51 @@
 from __future__ import annotations
 
 from collections.abc import Iterator
+from typing import NamedTuple
 
 from ..._inspect.comparing.api_views import ENDING
 from ..._inspect.comparing.views import Comparison, Difference, Subject
+from ..._inspect.etcd.etcd_content import LATELY
 from ...model import Cluster, once
 from ..views.comparisons import comparison_of
-from .occasions import etcd_age, has_stale_view, may_have_gone_back
+from .occasions import etcd_age, may_have_gone_back, stale_hosts
 
-__all__ = ["described", "forgotten_pods", "restored_at"]
+__all__ = ["Break", "break_for", "described", "forgotten_pods"]
 
 _SHOWN = 8
 
 
-@once
-def restored_at(cluster: Cluster) -> float:
-    """Return since when etcd has older data than its clients had seen, by the controller's clock, or 0.
+class Break(NamedTuple):
+    """The moment since which the clients from before do not follow etcd."""
 
-    Either a repair has noted that, or etcd has the data of a snapshot and one client is proven to lag behind. Each
-    client from before that time waits for a revision of the future, even if no object has changed yet.
+    # Epoch seconds by the controller's clock.
+    at: float
+    # What happened to etcd then.
+    event: str
+
+
+def break_for(cluster: Cluster, host: str) -> Break | None:
+    """Return since when etcd has older data than the clients on this host had seen, or None.
+
+    Such a client waits for a revision of the future, even if no object has changed yet. A repair notes its own restore.
+    Otherwise a stale view proves it: any one if etcd has a snapshot's data, one on this host, or one on two hosts.
     """
-    noted = [
-        node.etcd.rewound - (node.clock_skew or 0) for node in cluster.etcd_hosts if node.etcd and node.etcd.rewound
-    ]
-    if not noted and has_stale_view(cluster) and may_have_gone_back(cluster):
-        return cluster.now.timestamp() - (etcd_age(cluster) or 0)
-    return max(noted, default=0)
+    if noted := _noted_restore(cluster):
+        return Break(noted, "was restored")
+    stale, age = stale_hosts(cluster), etcd_age(cluster)
+    if not stale or age is None or age >= LATELY:
+        return None
+    if may_have_gone_back(cluster):
+        return Break(cluster.now.timestamp() - age, "was restored")
+    return Break(cluster.now.timestamp() - age, "started") if host in stale or len(stale) > 1 else None
+
+
+@once
+def _noted_restore(cluster: Cluster) -> float:
+    hosts = cluster.etcd_hosts
+    return max(
+        (node.etcd.rewound - (node.clock_skew or 0) for node in hosts if node.etcd and node.etcd.rewound), default=0
+    )
 
 
 def forgotten_pods(cluster: Cluster, host: str) -> dict[str, str]:

@@ -14,7 +14,7 @@ from ..common.sizes import grouped
 from ..views.comparisons import comparison_of, differences_of
 from .files import held_files
 from .occasions import may_have_gone_back
-from .stale import described, restored_at
+from .stale import break_for, described
 
 __all__: list[str] = []
 
@@ -25,18 +25,23 @@ _OVERDUE = 60  # seconds in which a kubelet has long reported on a new pod
 
 def _verdict(subject: Subject, name: str, harm: str, node: Node, cluster: Cluster, age: float | None) -> Verdict:
     """Judge the view of the process with this name, which has been running for `age` seconds."""
-    made, since, now = comparison_of(cluster, subject, node.name), restored_at(cluster), cluster.now.timestamp()
-    is_older = age is not None and now - age <= since <= now  # unless a clock was wrong then
+    made, since, now = (
+        comparison_of(cluster, subject, node.name),
+        break_for(cluster, node.name),
+        cluster.now.timestamp(),
+    )
+    is_older = age is not None and since is not None and now - age <= since.at <= now  # unless a clock was wrong then
     has_reference = subject == "cache" or not any(differences_of(cluster, "cache", m.name) for m in cluster.masters)
     if made and made.differences and has_reference:
         evidence = (*described(subject, made), *([_WENT_BACK] if may_have_gone_back(cluster) else ()))
         summary = f"{name} of {node.name} does not see what the cluster has, so {harm}"
         pods = tuple(odd.thing.partition(" ")[0] for odd in made.differences if subject == "pods")
         return Found("critical", summary, evidence, settling=made.is_early and not is_older, explains=pods)
-    if is_older:
-        summary = f"{name} of {node.name} has not been restarted since etcd was restored, and may not see any change"
-        at = datetime.fromtimestamp(since, timezone.utc)
-        return Found("warning", summary, (f"etcd was restored at {at:%Y-%m-%d %H:%M} UTC from older data",))
+    if is_older and since:
+        summary = f"{name} of {node.name} has not been restarted since etcd {since.event}, and may not see any change"
+        at = datetime.fromtimestamp(since.at, timezone.utc)
+        evidence = (f"etcd {since.event} at {at:%Y-%m-%d %H:%M} UTC, and clients from before do not follow it",)
+        return Found("warning", summary, evidence)
     if made and made.unread:
         return CouldNotTell(f"the view of {name} could not be compared: {made.unread}")
     return Ok() if (made and made.compared) or (since and age is not None) else NotApplicable(_UNCOMPARED)
@@ -69,7 +74,7 @@ def _kubelet_outdated(node: Node, cluster: Cluster) -> Verdict:
         else kubelet.active_for + (cluster.now - seen).total_seconds()
     )
     verdict = _verdict("pods", "the kubelet", "pods do not start or end there", node, cluster, age)
-    if isinstance(verdict, NotApplicable | Ok) and age is None and restored_at(cluster):
+    if isinstance(verdict, NotApplicable | Ok) and age is None and break_for(cluster, node.name):
         return CouldNotTell("systemd does not report when the kubelet started")
     ignored = [pod.name for pod in kubelet.needs.pods.waiting if pod.status == "Pending" and pod.age > _OVERDUE]
     if isinstance(verdict, CouldNotTell) and ignored:

@@ -62,6 +62,11 @@ class Shortage:
         holder = "the node" if self.holder == NODE else f"the {RUNTIME}" if self.holder == RUNTIME else self.holder
         return f"{holder} has {self.used} {_RESOURCES[self.name].what}, and {self.name} allows {self.limit}"
 
+    def refusal_in(self, error: str) -> str:
+        """Return the words of the error with which the kernel refuses this resource, or ""."""
+        found = re.search(_RESOURCES[self.name].error, error, re.IGNORECASE)
+        return found[0] if found else ""
+
 
 def shortages(cluster: Cluster, host: str) -> Iterator[Shortage]:
     """Yield what is short on the host. A limit that --check expects to be raised is not."""
@@ -80,7 +85,7 @@ def exhausted(seen: Symptoms, cluster: Cluster) -> Iterator[Testimony]:
         victims = {shortage.holder, *((PODS, "kubelet") if shortage.holder in (RUNTIME, "kubelet") else ())}
         is_shared = shortage.holder == NODE or shortage.name == "pids.max"
         complaints = (complaint for complaint in seen.complaints if is_shared or complaint.of in victims)
-        said = {c.of: cleaned(c.text) for c in complaints if re.search(resource.error, c.text, re.IGNORECASE)}
+        said = {error.of: cleaned(error.text) for error in complaints if shortage.refusal_in(error.text)}
         if not said:
             continue
         can_raise = bool(resource.enough)

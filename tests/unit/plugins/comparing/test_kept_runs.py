@@ -7,6 +7,7 @@ from dataclasses import replace
 
 import pytest
 from builders.captured import captured, changed
+from builders.compared import compared
 
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._actions.comparing.keeping import keep
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._actions.comparing.kept_runs import (
@@ -18,6 +19,7 @@ from ansible_collections.kuberevive.cluster.plugins.plugin_utils._actions.report
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._diagnose.inquiry import clues_of
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._inspect.apiserver.webhooks import Webhook
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._inspect.host import kernel
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._inspect.logs.messages import Message, Messages
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._inspect.records import Section
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._run.judgement import judged
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils.model import Finding, Judgement, Node
@@ -173,6 +175,22 @@ def test_without_a_history_a_node_is_compared_with_working_ones(tmp_path):
     ]
     run(tmp_path, odd)  # so it has worked like that
     assert clues(tmp_path, odd) == ([], [])
+
+
+@pytest.mark.parametrize(
+    ("subject", "row", "error"),
+    [
+        ("limits", ("fs.mount-max -", "99 used", "100"), "mount shm: no space left on device"),
+        ("files", ("containerd /run/lock", "held", None), "flock /run/lock: stale file handle"),
+    ],
+)
+def test_a_recent_line_of_any_log_points_at_a_limit_or_a_file(tmp_path, subject, row, error):
+    def counted(last):
+        logs = Messages(9000, (Message("containerd", error, last=last),))
+        nodes = tuple(replace(node, messages=logs) for node in HEALTHY.nodes)
+        return [len(parts) for parts in clues(tmp_path, compared(replace(HEALTHY, nodes=nodes), subject, "w1", row))]
+
+    assert (counted(8990), counted(100)) == ([1, 0], [0, 1])
 
 
 def test_routes_and_mounts_are_parsed():

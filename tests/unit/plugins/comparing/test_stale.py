@@ -83,7 +83,7 @@ def test_a_recent_snapshot_or_one_stale_view_compares_all():
 
 
 def test_a_comparison_ends_with_the_next_inspection():
-    old = compared(HEALTHY, "pods", "w1", NEW, at=HEALTHY.node("w1").seen_at - timedelta(seconds=1))
+    old = compared(aged(HEALTHY, 2 * 86400), "pods", "w1", NEW, at=HEALTHY.node("w1").seen_at - timedelta(seconds=1))
     assert "pods@w1" in due(old)
     assert decided(old)[0] == {}
 
@@ -121,7 +121,7 @@ def test_just_after_a_start_a_difference_is_critical_and_nothing_is_restarted(mo
     ],
 )
 def test_only_what_is_stale_is_restarted(subject, host, row, code, kind):
-    cluster = compared(HEALTHY, subject, host, row)
+    cluster = compared(aged(HEALTHY, 2 * 86400), subject, host, row)
     findings, steps, refusals = decided(cluster)
     assert (list(findings), [step.id for step in steps], refusals) == ([f"{code}@{host}"], [f"{kind}@{host}"], ())
     assert not judge(predict(cluster, steps))[0]
@@ -141,6 +141,12 @@ def test_after_a_restore_one_stale_client_stands_for_all_older_ones():
     assert decided(cluster)[0] == {}
     steps = {step.id for step in decided(compared(cluster, "pods", "w1", NEW))[1]}
     assert steps == {"kubelet_relist@m1", "kubelet_relist@m2", "kubelet_relist@w1", "proxy_relist@m1"}
+
+
+def test_after_a_rollback_of_the_machine_it_takes_two_nodes_to_stand_for_all():
+    one = compared(compared(HEALTHY, "services", "w1", age=9000), "pods", "w1", NEW)
+    assert [step.id for step in decided(one)[1]] == ["kubelet_relist@w1", "proxy_relist@w1"]
+    assert "kubelet_relist@m1" in [step.id for step in decided(compared(one, "pods", "m2", NEW))[1]]
 
 
 def test_a_kubelet_that_cannot_be_asked_about_an_ignored_pod_is_not_proven():
