@@ -160,7 +160,8 @@ class ActionModule(StepBase):
             yield (
                 f"the cluster would not come back by itself on {day}: {counted(rows, 'certificate')} will have "
                 f"expired, first {first}. Run {mention('renew-certificates')} with "
-                f"-e kuberevive_renew_within={(day - found.now.date()).days + 1} before"
+                f"-e kuberevive_renew_within={(day - found.now.date()).days + 1} before, "
+                f"or {mention('recover-power-loss')} afterwards"
             )
         elif unread := [gap.node for gap in found.unknown if gap.critical]:
             yield f"could not tell whether the certificates of {briefly(sorted(set(unread)))} last until {day}"
