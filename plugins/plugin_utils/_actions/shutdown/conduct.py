@@ -87,8 +87,10 @@ class Conductor:
     def unreached(self) -> list[str]:
         """Say which hosts have not answered, and why."""
         silent = (host for host in self._hosts if not host.survey and host.name not in self._wish.expected_down)
-        reasons = grouped((host.why or "no answer yet", host.name) for host in silent)
-        return [f"{briefly(names)} cannot be switched off: {why}" for why, names in reasons.items()]
+        return [
+            f"{briefly(names)} cannot be switched off: {why}" if why else f"{briefly(names)} did not answer in time"
+            for why, names in grouped((host.why, host.name) for host in silent).items()
+        ]
 
     def unlisted(self) -> list[str]:
         """Return the Ready nodes that the inventory lacks."""
