@@ -12,12 +12,14 @@ import shlex
 import signal
 import subprocess
 import time
-from contextlib import nullcontext
+from contextlib import nullcontext, suppress
+from pathlib import Path
 
 import pexpect
 import pytest
 import yaml
 from builders.nut import low_battery, stubbed
+from builders.probe_functions import tool
 
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._actions.shutdown.order import STEPS
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._inspect.shutdown import LOG, RECORD, RUNNING
@@ -92,21 +94,22 @@ def switched_off(lab, nodes, seconds):
     return wait
 
 
-def killed_at(lab, title, *words):
-    """Start a shutdown, and kill the controller when it announces that step."""
-    process = launch(lab, command(lab, *words))
+def killed_before(lab, step, *words):
+    """Start a shutdown whose ssh loses the release of that step, and kill the controller when it has come that far."""
+    tool(lab.home / "bin", "ssh", f'sed "/^KR_ARG_STEP={step.name}$/Q" | ssh "$@"')
+    process = launch(lab, command(lab, "-e", f"ansible_ssh_executable={lab.home}/bin/ssh", *words))
     for line in process.stdout:
         print(line, end="")
-        if f" s: {title}" in line:
+        if f" s: {step.title}" in line:
             break
     assert process.poll() is None
-    # Ansible's workers have sessions of their own.
-    left, family = [process.pid], []
-    while left:
-        family.append(left.pop())
-        children = subprocess.run(["pgrep", "-P", str(family[-1])], capture_output=True, text=True, check=False)
-        left += map(int, children.stdout.split())
-    subprocess.run(["kill", f"-{signal.SIGKILL.value}", *map(str, family)], capture_output=True, check=False)
+    left = [process.pid]
+    while left:  # Ansible's workers have sessions of their own
+        with suppress(OSError):
+            os.kill(pid := left.pop(), signal.SIGSTOP)
+            lists = Path(f"/proc/{pid}").glob("task/*/children")
+            left += [int(child) for path in lists for child in path.read_text().split()]
+            os.kill(pid, signal.SIGKILL)
     process.wait()
 
 
@@ -182,8 +185,10 @@ def test_a_low_battery_with_a_deaf_pod_a_hanging_volume_a_lock_a_dead_node_and_n
 
 def test_the_nodes_finish_in_time_without_their_controller(lab):
     off = switched_off(lab, lab.nodes, 120)
-    killed_at(lab, STEPS[1].title, "--within", "120s", "--yes")
+    began = time.monotonic()
+    killed_before(lab, STEPS[1], "--within", "120s", "--yes")
     off()
+    assert time.monotonic() - began > 100  # by the clock
     assert switching.stopped(lab) == _CLEAN
 
 
@@ -203,5 +208,7 @@ def test_it_runs_on_one_of_the_nodes(lab):
 
 @pytest.mark.parametrize("number", range(len(STEPS) - 1), ids=lambda number: STEPS[number].name)
 def test_a_cut_after_a_step_leaves_a_cluster_that_boots(lab, number):
-    killed_at(lab, STEPS[number + 1].title, "--yes", "--force")
-    print([node_sh(lab, node, f"cat {LOG}") for node in lab.nodes[:1]])
+    killed_before(lab, STEPS[number + 1], "--yes", "--force")
+    logs = [(lab.root(node) / LOG[1:]).read_text().splitlines() for node in lab.nodes]
+    power.cut(lab, lab.nodes)
+    assert [log[-1] for log in logs] == [f"{STEPS[number].name} done"] * len(logs)
