@@ -25,12 +25,13 @@ _Item = tuple[Subject, str, datetime | None]
 
 def _due(known: Known) -> Iterator[_Item]:
     """Yield each subject with its host, and with the time of the inspection that calls for the comparison."""
-    cluster = known.cluster
-    if known.scope.purpose in ("trial", "wait") or cluster.asks_next_boot or cluster.predicted:
+    cluster = known.observed
+    if known.scope.purpose in ("trial", "wait") or cluster.asks_next_boot:
         return
     findings = known.judgement.findings
-    for subject, host in due_comparisons(cluster, findings, symptoms(findings, cluster)):
-        yield subject, host, cluster.node(host).seen_at
+    for subject, host in due_comparisons(cluster, findings, symptoms(findings, known.cluster)):
+        if not known.cluster.predicted or (subject, host) in cluster.comparisons:  # --check inspects again, too
+            yield subject, host, cluster.node(host).seen_at
 
 
 def _read(work: Reader, known: Known, items: Sequence[_Item]) -> dict[_Key, Comparison]:
