@@ -2,12 +2,12 @@
 
 from __future__ import annotations
 
-from collections.abc import Iterable, Iterator
+from collections.abc import Iterator
 from urllib.parse import parse_qs
 
 from ..lists import Listed, why_unread
-from ..packets.netfilter import Act, Match
 from ..packets.packets import Kernel
+from .proxy_rules import rule_sets
 from .views import Views
 
 __all__ = [
@@ -38,7 +38,6 @@ LEASE_FIELDS = "revision=metadata.resourceVersion"
 _WHOLE = "includeObject=Object"
 SERVICE_PATHS = (f"/api/v1/services?{_WHOLE}", f"/apis/discovery.k8s.io/v1/endpointslices?{_WHOLE}")
 _WITHOUT_DATA = {"name", "projected", "secret", "configMap", "downwardAPI", "image"}  # the keys of such volumes
-_SERVICE_CHAINS = ("KUBE-SERVICES", "services")
 
 _Row = dict[str, list[str]]
 
@@ -89,9 +88,11 @@ def of_services(services: Listed, slices: Listed, kernel: Kernel) -> Views:
     """
     if why := why_unread((services, slices)) or "; ".join(kernel.gaps):
         return Views(unread=why)
-    served, endpoints = _in_rules(kernel)
-    if "kube-proxy" not in kernel.agents or not served:
+    if "kube-proxy" not in kernel.agents or not (found := rule_sets(kernel)):
         return Views()
+    if len(found) > 1:  # a restart would not remove what an earlier mode has left
+        return Views(unread=f"the node has rules for Services in {' and '.join(found)}")
+    ((served, endpoints),) = found.values()
     by_service: dict[str, list[_Row]] = {}
     for row in _rows(slices):
         by_service.setdefault(f"{_first(row, 'namespace')}/{_first(row, 'service')}", []).append(row)
@@ -126,33 +127,6 @@ def _wanted(service: _Row, slices: list[_Row], families: set[bool]) -> Iterator[
 def _port_names(row: _Row) -> set[str]:
     """Return the names of the ports of a slice."""
     return set(row.get("target_name", [""])) if "target" in row else set()
-
-
-def _in_rules(kernel: Kernel) -> tuple[set[tuple[str, str]], set[str]]:
-    """Return the addresses and ports that kube-proxy translates, and the addresses to which it translates them."""
-    served, endpoints = set[tuple[str, str]](), set[str]()
-    # kube-proxy gives these addresses to an interface. Other virtual servers are node ports, or of another program.
-    claimed = {own.address for own in kernel.own.addresses if own.device == "kube-ipvs0"}
-    for (__, address, port), backends in (kernel.virtual_servers or {}).items():
-        if address in claimed:
-            served.add((address, str(port)))
-            endpoints |= {backend.address for backend in backends}
-    for chain in kernel.chains:
-        is_own = chain.table == "kube-proxy"
-        if chain.name in _SERVICE_CHAINS and (is_own or chain.table == "nat"):
-            served |= {end for rule in chain.rules for end in _destinations(rule.steps)}
-        elif is_own or chain.name.startswith("KUBE-SEP-"):
-            acts = (step for rule in chain.rules for step in rule.steps if isinstance(step, Act))
-            endpoints |= {act.value for act in acts if act.kind == "dnat"}
-    return served, endpoints
-
-
-def _destinations(steps: Iterable[Match | Act]) -> Iterator[tuple[str, str]]:
-    """Yield the address and port that a rule asks for."""
-    matches = [step for step in steps if isinstance(step, Match) and not step.is_negated and len(step.rows) == 1]
-    values = {name: value for match in matches for name, value in zip(match.fields, match.rows[0], strict=True)}
-    if "daddr" in values and "dport" in values:
-        yield values["daddr"].partition("/")[0], values["dport"]
 
 
 def _end(address: str, port: str) -> str:

@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import json
 import random
 from dataclasses import replace
 from itertools import accumulate
@@ -146,6 +147,51 @@ def test_stale_rules_differ(objects, lacking, surplus):
 
 def test_a_node_without_kube_proxy_has_no_view():
     assert services(*API, kernel=replace(KERNEL, agents=frozenset())) == []
+
+
+def with_dumps(**texts):
+    return replace(read_kernel(replace(DUMPS, texts={**DUMPS.texts, **texts})), agents=KERNEL.agents)
+
+
+def test_a_chain_that_kube_proxy_has_yet_to_delete_does_not_count():
+    left = ":KUBE-SEP-OLD - [0:0]\n-A KUBE-SEP-OLD -p tcp -j DNAT --to-destination 10.244.1.99:80\n"
+    saved = DUMPS.texts["nft.iptables"].replace("*nat\n", f"*nat\n{left}")
+    assert left in saved
+    assert services(*API, *WEB, kernel=with_dumps(**{"nft.iptables": saved})) == []
+
+
+def test_with_the_rules_of_an_earlier_mode_nothing_is_compared():
+    kernel = with_dumps(**{"legacy.iptables-legacy": DUMPS.texts["nft.iptables"]})
+    assert "iptables and iptables-legacy" in api_views.of_services(Listed(200), Listed(200), kernel).unread
+
+
+def test_of_nftables_the_node_ports_do_not_count():
+    table, daddr = {"family": "ip", "table": "kube-proxy"}, {"payload": {"protocol": "ip", "field": "daddr"}}
+    port = [{"meta": {"key": "l4proto"}}, {"payload": {"protocol": "th", "field": "dport"}}]
+    to_api = {"goto": {"target": "api"}}
+    rules = [
+        ("services", [{"vmap": {"key": {"concat": [daddr, *port]}, "data": "@service-ips"}}]),
+        (
+            "services",
+            [
+                {"match": {"op": "==", "left": daddr, "right": "@nodeport-ips"}},
+                {"vmap": {"key": {"concat": port}, "data": "@service-nodeports"}},
+            ],
+        ),
+        ("api", [{"dnat": {"addr": "10.77.2.12", "port": 6443}}]),
+    ]
+    objects = [
+        *({"chain": {**table, "name": name}} for name in ("services", "api")),
+        {"set": {**table, "name": "nodeport-ips", "elem": ["10.77.2.21"]}},
+        {"map": {**table, "name": "service-ips", "elem": [[{"concat": ["10.96.0.1", "tcp", 443]}, to_api]]}},
+        {"map": {**table, "name": "service-nodeports", "elem": [[{"concat": ["tcp", 30080]}, to_api]]}},
+        *({"rule": {**table, "chain": chain, "handle": 1, "expr": expr}} for chain, expr in rules),
+    ]
+    kernel = with_dumps(**{"nft.iptables": "", "nft_json": json.dumps({"nftables": objects})})
+    assert services(*API, kernel=kernel) == [
+        ("the endpoint 10.77.2.11", None, ""),
+        ("the endpoint 10.77.2.12", "", None),
+    ]
 
 
 def test_of_ipvs_only_the_servers_of_kube_proxy_count():
