@@ -7,13 +7,12 @@ topology: 1+1
 breaks:
   - {fault: shop.moved_since_snapshot}
 playbook: restore-etcd
-settings: {kuberevive_etcd_snapshot: /var/backups/etcd/nightly.db, kuberevive_etcd_restore: true}
-allow: ["etcd.snapshot_restore=m1:/var/backups/etcd/nightly.db"]
-finds:
-  etcd.restore_asked: [m1]
+settings: {kuberevive_etcd_snapshot: /var/backups/etcd/nightly.db}
+allow: ["etcd.snapshot_restore=m1:/var/backups/etcd/nightly.db", node.volume_stuck]
 steps:
   etcd_quorum_restore: [m1]
 also:
+  volume_attach: [w1]
   kubelet_start: [m1]
   kubelet_backoff_reset: [m1]
   controller_backoff_reset: [m1]

@@ -85,9 +85,9 @@ def read(machine, node=None, denied="", **lists):
     return replace(parse("\n".join(answer.rest), ["w1"], frozenset(("m1", "m2", "w1")))["w1"], signs=())
 
 
-def silent(facts, *allow, host=OFF, age=900, since="2026-11-21T11:58:00Z"):
+def silent(facts, *allow, host=OFF, age=900, since="2026-11-21T11:58:00Z", ready="Unknown"):
     """Return the cluster in which m1 has read these facts of w1. Without `host`, the inventory lacks w1."""
-    there = NodeObject("w1", "Unknown", since=since, addresses=("10.77.0.21",), pods=("shop/db-0",), volumes=())
+    there = NodeObject("w1", ready, since=since, addresses=("10.77.0.21",), pods=("shop/db-0",), volumes=())
     beats = leases({**dict.fromkeys((*BOTH, "m1", "m2"), 5.0), "w1": age})
     objects = (NodeObject("m1", "True"), NodeObject("m2", "True"), there)
     seen = {"controllers": controllers(nodes=objects, leases=beats, nodes_listed=True)}

@@ -16,6 +16,7 @@ from typing import Any
 import yaml
 from ansible import context
 
+from .._inspect.fencing.power import FENCE_COMMAND
 from .._repair.phases import PHASE
 from .._repair.registry import KINDS
 from . import call
@@ -131,13 +132,13 @@ def assignment(name: str, value: str | Collection[str]) -> str:
 
 
 def own_variables(given: str) -> dict[str, Any]:
-    """Extract the kuberevive_* variables from one -e argument. The others may be passwords."""
+    """Extract the kuberevive_* variables from one -e argument. The others, and a fence command, may have passwords."""
     try:
         pairs = (word.partition("=")[::2] for word in shlex.split("" if given.startswith("{") else given))
         found = yaml.safe_load(given).items() if given.startswith("{") else pairs
     except (ValueError, AttributeError, yaml.YAMLError):
         return {}  # Ansible may understand more than this does
-    return {name: value for name, value in found if str(name).startswith("kuberevive_")}
+    return {name: value for name, value in found if str(name).startswith("kuberevive_") and name != FENCE_COMMAND}
 
 
 def with_values(command: Collection[str], values: Mapping[str, str | Collection[str]]) -> tuple[str, ...]:

@@ -11,6 +11,7 @@ from ..._inspect.fencing.silent import OUT_OF_SERVICE, HeldPod, Sign, SilentNode
 from ..._inspect.text.logs import moment
 from ...model import Cluster, Node, once
 from ..common.node_gates import briefly
+from ..views.gone_hosts import left_objects
 from ..views.leases import heartbeats, lease_reporter
 from ..views.node_names import hosts_named, same_host
 
@@ -136,9 +137,11 @@ class Stranded:
 def silent_nodes(cluster: Cluster) -> dict[str, tuple[NodeObject, Node | None]]:
     """Map the name of each Node whose kubelet does not report to that Node and its host."""
     beats, found = heartbeats(cluster), {}
+    # After an outage of the control plane, even a node that is gone counts as Ready for a minute.
+    gone = {there.name for there in left_objects(cluster).values()}
     for name, there in beats.nodes.items() if beats is not None else ():
         pulse = beats.pulses.get(("kube-node-lease", name)) if beats is not None else None
-        if there.ready != "True" and (pulse is None or not pulse.fresh):
+        if (there.ready != "True" or name in gone) and (pulse is None or not pulse.fresh):
             found[name] = there, _host_of(there, cluster)
     return found
 

@@ -14,6 +14,7 @@ from ansible_collections.kuberevive.cluster.plugins.plugin_utils._inspect.fencin
     power_of,
 )
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._run.judgement import settings_of
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._run.rerun import repair_command
 
 
 @pytest.mark.parametrize(
@@ -68,3 +69,8 @@ def test_a_doubtful_command_proves_nothing_and_is_not_quoted(monkeypatch, comman
 def test_the_command_is_not_among_the_settings_that_an_archive_keeps():
     variables = {FENCE_COMMAND: "ipmitool -P hunter2", "kuberevive_run": "a"}
     assert settings_of(SimpleNamespace(template=str), variables) == {"kuberevive_run": "a"}
+
+
+def test_a_suggested_command_does_not_repeat_it():
+    again = " ".join(repair_command({"extra_vars": [f"kuberevive_run=a {FENCE_COMMAND}='ipmitool -P hunter2'"]}))
+    assert ("kuberevive_run=a" in again, "hunter2" in again) == (True, False)

@@ -228,6 +228,11 @@ def test_older_versions_get_the_equivalent_of_the_taint(machine, version, by_han
     assert decided(silent(facts, FREE))[1][0].args["fences"][0]["by_hand"] is by_hand
 
 
+def test_a_gone_node_that_still_counts_as_ready_is_examined_too(database):
+    assert refusal_of(silent(database, *GONE, ready="True")).consent == WORD
+    assert decided(silent(database, FREE, ready="True")) == ((), (), ())
+
+
 @pytest.mark.parametrize("has_command", [True, False])
 def test_a_node_is_freed_before_it_is_deleted(database, has_command):
     facts = replace(database, power=IS_OFF) if has_command else database
