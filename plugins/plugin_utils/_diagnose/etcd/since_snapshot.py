@@ -67,7 +67,7 @@ def changes_since(cluster: Cluster, host: str, path: str) -> Changes | None:
     """Compare the nodes with that file of etcd. Return None if the file was not read."""
     placed = cluster.placed.get((host, path))
     if placed is None or placed.unread:
-        return placed and Changes(placed.unread)
+        return None if placed is None else Changes(placed.unread)
     seen = [node for node in cluster.nodes if node.running is not None and not node.running.unread]
     known = {node.name for node in seen}
     others = (node for node in (*cluster.nodes, *cluster.unseen) if node.name not in known and not node.is_etcd_only)

@@ -2,6 +2,8 @@
 # Tests the lease of the Node KR_ARG_NODE, and changes its taints.
 # Needs: admin.sh fields.sh
 # Requires: node
+
+# shellcheck disable=SC2034 # for the functions that edit the taints
 KR_OUT_OF_SERVICE='"key":"node.kubernetes.io/out-of-service"'
 
 # kr_still_silent RENEWED: refuse if the kubelet has renewed its lease since that time (-: there was no lease).
