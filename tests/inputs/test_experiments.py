@@ -131,7 +131,7 @@ def test_a_record_that_may_be_intact_is_named_and_never_deleted(site, records):
 def test_undecodable_keys_are_found_among_good_ones_and_are_saved_before_their_deletion(site, monkeypatch):
     records = {
         "/registry/configmaps/default/order-33x": TORN,
-        "/registry/configmaps/zone/last": b'{"data":{"password":"hunter2"},"metadata":7}',
+        "/registry/configmaps/zone/last": b'{"apiVersion":"v1","kind":"ConfigMap","data":{"password":"hunter2"',
         "/registry/configmaps/a/first": b'{"apiVersion":"v1","kind":"ConfigMap","metadata":{"labels":{"a":5}}}',
     }
     with stored(site, records) as cluster:

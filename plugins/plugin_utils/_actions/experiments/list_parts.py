@@ -66,7 +66,7 @@ def _lists(bench: Bench, host: str) -> dict[str, str]:
     aggregated = {api.name.partition(".")[2] for api in master.rbac.aggregated} if master and master.rbac else set()
     ((groups,),) = bench.fields(["/apis"], "version=groups.*.preferredVersion.groupVersion", host)
     roots = ["/api/v1", *(f"/apis/{version}" for __, version in groups if version.partition("/")[0] not in aggregated)]
-    found = {}
+    found: dict[str, str] = {}
     for root, listed in zip(
         roots, bench.fields(roots, "name=resources.*.name kind=resources.*.kind", host), strict=False
     ):
@@ -175,7 +175,7 @@ def _record(bench: Bench, node: Node, key: str) -> tuple[int, str, Mark] | str:
         reply = etcd.read_sealed(key)
         if not reply.ok:
             return reply.why
-        record = next(iter(reply.data.get("kvs", ())), {})
+        record: dict[str, str] = next(iter(reply.data.get("kvs", ())), {})
         revision, value = int(record.get("mod_revision", 0)), str(record.get("value", ""))
         if base64.b64decode(value).startswith(b"k8s:enc:") and "/masterleases/" not in key:
             return revision, value, "encrypted"
