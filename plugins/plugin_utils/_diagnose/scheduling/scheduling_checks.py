@@ -195,6 +195,15 @@ def _denied(node: Node, cluster: Cluster) -> Verdict:
     )
 
 
+def _collects_again(cluster: Cluster) -> bool:
+    """Tell whether this run has removed what kept the collector from its lists, and a canary has been collected.
+
+    The collector logs no recovery, so its complaints outlast their cause.
+    """
+    is_repaired = any(kind == "etcd_key_delete" and state == "done" for (kind, __), state in cluster.attempts.items())
+    return is_repaired and any(canary.garbage == "collected" for canary in cluster.pod_canaries.values())
+
+
 @check(
     "controllers.cleanup_stuck",
     layer="rbac",
@@ -205,6 +214,7 @@ def _denied(node: Node, cluster: Cluster) -> Verdict:
     explained_by=(
         *("apiserver.conversion_failing@any", "apiserver.webhook_unavailable@any"),
         *("apiserver.aggregated_api_down@any", "rbac.bootstrap_object_missing@any", "apiserver.not_ready@any"),
+        *("apiserver.record_undecodable@any", "apiserver.list_fails@any"),
     ),
     breaks=("cleanup",),
 )
@@ -218,7 +228,8 @@ def _cleanup(node: Node, cluster: Cluster) -> Verdict:
     if facts.source != "api":
         return _NO_API
     managers = (each for m in cluster.masters if m.controllers is not None for each in m.controllers.controllers)
-    if complaint := next((each.collector_line for each in managers if each.collector_line), ""):
+    complaint = next((manager.collector_line for manager in managers if manager.collector_line), "")
+    if complaint and not _collects_again(cluster):
         summary = "the garbage collector cannot list all kinds of objects, so deleted objects may leave their pods"
         return Found("warning", summary, (tidy(complaint),), settling=True)
     if why := facts.unread.get("doomed"):

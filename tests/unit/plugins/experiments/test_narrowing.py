@@ -31,6 +31,7 @@ from ansible_collections.kuberevive.cluster.plugins.plugin_utils._inspect.functi
     Question,
     Services,
 )
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._inspect.pods.canary import PodCanary
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._run.store import RunStore
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils.model import Finding
 
@@ -297,6 +298,18 @@ def test_a_key_is_only_deleted_with_a_proof_and_a_consent(experiments, is_delete
     cluster = replace(settled(), experiments=experiments)
     assert outcome(cluster)[1] == ()
     assert [step.kind for step in outcome(cluster, "etcd.key_delete")[1]] == (["etcd_key_delete"] if is_deleted else [])
+
+
+@pytest.mark.parametrize(
+    ("step", "garbage", "is_stuck"), [("done", "collected", False), ("done", "", True), ("refused", "collected", True)]
+)
+def test_the_complaint_of_the_garbage_collector_ends_with_the_deletion_and_a_proof(step, garbage, is_stuck):
+    controllers = tuple(replace(c, collector_line="timed out") for c in settled().node("m1").controllers.controllers)
+    cluster = changed(settled(), "m1", "controllers", controllers=controllers)
+    cluster = replace(
+        cluster, attempts={("etcd_key_delete", "m1"): step}, pod_canaries={"m1": PodCanary(garbage=garbage)}
+    )
+    assert ("controllers.cleanup_stuck@m1" in outcome(cluster)[0]) is is_stuck
 
 
 def test_the_error_of_a_decoder_leaves_the_node_without_the_record(shell, tmp_path):
