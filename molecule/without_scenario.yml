@@ -90,11 +90,16 @@
     - controllers.cleanup_stuck
     - controllers.pods_denied
     - node.pods_pending
-- reason: The first shares all code with the other add-ons. The others follow from the cause in storage-driver-dead.
+- reason: The lab has no device that needs fsck, and no multipathd. Unit tests judge their messages.
+  codes:
+    - node.volume_unusable
+- reason: Only an interrupted run leaves it. Unit tests run the script that ends there, and the one that goes on.
+  codes:
+    - workload.pod_not_made
+- reason: The first shares all code with the other add-ons. The other follows from the cause in storage-driver-dead.
   codes:
     - addon.failing
     - node.daemon_pod_down
-    - node.storage_driver_missing
 - reason: Unit tests judge these. In wrong-dns-address, the pods become a finding once the kubelets are repaired.
   codes:
     - network.hosts_line_wrong

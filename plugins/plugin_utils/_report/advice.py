@@ -140,6 +140,9 @@ _ADVICE = {
     "addon.proxy_server_": Advice("correct its server", "kubectl -n kube-system edit configmap kube-proxy"),
     "node.daemon_pod_down": Advice("remove the cause of the warnings about that pod", _EVENTS),
     "node.storage_driver_missing": Advice("install that driver, or start its pod there", "kubectl describe csinodes"),
+    "node.volume_unusable": Advice(
+        "do what the finding says; do not delete the claim", "kubectl get volumeattachments"
+    ),
     "workload.": Advice(
         "remove the cause of the error that is quoted above, or of the warnings about its pods", _EVENTS
     ),

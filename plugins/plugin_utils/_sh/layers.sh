@@ -7,10 +7,14 @@
 # filled   print the number of bytes other than NUL in each of KR_ARG_FILES, which are in KR_ARG_DIRECTORY
 # Needs: layer_lib.sh
 # Requires: do runtime
-# Optional: directory files image layers root
+# Optional: directory files image layers
 
 kr_layers_places() {
-  kr_image_id=$(kr_rt_id "$KR_ARG_IMAGE")
+  case ${KR_ARG_IMAGE##*/} in
+    sha256:*) kr_image_id=$KR_ARG_IMAGE ;; # Docker finds no image by its ID in its list
+    *:*) kr_image_id=$(kr_rt_id "$KR_ARG_IMAGE") ;;
+    *) kr_image_id=$(kr_rt_id "$KR_ARG_IMAGE:latest") ;;
+  esac
   [ -n "$kr_image_id" ] || return 1
   kr_value id "$kr_image_id"
   kr_layers=$(kr_rt_layers "$KR_ARG_IMAGE" "$kr_image_id" 2>/dev/null)

@@ -10,7 +10,7 @@ from dataclasses import replace
 from ansible.errors import AnsibleError
 
 from ..._diagnose.common.sizes import grouped
-from ..._diagnose.runtime.layers import layer_donors, roots_of, steps_on, suspects
+from ..._diagnose.runtime.layers import layer_donors, steps_on, suspects
 from ..._inspect.runtime.layers import ImageDamage
 from ..._inspect.runtime.runtime import RuntimeFacts
 from ..._repair.runtime.layer_comparison import Comparison
@@ -40,7 +40,7 @@ def _compared(work: Reader, cluster: Cluster, host: str, image: str) -> ImageDam
     runtime, peers = facts_of(node, RuntimeFacts), layer_donors(node, cluster, image)
     store = {"runtime": runtime.kind, "socket": runtime.socket}
     try:
-        return Comparison(work, host, image, peers, store, roots_of((host, *peers), cluster), _SECONDS).damage()
+        return Comparison(work, host, image, peers, store, _SECONDS).damage()
     except AnsibleError as error:
         return ImageDamage(unread=str(error))
 

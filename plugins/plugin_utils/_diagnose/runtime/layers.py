@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from collections.abc import Iterable, Iterator
+from collections.abc import Iterator
 from dataclasses import dataclass
 
 from ..._inspect.applications.applications import Container, Pod
@@ -15,7 +15,7 @@ from ..common.failure_rules import matching
 from ..workloads.pod_needs import image_donors
 from .runtime_data import corruption, damaged_images, without_layer
 
-__all__ = ["DamagedImage", "damaged_layers", "layer_donors", "roots_of", "steps_on", "suspects"]
+__all__ = ["DamagedImage", "damaged_layers", "layer_donors", "steps_on", "suspects"]
 
 _ON_ITS_WAY = ("ContainerCreating", "PodInitializing", "CreateContainerConfigError", "InvalidImageName")
 _PEERS = 3
@@ -83,14 +83,6 @@ def layer_donors(node: Node, cluster: Cluster, image: str) -> list[str]:
     kind = node.runtime.kind if node.runtime else ""
     same = [host.name for host in ready if host and host.runtime and host.runtime.kind == kind and not host.outside]
     return [host for host in dict.fromkeys((*same[:_PEERS], *image_donors(node, cluster))) if host != node.name]
-
-
-def roots_of(hosts: Iterable[str], cluster: Cluster) -> dict[str, str]:
-    """Map each of these hosts that has containerd to the directory of its data."""
-    runtimes = {host: cluster.node(host).runtime for host in hosts}
-    return {
-        host: facts.roots["containerd"] for host, facts in runtimes.items() if facts and "containerd" in facts.roots
-    }
 
 
 def steps_on(host: str, cluster: Cluster) -> int:

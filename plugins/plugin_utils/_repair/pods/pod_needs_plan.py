@@ -7,7 +7,6 @@ from typing import Any
 
 from ..._diagnose.common.node_gates import briefly
 from ..._diagnose.common.unfinished import OF_IMAGES
-from ..._diagnose.runtime.layers import roots_of
 from ..._diagnose.runtime.runtime_data import damaged_images
 from ..._diagnose.start_needs import lacks
 from ..._diagnose.views.backups import or_backup
@@ -71,7 +70,6 @@ def _plan_images(node: Node, cluster: Cluster, findings: tuple[Finding, ...]) ->
         "damaged": damaged,
         "also": [pod.image for pod in kubelet.pods if pod.image],
         "peers": peers,
-        "roots": roots_of((node.name, *peers), cluster),
         "runtime": runtime.kind,
         "socket": runtime.socket,
         "healthz": kubelet.healthz_at,

@@ -206,9 +206,7 @@ def restore(
     The files are written into the layer, so all images that share the layer are whole afterwards, and their containers
     keep running. Raises StepRefused if no whole copy is at hand.
     """
-    comparison = Comparison(
-        work, work.host, image, step.args["peers"], _store(step), step.args.get("roots", {}), _COMPARING
-    )
+    comparison = Comparison(work, work.host, image, step.args["peers"], _store(step), _COMPARING)
     left = comparison.damage().parts
     if not left and may_replace:
         yield _copy(work, step, image, is_damaged=True, is_only=is_only)

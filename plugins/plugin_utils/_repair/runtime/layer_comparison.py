@@ -26,8 +26,6 @@ class Comparison:
     peers: Sequence[str]
     # The arguments that select the runtime, which the peers have, too.
     store: Mapping[str, object]
-    # Host -> the directory of its containerd, if that is known.
-    roots: Mapping[str, str]
     # Seconds for each script.
     limit: int
 
@@ -91,5 +89,4 @@ class Comparison:
         return {row[2]: int(row[1]) for row in rows if len(row) == 3 and row[0] == "filled" and row[1].isdecimal()}
 
     def _ask(self, host: str, **request: object) -> Answer:
-        args = {**self.store, "root": self.roots.get(host, ""), **request}
-        return self.work.pipe("layers.sh", args, self.limit, at=host)
+        return self.work.pipe("layers.sh", {**self.store, **request}, self.limit, at=host)

@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 from ..._diagnose.common.node_gates import briefly
-from ..._diagnose.runtime.layers import damaged_layers, layer_donors, roots_of
+from ..._diagnose.runtime.layers import damaged_layers, layer_donors
 from ..._inspect.kubelet.kubelet import KubeletFacts
 from ..._inspect.runtime.runtime import RuntimeFacts
 from ...model import Cluster, Finding, Node, facts_of
@@ -38,7 +38,6 @@ def _plan(node: Node, cluster: Cluster, findings: tuple[Finding, ...]) -> Planne
         "damaged": [image.name for image in at_hand],
         "lost": [image.name for image in at_hand if not image.parts],
         "peers": peers,
-        "roots": roots_of((node.name, *peers), cluster),
         "runtime": runtime.kind,
         "socket": runtime.socket,
         "own": True,

@@ -42,8 +42,6 @@ class ImageArgs(TypedDict):
     runtime: str
     socket: str
     peers: list[str]
-    # Host -> the directory of its containerd.
-    roots: NotRequired[dict[str, str]]
     # The images are those of applications, so they are not pinned.
     own: NotRequired[bool]
 

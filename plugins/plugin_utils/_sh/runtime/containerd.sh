@@ -112,8 +112,10 @@ kr_rt_layers() {
   kr_top=$(printf '%s\n' "$kr_blobs" | sed -n "/^$2/s/.*gc.ref.snapshot.$CONTAINERD_SNAPSHOTTER=\([^,]*\).*/\1/p")
   kr_holder=$(kr_ctr 30 snapshots ls | awk -v top="$kr_top" '$2 == top && $3 == "Active" { print $1; exit }')
   kr_lower=$(kr_ctr 20 snapshots mounts / "${kr_holder:-none}" | sed -n 's/.*lowerdir=\([^,]*\).*/\1/p')
+  kr_lookup "$(kr_toml /etc/containerd/config.toml)" root
+  [ -z "$kr_lower" ] || KR_PICK=${kr_lower%%/io.containerd.snapshotter.*}
   printf '%s\n' "$kr_blobs" | awk -v id="$2" -v lower="$kr_lower" \
-    -v store="${KR_ARG_ROOT:-/var/lib/containerd}/io.containerd.content.v1.content/blobs/sha256/" '
+    -v store="${KR_PICK:-/var/lib/containerd}/io.containerd.content.v1.content/blobs/sha256/" '
     { print "record - -", store substr($1, 8) }
     !n && index($0, "gc.ref.content.config=" id) {
       for (i = split($NF, label, ","); i; i--) if (sub(/.*gc.ref.content.l./, "", label[i])) {

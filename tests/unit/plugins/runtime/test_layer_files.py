@@ -44,7 +44,7 @@ class Store:
     def __init__(self, root: Path, shell, runtime, layers=(BASE, TOP)):
         root.mkdir()
         self.machine, self.root = Machine(root, shell), root
-        self.base, self.top = root / "1" / "fs", root / "2" / "fs"
+        self.base, self.top = (root / "io.containerd.snapshotter.v1.overlayfs" / name / "fs" for name in "12")
         self.content = root / "io.containerd.content.v1.content" / "blobs" / "sha256"
         self.content.mkdir(parents=True)
         self.blobs = [self._blob(packed(files)) for files in layers]
@@ -63,9 +63,11 @@ case "$1 $2" in
   'snapshots mounts') [ "$4" = c1 ] && echo 'mount -o upperdir=/3/fs,lowerdir={self.top}:{self.base}' ;;
   *) echo "$*" >>{root}/changed ;;
 esac"""
-        docker = (
-            f"case $1 in images) echo {ID} ;; image) echo {self.top}:{self.base} ;; *) echo $* >>{root}/changed ;; esac"
-        )
+        docker = f"""case $1 in
+  images) [ $4 != web:1 ] || echo {ID} ;;
+  image) echo {self.top}:{self.base} ;;
+  *) echo $* >>{root}/changed ;;
+esac"""
         self.machine.program("ctr" if runtime == "containerd" else "docker", ctr if runtime == "containerd" else docker)
 
     def _blob(self, data):
@@ -90,7 +92,6 @@ class Nodes(Work):
         self.runtime = runtime
         self.stores = {name: Store(tmp_path / name, shell, runtime, **more) for name in ("w1", "w2")}
         self.own, self.peer = self.stores.values()
-        self.roots = {name: str(store.root) for name, store in self.stores.items()}
 
     def pipe(self, script, args, limit=0, at="", feed=None):
         if script not in ("layers.sh", "layer_files.sh") and args.get("do") != "seen":
@@ -103,10 +104,10 @@ class Nodes(Work):
     progress = say
 
     def damage(self, *peers):
-        return Comparison(self, "w1", "web:1", peers, {"runtime": self.runtime}, self.roots, 60).damage()
+        return Comparison(self, "w1", "web:1", peers, {"runtime": self.runtime}, 60).damage()
 
     def restore(self, *peers):
-        args = {"damaged": ["web:1"], "lost": [], "peers": list(peers), "roots": self.roots, "healthz": ""}
+        args = {"damaged": ["web:1"], "lost": [], "peers": list(peers), "healthz": ""}
         step = planned("layer_restore", {**args, "runtime": self.runtime, "socket": ""}, "w1")
         parts = list(layer_restore_apply.apply(self, step))
         assert [part.failed for part in parts if part.failed] == []
