@@ -14,7 +14,7 @@ finds:
   kubelet.volume_stuck: [w1]
   node.attachment_stale: [w1]
   pki.stored_token_rejected: [m1]
-follows: ["workload.*"]
+follows: ["workload.*", node.daemon_pod_down]
 steps:
   volume_release: [w1]
   volume_attach: [w1]

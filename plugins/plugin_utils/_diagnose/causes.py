@@ -17,6 +17,7 @@ from collections.abc import Callable, Collection, Iterator, Mapping
 from dataclasses import replace
 
 from ..model import LAYERS, Cluster, Finding, Node, Severity, once
+from .applications.accounts import account_of
 from .common.functions import with_breakers
 from .common.node_gates import is_critical, lacks_inodes
 from .comparing.files import held_files
@@ -69,6 +70,7 @@ _POD_FAILURES = (
     *("kubelet.pods_stuck", "node.canary_failed", "node.essential_pod_down", "runtime.image_damaged"),
     *("etcd.member_unreachable", "apiserver.down", "apiserver.not_ready", "controllers.down"),
 )
+_IN_A_POD = ("runtime.layer_damaged", "pki.stored_token_rejected", "kubelet.volume_stuck", "node.attachment_stale")
 _LATELY = 600  # seconds
 
 _SEVERITY = {"critical": 0, "warning": 1, "info": 2}
@@ -81,11 +83,12 @@ def link(
 
     explained_by maps the code of a finding to its possible causes.
     """
-    first = _first(findings, cluster)
+    first, claimed = _first(findings, cluster), _claimed(findings, cluster)
 
     def cause_of(f: Finding) -> str:
         causes = with_error_causes(f, cluster, with_breakers(f, explained_by.get(f.code, ())))
-        found = f.cause or _in_kernel(f, first, cluster, is_proven=True) or _held_file(f, first, cluster)
+        found = f.cause or _of_its_pods(f, claimed)
+        found = found or _in_kernel(f, first, cluster, is_proven=True) or _held_file(f, first, cluster)
         found = found or _cause(f, first, cluster, causes)
         found = found or _failing_disk(f, cluster) or _wrong_clock(f, cluster)
         return found or _in_kernel(f, first, cluster, is_proven=False)
@@ -101,6 +104,22 @@ def _held_file(finding: Finding, first: dict[tuple[str, str, str], str], cluster
     blamed = {file.component for file in held_files(cluster, finding.host) if file.error} if cause else set()
     failing = ("kubelet", RUNTIME) if finding.code == "kubelet.pods_stuck" else COMPONENTS_OF.get(finding.code, ())
     return cause if blamed.intersection(failing) else ""
+
+
+def _claimed(findings: tuple[Finding, ...], cluster: Cluster) -> dict[str, list[Finding]]:
+    """Map NAMESPACE/NAME of each workload to the findings about what its own pods are made of."""
+    claimed: dict[str, list[Finding]] = {}
+    for finding in (finding for finding in findings if finding.code in _IN_A_POD):
+        for account in filter(None, (account_of(pod, cluster) for pod in finding.explains)):
+            claimed.setdefault(account.workload.name, []).append(finding)
+    return claimed
+
+
+def _of_its_pods(finding: Finding, claimed: Mapping[str, list[Finding]]) -> str:
+    """Return the id of the finding that explains the pods of the add-on or DaemonSet of this finding, or ""."""
+    is_of_workload = finding.code == "node.daemon_pod_down" or finding.code.startswith("addon.")
+    causes = claimed.get(finding.about, ()) if is_of_workload else ()
+    return next((cause.id for cause in sorted(causes, key=lambda cause: cause.host != finding.host)), "")
 
 
 def _wrong_clock(finding: Finding, cluster: Cluster) -> str:

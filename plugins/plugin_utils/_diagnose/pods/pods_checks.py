@@ -114,7 +114,7 @@ def _verdict_without_fault(node: Node, cluster: Cluster) -> Verdict:
     layer="kubelet",
     needs=("kubelet",),
     at_boot="may_pass",
-    explained_by=(*_NO_SANDBOX, "node.pods_killed"),
+    explained_by=(*_NO_SANDBOX, "node.pods_killed", "runtime.layer_damaged"),
 )
 def _essential(node: Node, cluster: Cluster) -> Iterator[Verdict]:
     """kube-proxy, the network plugin or the DNS cache does not run on a node. A warning if it is only not ready.

@@ -16,6 +16,7 @@ from ansible_collections.kuberevive.cluster.plugins.plugin_utils._inspect.applic
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._inspect.host.host import Unfinished
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._inspect.host.kernel import SilentMount
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._inspect.pki.stored_tokens import StoredTokens
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._inspect.pods.pods import WaitingPod
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._inspect.pods.volume_state import VolumeState
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._inspect.runtime.layers import (
     DamagedFiles,
@@ -245,3 +246,12 @@ def test_a_pod_that_does_not_use_the_token_which_all_pods_get_is_not_replaced():
     cluster = agent("default-token-x7k2p", "no such table")
     assert roots(cluster) == [("pki.stored_token_rejected@m1", "warning")]
     assert "replaces" not in decided(cluster)[0][0].args
+
+
+@pytest.mark.parametrize(("name", "cause"), [("agent", "pki.stored_token_rejected@m1"), ("other", "")])
+def test_the_token_only_explains_the_daemon_that_has_it(name, cause):
+    cluster = agent("agent-token", "Unauthorized")
+    needs = cluster.node("w1").kubelet.needs
+    down = WaitingPod(f"shop/{name}-0", "CrashLoopBackOff", 600, f"DaemonSet/{name}")
+    cluster = changed(cluster, "w1", "kubelet", needs=replace(needs, pods=replace(needs.pods, waiting=(down,))))
+    assert [f.cause for f in judge(cluster)[0] if f.code == "node.daemon_pod_down"] == [cause]
