@@ -8,7 +8,7 @@ from ..._diagnose.common.node_gates import briefly
 from ..._diagnose.pods.failed_pods import failed_pods, half_made, why_not_again
 from ...model import Cluster, Finding, Node
 from ..rbac.rbac_plan import admin_args
-from ..registry import Planned, Refuse, StepKind, Undoing
+from ..registry import Case, Planned, Refuse, StepKind, Undoing
 
 __all__ = ["PodAgainArgs"]
 
@@ -30,7 +30,7 @@ def _plan(node: Node, cluster: Cluster, findings: tuple[Finding, ...]) -> Planne
         save = "kubectl -n {} get pod {} -o yaml".format(*name.split("/"))
         raise Refuse(f"{name} is not made again, because {why}. To do it yourself, save it first: {save}")
     title = f"save {briefly(names)}, then delete each pod and make it again"
-    return Planned(title, args, "workload.pod_failed", sh=admin_args(node), covers=names)
+    return Planned(title, args, sh=admin_args(node), covers=names)
 
 
 StepKind[PodAgainArgs](
@@ -38,7 +38,9 @@ StepKind[PodAgainArgs](
     "controllers",
     72,
     _plan,
-    answers=("workload.pod_failed", "workload.pod_not_made"),
+    answers=tuple(
+        Case(code, consent="workload.pod_failed") for code in ("workload.pod_failed", "workload.pod_not_made")
+    ),
     may_fail=True,
     undo=Undoing("never", "a failed pod cannot come back; its object is among the saved files"),
     doc="""Make the pods without a controller again that their node has turned away, shut down or evicted.

@@ -9,7 +9,7 @@ from ..._inspect.runtime.runtime import RuntimeFacts
 from ...model import Cluster, Finding, Node, facts_of
 from ..etcd.etcd_start import unheld
 from ..kubelet.kubelet_start_plan import plan_own_start
-from ..registry import Conditions, Planned, Refuse, Restarts, StepKind, Undoing
+from ..registry import Case, Conditions, Planned, Refuse, Restarts, StepKind, Undoing
 from .runtime_plan import ImageArgs
 
 __all__ = ["LayerArgs"]
@@ -45,7 +45,7 @@ def _plan(node: Node, cluster: Cluster, findings: tuple[Finding, ...]) -> Planne
         "unheld": unheld(node, cluster),
     }
     title = f"restore {briefly(args['damaged'])} from a whole copy, and restart the kubelet"
-    return Planned(title, args, "runtime.layer_damaged", covers=args["damaged"])
+    return Planned(title, args, covers=args["damaged"])
 
 
 StepKind[LayerArgs](
@@ -53,7 +53,7 @@ StepKind[LayerArgs](
     "kubelet",
     63,
     _plan,
-    answers=("runtime.layer_damaged",),
+    answers=(Case("runtime.layer_damaged", consent="runtime.layer_damaged"),),
     needs=("runtime.down",),
     alone=True,
     restarts=Restarts("kubelet"),

@@ -60,7 +60,7 @@ def _plan_release(node: Node, cluster: Cluster, findings: tuple[Finding, ...]) -
     )
     sh = {**admin_args(master), "root": kubelet.root, "healthz": kubelet.healthz_at, "drivers": drivers}
     title = ", ".join(str(act) for act in acts if act)
-    return Planned(title, args, _CONSENT, sh=sh, covers=(*drivers, *records, *mounts))
+    return Planned(title, args, sh=sh, covers=(*drivers, *records, *mounts))
 
 
 StepKind[ReleaseArgs](
@@ -68,7 +68,10 @@ StepKind[ReleaseArgs](
     "controllers",
     66,
     _plan_release,
-    answers=("kubelet.volume_stuck", Case("node.storage_driver_missing", when=_has_registrar)),
+    answers=(
+        Case("kubelet.volume_stuck", consent=_CONSENT),
+        Case("node.storage_driver_missing", when=_has_registrar, consent=_CONSENT, asks=_has_registrar),
+    ),
     limit=300,
     precheck_at=lambda args: args["master"],
     restarts=Restarts("kubelet", when=lambda args: args["records"] or args["mounts"]),
@@ -112,7 +115,7 @@ def _plan_attach(node: Node, cluster: Cluster, findings: tuple[Finding, ...]) ->
     volumes = [one["volume"] for one in stale]
     sh = {**admin_args(master), "root": facts_of(node, KubeletFacts).root}
     title = f"detach {briefly(volumes)} from {node.name}, so that Kubernetes attaches it anew"
-    return Planned(title, {"master": master.name, "stale": stale}, _CONSENT, sh=sh, covers=volumes)
+    return Planned(title, {"master": master.name, "stale": stale}, sh=sh, covers=volumes)
 
 
 StepKind[AttachArgs](
@@ -120,7 +123,7 @@ StepKind[AttachArgs](
     "controllers",
     68,
     _plan_attach,
-    answers=("node.attachment_stale",),
+    answers=(Case("node.attachment_stale", consent=_CONSENT),),
     limit=300,
     may_fail=True,
     undo=Undoing("never", "Kubernetes attaches the volume where its pod is"),

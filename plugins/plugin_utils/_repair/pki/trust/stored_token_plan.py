@@ -8,7 +8,7 @@ from ...._diagnose.pki.shared_keys import unknown_tokens
 from ....model import Cluster, Finding, Node
 from ...pods.pod_network_plan import ReplaceArgs
 from ...rbac.rbac_plan import admin_args
-from ...registry import Planned, Refuse, StepKind, Undoing
+from ...registry import Case, Planned, Refuse, StepKind, Undoing
 
 __all__ = ["StoredTokenArgs"]
 
@@ -26,7 +26,7 @@ def _plan(node: Node, cluster: Cluster, findings: tuple[Finding, ...]) -> Planne
     if pods := sorted({pod for finding in findings for pod in finding.explains}):
         args["replaces"] = {"what": "named", "names": pods}
         title += ", and replace the pods that fail with it"
-    return Planned(title, args, "pki.stored_token_rejected", sh=admin_args(node), covers=args["secrets"])
+    return Planned(title, args, sh=admin_args(node), covers=args["secrets"])
 
 
 StepKind[StoredTokenArgs](
@@ -34,7 +34,7 @@ StepKind[StoredTokenArgs](
     "controllers",
     70,
     _plan,
-    answers=("pki.stored_token_rejected",),
+    answers=(Case("pki.stored_token_rejected", consent="pki.stored_token_rejected"),),
     may_fail=True,
     undo=Undoing("never", "the API server rejects the earlier token; its Secret is among the saved files"),
     doc="""Give a new token to the Secrets whose service account key is lost.
