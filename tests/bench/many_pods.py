@@ -98,6 +98,7 @@ def main() -> int:
     parser = argparse.ArgumentParser(description=__doc__)
     parser.add_argument("--runs", type=int, default=3)
     runs = parser.parse_args().runs
+    run([BIN / "python", "-m", "compileall", "-q", "plugins"])  # as playbooks_of does for the yardstick
     with tempfile.TemporaryDirectory() as scratch, ExitStack() as servers:
         few, many = (servers.enter_context(_fleet(Path(scratch) / str(pods), pods)) for pods in (_FEW, _MANY))
         contenders: dict[str, Callable[[], object]] = {

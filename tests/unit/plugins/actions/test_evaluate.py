@@ -172,10 +172,11 @@ def test_the_next_boot_ends_with_the_module_that_asked_about_it(monkeypatch, tmp
     assert not read.Known(run.store, read.Scope("diagnosis", run.groups, {})).cluster.asks_next_boot
 
 
-def test_a_healthy_cluster_only_has_its_pods_asked(monkeypatch, tmp_path):
+def test_a_healthy_cluster_only_has_its_pods_asked_and_its_workloads_listed(monkeypatch, tmp_path):
     run = Replay(HEALTHY, monkeypatch, tmp_path)
     run.store.put_note("site-checks", {})
-    assert (run.recovery({}, "diagnosis").unknown, run.made) == (judgement.judged(HEALTHY).unknown, ["asked"])
+    assert run.recovery({}, "diagnosis").unknown == judgement.judged(HEALTHY).unknown
+    assert run.made == ["asked", "applications"]
 
 
 def test_each_read_has_its_own_field():
