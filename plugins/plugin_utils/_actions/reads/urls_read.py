@@ -56,4 +56,4 @@ def _read(__: Reader, known: Known, urls: Sequence[str]) -> dict[str, str]:
     return request_all(urls)
 
 
-ClusterRead("urls", 36, "the required URLs", _due, _read, is_kept=False).register()
+ClusterRead("urls", 34, "the required URLs", _due, _read, is_kept=False).register()
