@@ -8,7 +8,9 @@ breaks:
   - {fault: network.functions_used}
 settings:
   kuberevive_required_workloads: [deployment/shop/web, team/coredns, shop/wbe]
-  kuberevive_required_urls: ["http://{{ hostvars.w1.ansible_host }}:30080/", "http://{{ hostvars.w1.ansible_host }}:30082/"]
+  kuberevive_required_urls: # at the address of w1
+    - "http://{{ ansible_host | regex_replace('[0-9]+$', '21') }}:30080/"
+    - "http://{{ ansible_host | regex_replace('[0-9]+$', '21') }}:30082/"
   kuberevive_settle_seconds: 30
 finds:
   workload.required_down: [m1]
