@@ -26,9 +26,9 @@ from .etcd_history import later_changes
 from .etcd_keep import keep
 from .etcd_quorum_plan import RestoreArgs
 from .etcd_source import stored_members
-from .moved_pods import Stopped
 from .salvage import files_on, sender
 from .salvage_keys import keys_of
+from .stopped_kubelets import Stopped
 
 __all__ = ["RESTART_CLIENTS", "apply"]
 

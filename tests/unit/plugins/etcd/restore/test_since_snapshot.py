@@ -23,10 +23,10 @@ from ansible_collections.kuberevive.cluster.plugins.plugin_utils._inspect.fencin
 )
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._inspect.host.volumes import Use, VolumeFacts
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._repair.etcd.restore.moved_pods import (
-    Stopped,
     dangers,
     rivals_of,
 )
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._repair.etcd.restore.stopped_kubelets import Stopped
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._repair.registry import Refuse
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._salvage.cipher import Keys
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._salvage.fresh import FreshDatabase
