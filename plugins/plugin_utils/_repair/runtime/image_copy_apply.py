@@ -199,26 +199,44 @@ def _listed(work: Work, step: Step[ImageArgs], which: str, host: str = "") -> li
 
 
 def restore(
-    work: Work, step: Step[ImageArgs], image: str, *, is_only: bool = False, may_replace: bool = True
+    work: Work,
+    step: Step[ImageArgs],
+    image: str,
+    *,
+    is_only: bool = False,
+    is_own: bool = False,
+    may_replace: bool = True,
 ) -> Iterator[Part]:
     """Restore a damaged image: write its damaged files again, or else replace all of it with that of a peer.
 
-    The files are written into the layer, so all images that share the layer are whole afterwards, and their containers
-    keep running. Raises StepRefused if no whole copy is at hand.
+    Raises StepRefused if no whole copy is at hand. `is_only` and `is_own` are as in image.sh.
     """
     comparison = Comparison(work, work.host, image, step.args["peers"], _store(step), _COMPARING)
-    left = comparison.damage().parts
-    if not left and may_replace:
-        yield _copy(work, step, image, is_damaged=True, is_only=is_only)
+    if damaged := comparison.damage().parts:
+        try:
+            yield from _restore_files(work, step, comparison, damaged)
+        except StepRefused:  # a node may lack GNU tar
+            if not may_replace:
+                raise
+        else:
+            return
+    if may_replace:
+        yield _copy(work, step, image, is_damaged=True, is_only=is_only, is_own=is_own)
+
+
+def _restore_files(
+    work: Work, step: Step[ImageArgs], comparison: Comparison, left: tuple[DamagedFiles, ...]
+) -> Iterator[Part]:
+    """Write the files into their layers: all images that share one are whole afterwards, and containers go on."""
     for __ in range(2):  # only a whole blob shows what else its layer lacks
         if not (at_hand := [files for files in left if files.source]):
             break
-        yield from (_write_again(work, step, image, files) for files in at_hand)
+        yield from (_write_again(work, step, comparison.image, files) for files in at_hand)
         left = comparison.damage().parts
     if left and left[0].source:
         raise AnsibleError(f"{left[0].directory}/{left[0].files[0]} is damaged again: check the disk with dmesg")
     if left:
-        raise StepRefused("no_image", f"no other node has a whole copy of {image}: {_BY_HAND}")
+        raise StepRefused("no_image", f"no other node has a whole copy of {comparison.image}: {_BY_HAND}")
 
 
 def _write_again(work: Work, step: Step[ImageArgs], image: str, damaged: DamagedFiles) -> Part:
@@ -248,7 +266,15 @@ def _fetched(work: Work, step: Step[ImageArgs], image: str, host: str, file: str
                 work.pipe(_SCRIPT, {**_store(step), "do": "drop", "file": file}, 30, at=where)
 
 
-def _copy(work: Work, step: Step[ImageArgs], image: str, is_damaged: bool = False, is_only: bool = False) -> Part:
+def _copy(
+    work: Work,
+    step: Step[ImageArgs],
+    image: str,
+    is_damaged: bool = False,
+    *,
+    is_only: bool = False,
+    is_own: bool = False,
+) -> Part:
     """Copy a missing or damaged image from the first peer that has the image and the same processor.
 
     A damaged image is only removed once its replacement is on the node. `is_only` means that the images of kube-system
@@ -266,7 +292,7 @@ def _copy(work: Work, step: Step[ImageArgs], image: str, is_damaged: bool = Fals
     host, file = _export_on_peer(work, step, {**args, "machine": own.get("machine", "")})
     with _fetched(work, step, image, host, file):
         how = {"do": "replace" if own.get("there") else "load", "file": file, "peer": host, "only": is_only}
-        loaded = work.pipe(_SCRIPT, {**args, **how, "own": step.args.get("own", False)})
+        loaded = work.pipe(_SCRIPT, {**args, **how, "own": is_own})
     return work.outcome(loaded, step.title)
 
 

@@ -18,7 +18,7 @@ def apply(work: Work, step: Step[LayerArgs]) -> Iterator[Part]:
     is_changed, refusals = False, list[str]()
     for image in step.args["damaged"]:
         try:
-            for part in restore(work, step, image, may_replace=image in step.args["lost"]):
+            for part in restore(work, step, image, is_own=True, may_replace=image in step.args["lost"]):
                 is_changed = is_changed or part.changed
                 yield part
         except StepRefused as refusal:

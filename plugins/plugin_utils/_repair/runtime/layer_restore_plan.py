@@ -40,7 +40,6 @@ def _plan(node: Node, cluster: Cluster, findings: tuple[Finding, ...]) -> Planne
         "peers": peers,
         "runtime": runtime.kind,
         "socket": runtime.socket,
-        "own": True,
         "healthz": facts_of(node, KubeletFacts).healthz_at,
         "unheld": unheld(node, cluster),
     }

@@ -42,8 +42,6 @@ class ImageArgs(TypedDict):
     runtime: str
     socket: str
     peers: list[str]
-    # The images are those of applications, so they are not pinned.
-    own: NotRequired[bool]
 
 
 class NeededArgs(ImageArgs):

@@ -1,4 +1,4 @@
-# shellcheck shell=sh
+# shellcheck shell=sh disable=SC2154 # kr_delete_seen sets kr_uid
 # Saves and deletes the VolumeAttachment KR_ARG_ATTACHMENT of KR_ARG_VOLUME, and waits until its driver has detached.
 # Needs: admin.sh fields.sh
 # Requires: attachment volume

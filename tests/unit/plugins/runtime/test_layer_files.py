@@ -12,7 +12,10 @@ import pytest
 from builders.small_steps import Machine
 from builders.work import Work, planned
 
-from ansible_collections.kuberevive.cluster.plugins.plugin_utils._repair.runtime import layer_restore_apply
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._repair.runtime import (
+    image_copy_apply,
+    layer_restore_apply,
+)
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._repair.runtime.layer_comparison import Comparison
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._repair.work import StepRefused
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._sh.step_text import _flat
@@ -191,3 +194,13 @@ def test_a_link_of_the_image_never_leads_to_the_files_of_the_node(tmp_path, shel
     args = {"directory": nodes.own.base, "archive": nodes.own.blobs[0], "image": "web:1", "source": "its blob"}
     nodes.own.machine.run("layer_files.sh", do="unpack", runtime="docker", files="run/pid\nrun/new", **args)
     assert {path.name: path.read_text() for path in outside.iterdir()} == {"pid": "the node's own"}
+
+
+def test_without_gnu_tar_an_image_of_the_control_plane_is_still_replaced(tmp_path, shell):
+    nodes = Nodes(tmp_path, shell, "docker")
+    tear(nodes.own)
+    nodes.peer.machine.program("tar", "echo tar of busybox")
+    step = planned("image_copy", {"peers": ["w2"], "runtime": "docker", "socket": ""}, "w1")
+    with pytest.raises(StepRefused, match="no other node has web:1"):
+        list(image_copy_apply.restore(nodes, step, "web:1"))
+    assert nodes.asked == [("image", "w1"), ("image", "w2")]
