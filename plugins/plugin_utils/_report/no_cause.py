@@ -18,7 +18,7 @@ SCREEN = 24  # lines
 _MARGIN = 15
 _NEW = "new lines"
 # The most lines on the screen for one text, and for all texts with one label.
-_ROOM = {"fails": (2, 3), "narrowed to": (3, 4), "ruled out": (2, 2), "differs": (2, 4), "not tried": (2, 2)}
+_ROOM = {"fails": (2, 3), "narrowed to": (3, 4), "ruled out": (2, 3), "differs": (2, 4), "not tried": (2, 2)}
 _OF_A_MESSAGE, _OF_SEVERAL = 4, 8  # lines for a message of one line, and of several
 
 
@@ -48,7 +48,7 @@ def described(found: Inquiry, names: NodeNames, evidence: str) -> NoCause:
     rows = (
         Row("fails", tuple(fails)),
         Row("narrowed to", _sentences(clues.failing)),
-        Row("ruled out", ("; ".join(_sentences(clues.ruled_out)),) if clues.ruled_out else ()),
+        Row("ruled out", _sentences(clues.ruled_out)),
         Row("differs", _sentences(clues.differences)),
         Row("not tried", clues.untried),
         Row(_NEW, tuple(_quoted(line, names) for line in clues.new_lines) or ("none were found",)),

@@ -15,6 +15,7 @@ from ..common.clues import Clues, NewLine
 from ..common.failure_rules import cleaned, first_of, search, shape, unescaped
 from ..common.log_lines import tidy
 from ..common.sizes import grouped
+from ..edits.components import broken
 from .log_path import LogPath, kind_of
 
 __all__ = ["new_lines"]
@@ -43,10 +44,8 @@ class _Seen:
     is_of_subject: bool
     # The symptom quotes it.
     is_quoted: bool
-
-    @property
-    def is_last_word(self) -> bool:
-        return self.is_of_subject and self.message.is_last
+    # A failing pod, or a component that is down, has said nothing after it.
+    is_last_word: bool
 
 
 def new_lines(paths: Sequence[tuple[Finding, LogPath]], cluster: Cluster) -> Clues:
@@ -102,16 +101,19 @@ def _on_path(path: LogPath, symptom: Finding, cluster: Cluster) -> Iterator[_See
     quoted = shape(unescaped(" ".join(symptom.observed)))
     for host in dict.fromkeys((*path.hosts, *path.central)):
         now, skew = _now(cluster, host), cluster.node(host).clock_skew or 0
+        down = broken(cluster, cluster.node(host))
         for message in (message for message in _logged(cluster, host) if path.has(host, message)):
-            root = _root(message.text)
+            root, kind = _root(message.text), kind_of(message)
+            is_of_subject = not {(host, message.program), (host, kind)}.isdisjoint(path.subjects)
             yield _Seen(
                 host,
                 message,
                 message.first - skew,
                 message.last - skew,
                 goes_on=_goes_on(message, now),
-                is_of_subject=not {(host, message.program), (host, kind_of(message))}.isdisjoint(path.subjects),
+                is_of_subject=is_of_subject,
                 is_quoted=len(root) > 15 and root in quoted,
+                is_last_word=is_of_subject and message.is_last and (bool(message.container) or kind in down),
             )
 
 

@@ -143,3 +143,11 @@ def test_all_reports_have_the_lines_as_text(tmp_path):
 def test_the_archive_at_the_end_keeps_the_one_from_before_the_repairs(tmp_path):
     (first := archive_path(tmp_path, "run")).touch()
     assert (first.name, archive_path(tmp_path, "run").name) == ("evidence-run.tar.gz", "evidence-run-end.tar.gz")
+
+
+def test_the_last_line_of_a_program_that_runs_does_not_date_the_failure(monkeypatch):
+    stage = Part("the sandbox of a pod", "is not done", "w1", "kubelet")
+    monkeypatch.setattr(inquiry, "clues_of", lambda cluster, symptom: Clues(failing=(stage,)))
+    assert texts(STUCK, w1=[said("kubelet", "as always", since=9000, is_last=True), said("kubelet", QUOTED)]) == [
+        QUOTED
+    ]
