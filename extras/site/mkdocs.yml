@@ -27,6 +27,7 @@ nav:
       - clusters.md
       - playbooks.md
       - report.md
+      - no-cause.md
       - differences.md
       - certificate-report.md
       - reboot.md
