@@ -366,3 +366,28 @@ def test_the_configmap_is_a_reference_only_for_the_file_that_kubeadm_writes(path
     past = history.History(files={"kubelet": (file,)}, stored=mirror_pods.Stored(kubelet_config=kind))
     alone = replace(node("m1", "10.77.2.11"), history=past)
     assert [each.source for each in changes_of(Cluster((alone,), NOW), alone, "kubelet").references] == sources
+
+
+@pytest.mark.parametrize(
+    ("code", "error", "after", "is_blamed"),
+    [
+        ("controllers.lease_stale", "dial tcp 10.0.0.1:6443: connect: connection refused", 2, False),
+        ("controllers.lease_stale", "the lease was not renewed: Unauthorized", 70, True),
+        ("node.essential_pod_down", "dial tcp 10.96.0.1:443: connect: network is unreachable", 70, False),
+        ("node.essential_pod_down", "failed to list *v1.Service: Unauthorized", 70, True),
+    ],
+)
+def test_an_edit_of_an_api_server_that_works_is_only_blamed_for_clients_that_fail_at_it(
+    monkeypatch, code, error, after, is_blamed
+):
+    flagged = GOOD.replace("    - kube-scheduler\n", "    - kube-scheduler\n    - --audit-log-path=/log/audit\n")
+    file = ConfigFile(API, "manifest", "ok", text=flagged)
+    edit = Changes((file,), (), (Reference("backup", "/b", (API,), tuple(differences(file, GOOD))),), (API,))
+    monkeypatch.setattr(changed, "changes_of", lambda cluster, node, name: edit if "api" in name else Changes())
+    cluster = captured("current", "healthy")
+    master, *others = cluster.nodes
+    log = {"log_tail": (f"E0104 10:00:00.1 1 a.go:1] {error}",), "log_written": master.apiserver.started + after}
+    clients = replace(master.controllers, controllers=tuple(replace(c, **log) for c in master.controllers.controllers))
+    cluster = replace(cluster, nodes=(replace(master, controllers=clients, history=history.History()), *others))
+    (told,) = with_changes((Finding(code, "m1", "critical", "it fails", (error,)),), cluster)
+    assert bool(told.edited) is is_blamed
