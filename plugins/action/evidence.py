@@ -5,6 +5,7 @@ from __future__ import annotations
 
 import base64
 import gzip
+import os
 import shutil
 import tarfile
 from dataclasses import replace
@@ -13,6 +14,7 @@ from typing import Any
 
 from ansible.errors import AnsibleConnectionFailure, AnsibleError
 
+from ..plugin_utils._actions.look import in_parallel
 from ..plugin_utils._actions.offline import facts_to_save
 from ..plugin_utils._actions.step_base import StepBase
 from ..plugin_utils._report.private_file import private_file
@@ -37,8 +39,9 @@ class ActionModule(StepBase):
         folder = Path(str(self._task.args["directory"])).expanduser() / f"evidence-{self.store.run_id}"
         try:
             if not self._task.args.get("pack"):
-                return self._collected(folder)
+                return self._collected(folder, self.host)
             try:
+                self._collect_all(folder, [str(host) for host in self._task.args.get("hosts") or ()])
                 self._add_facts(folder)
                 return _packed(folder, archive_path(folder.parent, self.store.run_id))
             finally:  # also on a full disk, where the report needs the room
@@ -60,9 +63,20 @@ class ActionModule(StepBase):
         for name, text in files.items():
             _put(folder, name, text.encode())
 
-    def _collected(self, folder: Path) -> dict[str, Any]:
-        """Write this node's logs below `folder`, and return the task's result."""
-        node = self.store.node(self.host)
+    def _collect_all(self, folder: Path, hosts: list[str]) -> None:
+        """Write the logs of these hosts below `folder`."""
+        parent = os.getpid()
+
+        def collect(host: str) -> None:
+            if os.getpid() != parent:
+                self.after_fork()
+            self._collected(folder, host)
+
+        in_parallel(hosts, collect)
+
+    def _collected(self, folder: Path, host: str) -> dict[str, Any]:
+        """Write the host's logs below `folder`, and return the task's result."""
+        node = self.store.node(host)
         if node is None or not node.reachable:
             return {
                 "changed": False,
@@ -71,13 +85,13 @@ class ActionModule(StepBase):
         known = node.host.units if node.host else ()
         units = ["kubelet", *(unit.name for unit in known if unit.load != "not-found")]
         try:
-            answer = self.pipe("evidence.sh", {"bytes": _BYTES, "units": list(dict.fromkeys(units))}, _LIMIT)
+            answer = self.pipe("evidence.sh", {"bytes": _BYTES, "units": list(dict.fromkeys(units))}, _LIMIT, host)
         except (AnsibleConnectionFailure, AnsibleError) as error:
             return {"changed": False, "msg": f"no evidence from this node: {error}"}
         if not answer.values:
             return {"changed": False, "msg": f"no evidence from this node: {answer.why}"}
         for name, text in answer.values.items():
-            _put(folder, f"{self.host}/{plain(name).replace('/', '-')}.log", gzip.decompress(base64.b64decode(text)))
+            _put(folder, f"{host}/{plain(name).replace('/', '-')}.log", gzip.decompress(base64.b64decode(text)))
         return {"changed": False, "msg": f"collected {len(answer.values)} logs"}
 
 

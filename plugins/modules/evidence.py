@@ -20,6 +20,11 @@ options:
     description: Directory on the controller.
     type: path
     required: true
+  hosts:
+    description: With O(pack), first collects the logs of these hosts. Unlike a task for each host, that costs nothing if it is skipped.
+    type: list
+    elements: str
+    default: []
   pack:
     description: Write one archive of everything that this run has collected there, with an index, instead of
       collecting.

@@ -10,10 +10,13 @@
     survey_show: diagnosis
 
 - name: Save the facts and the logs
-  ansible.builtin.include_tasks: logs.yml
-  when:
-    - kuberevive_save_evidence | kuberevive.cluster.typed('bool') or survey_judgement.evidence | length > 0
-    - inventory_hostname in survey_judgement.keep_logs_of + ansible_play_batch[:1]
+  kuberevive.cluster.evidence:
+    directory: "{{ kuberevive_report_dir }}"
+    hosts: "{{ (survey_judgement.keep_logs_of + ansible_play_batch[:1]) | intersect(ansible_play_batch) }}"
+    pack: true
+  when: kuberevive_save_evidence | kuberevive.cluster.typed('bool') or survey_judgement.evidence | length > 0
+  run_once: true
+  changed_when: false # like the reports, it changes nothing in the cluster
 
 - name: Delete the canary pods
   ansible.builtin.import_tasks: canary_end.yml
