@@ -21,7 +21,7 @@ options:
     type: path
     required: true
   hosts:
-    description: With O(pack), first collects the logs of these hosts. Unlike a task for each host, that costs nothing if it is skipped.
+    description: With O(pack), first collects the logs of these hosts, so that one task does it all.
     type: list
     elements: str
     default: []
