@@ -11,9 +11,9 @@
 KR_NO_JOURNAL=1 # a diagnosis writes nothing on a node
 
 kr_own_request() {
-  kr_seconds=$1 kr_url=$KR_URL$2
+  kr_seconds=$1 kr_target=$KR_URL$2
   shift 2
-  kr_as "$kr_login" "$KR_ARG_CA" "$kr_seconds" "$kr_url" "$@"
+  kr_as "$kr_login" "$KR_ARG_CA" "$kr_seconds" "$kr_target" "$@"
 }
 
 kr_choose_login() {
