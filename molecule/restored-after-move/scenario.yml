@@ -1,5 +1,5 @@
 says: >-
-  Since the snapshot, the database has moved to another node, and has got a second volume. The restore names both, and the volume gets no second
+  Since the snapshot, the database has moved to another node, and a claim was made. The restore names both, and the volume gets no second
   writer.
 profile: v1.31
 layout: shop
@@ -20,4 +20,4 @@ also:
 undo: false # it would move the database again
 shows:
   - 'shop/db-0 is on m1 with pvc-\S+, and the restored\s+data\s+has\s+it\s+on\s+w1'
-  - 'the claim shop/data-db-1 gets a new, empty volume'
+  - 'the claim shop/data-archive-0 gets a new, empty volume'
