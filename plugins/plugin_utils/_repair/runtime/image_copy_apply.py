@@ -24,7 +24,8 @@ from .runtime_plan import DatabaseArgs, ImageArgs, NeededArgs
 
 __all__ = ["apply", "copy_held", "copy_needed", "load_own", "own_images", "restore"]
 
-_SCRIPT, _FILES = "image.sh", "layer_files.sh"
+_SCRIPT = "image.sh"
+_FILES = "layer_files.sh"
 _COMPARING = 1800  # seconds
 # The refusal code if a peer is unreachable or has no room. A failed export does not count: with
 # discard_unpacked_layers, it fails for good.
