@@ -3,7 +3,7 @@
 # KR_ARG_RECORDS aside. The kubelet is stopped meanwhile: it would start a container on the empty mount point.
 # Writes only: the kubelet's records of volumes that do not parse.
 # Needs: kubelet_lib.sh volume_lib.sh
-# Requires: drivers healthz mounts records
+# Requires: drivers healthz mounts records root
 
 kr_is_dead() {
   kr_limit 5 stat -f "$1" 2>&1 >/dev/null | grep -Eq ': [A-Za-z ]*(not connected|Stale|connection abort)[A-Za-z ]*$'

@@ -5,7 +5,7 @@
 #   registrar NAME  for each of KR_ARG_DRIVERS whose sidecar runs
 #   held DEVICE MAP for each disk that multipathd has taken
 # Needs: volume_lib.sh
-# Requires: drivers volumes
+# Requires: drivers root volumes
 
 kr_csi=kubernetes.io/csi
 for kr_file in "$KR_ARG_ROOT"/pods/*/volumes/kubernetes.io~csi/*/vol_data.json \

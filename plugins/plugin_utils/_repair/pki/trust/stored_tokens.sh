@@ -3,6 +3,7 @@
 # not accept. Unless this is a precheck, it then saves each such Secret and lets it get a new token.
 # Needs: token_lib.sh
 # Requires: secrets
+# Optional: precheck
 
 kr_secret_path() { printf '/api/v1/namespaces/%s/secrets/%s' "${1%/*}" "${1#*/}"; }
 
