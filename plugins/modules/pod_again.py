@@ -30,6 +30,7 @@ extends_documentation_fragment:
 EXAMPLES = r"""
 - name: Make the pods without a controller again that their node has turned away, shut down or evicted
   kuberevive.cluster.pod_again:
+    allow: [workload.pod_failed] # read in docs/consents.md what this consent allows
   register: repair
 
 - name: Show what was changed, and where the earlier files are
@@ -41,6 +42,7 @@ EXAMPLES = r"""
 
 - name: Only check whether the node needs this repair
   kuberevive.cluster.pod_again:
+    allow: [workload.pod_failed] # read in docs/consents.md what this consent allows
   check_mode: true
   register: preview
 

@@ -29,6 +29,7 @@ extends_documentation_fragment:
 EXAMPLES = r"""
 - name: Give a new token to the Secrets whose service account key is lost
   kuberevive.cluster.stored_token:
+    allow: [pki.stored_token_rejected] # read in docs/consents.md what this consent allows
   register: repair
 
 - name: Show what was changed, and where the earlier files are
@@ -40,6 +41,7 @@ EXAMPLES = r"""
 
 - name: Only check whether the node needs this repair
   kuberevive.cluster.stored_token:
+    allow: [pki.stored_token_rejected] # read in docs/consents.md what this consent allows
   check_mode: true
   register: preview
 

@@ -27,6 +27,7 @@ extends_documentation_fragment:
 EXAMPLES = r"""
 - name: Delete a VolumeAttachment that does not tell the truth about a living node
   kuberevive.cluster.volume_attach:
+    allow: [node.volume_stuck] # read in docs/consents.md what this consent allows
   register: repair
 
 - name: Show what was changed, and where the earlier files are
@@ -38,6 +39,7 @@ EXAMPLES = r"""
 
 - name: Only check whether the node needs this repair
   kuberevive.cluster.volume_attach:
+    allow: [node.volume_stuck] # read in docs/consents.md what this consent allows
   check_mode: true
   register: preview
 

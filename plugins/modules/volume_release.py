@@ -30,6 +30,7 @@ extends_documentation_fragment:
 EXAMPLES = r"""
 - name: Let the kubelet release or mount a volume that is stuck on its node
   kuberevive.cluster.volume_release:
+    allow: [node.volume_stuck] # read in docs/consents.md what this consent allows
   register: repair
 
 - name: Show what was changed, and where the earlier files are
@@ -41,6 +42,7 @@ EXAMPLES = r"""
 
 - name: Only check whether the node needs this repair
   kuberevive.cluster.volume_release:
+    allow: [node.volume_stuck] # read in docs/consents.md what this consent allows
   check_mode: true
   register: preview
 
