@@ -12,9 +12,9 @@ from typing import Any
 from ansible.errors import AnsibleError
 from ansible.utils.display import Display
 
-from ..plugin_utils._actions.backup_make import Made, compare_members, make, note_on_nodes, source_of
-from ..plugin_utils._actions.backup_place import kept_place
-from ..plugin_utils._actions.backup_trial import file_problems, proof_of, stage_for
+from ..plugin_utils._actions.backup.backup_make import Made, compare_members, make, note_on_nodes, source_of
+from ..plugin_utils._actions.backup.backup_place import kept_place
+from ..plugin_utils._actions.backup.backup_trial import file_problems, proof_of, stage_for
 from ..plugin_utils._actions.reads.backup_read import open_backup
 from ..plugin_utils._actions.step_base import StepBase
 from ..plugin_utils._backup import keys, store

@@ -48,6 +48,13 @@ EXAMPLES = r"""
   kuberevive.cluster.shutdown:
     within: 120s
   run_once: true
+  register: stop
+
+- name: Fail if a machine was not switched off cleanly
+  ansible.builtin.fail:
+    msg: "{{ stop.ending }}"
+  when: stop.ending | default('') | length > 0
+  run_once: true
 """
 
 RETURN = r"""

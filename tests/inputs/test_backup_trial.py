@@ -18,8 +18,8 @@ from builders.ports import reserved_port
 from builders.real_apiserver import HERE, api_server
 from builders.real_etcd import RECIPES, running
 
-from ansible_collections.kuberevive.cluster.plugins.plugin_utils._actions.backup_place import kept_place
-from ansible_collections.kuberevive.cluster.plugins.plugin_utils._actions.backup_trial import Stage, proof_of
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._actions.backup.backup_place import kept_place
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._actions.backup.backup_trial import Stage, proof_of
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._inspect.backup import Machine
 from kr_lab.build import ensure_program
 

@@ -31,7 +31,7 @@ def run(module: str, **args: Any) -> None:
 def test_an_unknown_option_is_rejected(module: str) -> None:
     planned = {"step": {"kind": module}} if "step" in documented_options(module) else {}
     for beside in ({}, planned):
-        with pytest.raises(AnsibleActionFail, match=f"{module} has no option nonsense;"):
+        with pytest.raises(AnsibleActionFail, match=f"{module} has no option nonsense[; ]"):
             run(module, nonsense=1, **beside)
 
 

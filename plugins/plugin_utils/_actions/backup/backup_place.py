@@ -10,10 +10,10 @@ from multiprocessing.connection import Connection
 
 from ansible.errors import AnsibleError
 
-from .._backup.errors import BackupError
-from .._repair.transfer.archived import WORK, place_for
-from .._repair.work import Work
-from .._transport.waiting import scaled
+from ..._backup.errors import BackupError
+from ..._repair.transfer.archived import WORK, place_for
+from ..._repair.work import Work
+from ..._transport.waiting import scaled
 
 __all__ = ["kept_place"]
 

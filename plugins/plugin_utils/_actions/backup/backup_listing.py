@@ -7,7 +7,7 @@ from collections.abc import Callable, Sequence
 from dataclasses import dataclass
 from typing import Any
 
-from .._transport.waiting import wait
+from ..._transport.waiting import wait
 
 __all__ = ["Ask", "Listed", "TrialFailed", "list_all"]
 

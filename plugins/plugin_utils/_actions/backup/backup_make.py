@@ -13,33 +13,33 @@ from typing import Any
 
 from ansible.errors import AnsibleError
 
-from .._backup.archive import Contents, packing
-from .._backup.errors import BackupError
-from .._backup.store import Store, put_backup
-from .._backup.streams import Writer
-from .._diagnose.nodes.machines import unfit
-from .._diagnose.pki.identity import ca_of
-from .._diagnose.views.backups import traits_of
-from .._diagnose.views.coverage import coverage
-from .._diagnose.views.etcd_access import no_reference
-from .._diagnose.views.etcd_corruption import agreement, why_not_compared
-from .._diagnose.views.etcd_membership import quorum_members
-from .._diagnose.views.leases import kubelet_version
-from .._diagnose.views.rbac import started_empty
-from .._inspect.backup import SNAPSHOT, Blob, Index, Machine, Proof, Receipt
-from .._inspect.runtime.runtimes import abilities
-from .._inspect.text.flags import flag_values
-from .._repair.etcd.etcd_args import peer_args
-from .._repair.etcd.etcd_client import snapshot_into
-from .._repair.transfer.archived import WORK
-from .._repair.transfer.machines import Files, read_machines
-from .._repair.transfer.node_files import Source, agreed, streamed, transfer
-from .._repair.work import StepRefused
-from ..model import Cluster, Node
+from ..._backup.archive import Contents, packing
+from ..._backup.errors import BackupError
+from ..._backup.store import Store, put_backup
+from ..._backup.streams import Writer
+from ..._diagnose.nodes.machines import unfit
+from ..._diagnose.pki.identity import ca_of
+from ..._diagnose.views.backups import traits_of
+from ..._diagnose.views.coverage import coverage
+from ..._diagnose.views.etcd_access import no_reference
+from ..._diagnose.views.etcd_corruption import agreement, why_not_compared
+from ..._diagnose.views.etcd_membership import quorum_members
+from ..._diagnose.views.leases import kubelet_version
+from ..._diagnose.views.rbac import started_empty
+from ..._inspect.backup import SNAPSHOT, Blob, Index, Machine, Proof, Receipt
+from ..._inspect.runtime.runtimes import abilities
+from ..._inspect.text.flags import flag_values
+from ..._repair.etcd.etcd_args import peer_args
+from ..._repair.etcd.etcd_client import snapshot_into
+from ..._repair.transfer.archived import WORK
+from ..._repair.transfer.machines import Files, read_machines
+from ..._repair.transfer.node_files import Source, agreed, streamed, transfer
+from ..._repair.work import StepRefused
+from ...model import Cluster, Node
+from ..look import look
+from ..step_base import StepBase
 from .backup_place import kept_place
 from .backup_trial import Stage, proof_of, runs_apiserver, stage_for
-from .look import look
-from .step_base import StepBase
 
 __all__ = ["Made", "compare_members", "disagreement", "make", "note_on_nodes", "source_of"]
 

@@ -13,17 +13,17 @@ from typing import Any
 
 from ansible.errors import AnsibleError
 
-from .._backup.archive import Contents
-from .._backup.commands import Command, command_of, start_problems
-from .._backup.pems import pair_problems
-from .._backup.trial_server import encryption_of, new_login, server_args
-from .._diagnose.nodes.backup_lacks import lacks_of, stored_elsewhere
-from .._inspect.backup import Machine, Proof
-from .._inspect.etcd.etcd_gateway import coded
-from .._repair.transfer.archived import WORK
-from .._repair.transfer.node_files import agreed, transfer
-from .._repair.work import StepRefused, Work
-from ..model import Cluster, Node
+from ..._backup.archive import Contents
+from ..._backup.commands import Command, command_of, start_problems
+from ..._backup.pems import pair_problems
+from ..._backup.trial_server import encryption_of, new_login, server_args
+from ..._diagnose.nodes.backup_lacks import lacks_of, stored_elsewhere
+from ..._inspect.backup import Machine, Proof
+from ..._inspect.etcd.etcd_gateway import coded
+from ..._repair.transfer.archived import WORK
+from ..._repair.transfer.node_files import agreed, transfer
+from ..._repair.work import StepRefused, Work
+from ...model import Cluster, Node
 from .backup_listing import Ask, Listed, TrialFailed, list_all
 
 __all__ = ["Stage", "file_problems", "proof_of", "runs_apiserver", "stage_for"]
