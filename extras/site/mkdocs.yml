@@ -42,6 +42,7 @@ nav:
       - limits.md
       - catalogue.md
       - connections.md
+      - applications.md
       - site-checks.md
       - comparison.md
       - faq.md

@@ -157,7 +157,8 @@ def test_a_bare_pod_that_was_turned_away_counts_but_not_one_that_its_controller_
     state = {"reason": "NodeAffinity", "message": "Pod was rejected: Predicate NodeAffinity failed"}
     failed = {"status": "NodeAffinity", "phase": "Failed", "unready": HOUR - 20, "starts": [WEEK], "state": state}
     cluster = rebooted().pod("billing/ledger", **failed).pod("ci/step", owner="Workflow", **failed).read()
-    (finding,) = findings(cluster)
+    cause, finding = findings(cluster)
+    assert (cause.code, finding.cause) == ("workload.pod_failed", cause.id)
     assert finding.summary.startswith("Pod billing/ledger does not run since the boot of w1: NodeAffinity: Pod was")
     assert census(judged(cluster), cluster).sentence == "0 of 1 workloads run"
 
