@@ -23,7 +23,7 @@ kr_raise_files() {
   kr_did "raised the limit of open files of the running $1 from $kr_now to $2"
 }
 
-kr_raise() {
+kr_raise_limit() {
   # shellcheck disable=SC2086 # three words
   set -- $1
   kr_raise_unit "$@"
@@ -53,4 +53,4 @@ kr_raise_unit() {
   [ "$(kr_unit_property "$1" "$kr_shown")" != "$kr_now" ] || kr_fail "$1 still has $2=$kr_now: see systemctl cat $1"
 }
 
-kr_each "$KR_ARG_LIMITS" kr_raise
+kr_each "$KR_ARG_LIMITS" kr_raise_limit

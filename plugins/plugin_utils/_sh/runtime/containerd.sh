@@ -74,9 +74,9 @@ kr_rt_describe() {
     is_next && tolower($2) == "value" { print $4; exit }' | base64 -d)"
 }
 kr_rt_exec() {
-  kr_most=$1
+  kr_exec_limit=$1
   shift
-  kr_ctr "$kr_most" tasks exec --exec-id "kuberevive-$$" "$@"
+  kr_ctr "$kr_exec_limit" tasks exec --exec-id "kuberevive-$$" "$@"
 }
 kr_rt_start() { kr_ctr 60 run -d --null-io "$(kr_ctr_name "$1")" "$2"; }
 kr_rt_runs() { kr_ctr_tasks | grep -qxF -e "$1"; }

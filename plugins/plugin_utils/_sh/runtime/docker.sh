@@ -24,9 +24,9 @@ kr_rt_containers() { kr_docker 30 ps -aq --no-trunc; }
 kr_rt_of_pods() { kr_docker 10 ps -q --no-trunc -f label=io.kubernetes.docker.type=container; }
 kr_rt_describe() { kr_docker 10 inspect --format '{{json .}}' "$1"; }
 kr_rt_exec() {
-  kr_most=$1
+  kr_exec_limit=$1
   shift
-  kr_docker "$kr_most" exec "$@"
+  kr_docker "$kr_exec_limit" exec "$@"
 }
 kr_rt_start() { kr_docker 60 run -d --network none --name "$2" "$1"; }
 kr_rt_runs() { [ -n "$(kr_docker 20 ps -q --filter "name=^/$1\$" 2>/dev/null)" ]; }
