@@ -18,7 +18,7 @@ _MARK = "pod-"  # followed by NAMESPACE.NAME: see pod_again.sh
 
 @once
 def failed_pods(cluster: Cluster) -> dict[str, Pod]:
-    """Map NAMESPACE/NAME to each such pod, unless it had ended long before any outage."""
+    """Map NAMESPACE/NAME to each such pod, unless it was evicted or shut down long before any outage."""
     bare = (account for account in accounts(cluster).values() if account.workload.kind == "Pod")
     return {account.pod.name: account.pod for account in bare if account.pod and _is_victim(account, cluster)}
 
@@ -33,10 +33,16 @@ def _is_victim(account: Account, cluster: Cluster) -> bool:
     why = f"{pod.reason}: {pod.message}"
     if search(why, "pod_ended_by_itself"):
         return False
-    if search(why, "pod_turned_away"):  # without an outage, the pod has asked for what its node does not have
-        return not account.is_own
+    if search(why, "pod_turned_away"):  # a pod that has never run may ask for what its node does not have
+        return not account.is_own or _has_run(pod, cluster)
     is_recent = not account.is_own or cluster.now.timestamp() - account.since < DAY
     return is_recent and (pod.restart_policy == "Always" or bool(search(why, "pod_ended_by_node")))
+
+
+def _has_run(pod: Pod, cluster: Cluster) -> bool:
+    """Tell whether the pod's node has a record of a start. The status of a pod that is turned away loses all times."""
+    runs = cluster.applications.nodes.get(pod.node) if cluster.applications else None
+    return runs is not None and any(runs.starts.get(f"{pod.uid}/{container.name}") for container in pod.containers)
 
 
 def why_not_again(pod: Pod, cluster: Cluster) -> str:

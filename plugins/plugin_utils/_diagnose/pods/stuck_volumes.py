@@ -60,10 +60,8 @@ def _by_host(cluster: Cluster) -> dict[str, list[Need]]:
 
 
 def _needs(pod: Pod, cluster: Cluster) -> Iterator[Need]:
-    facts, host = cluster.applications or Applications(), host_of(pod.node, cluster)
+    facts = cluster.applications or Applications()
     waited = cluster.now.timestamp() - max(pod.created, pod.accepted, pod.deleted)
-    if host is not None and host.kubelet is not None:
-        waited = min(waited, host.kubelet.active_for or 0)
     is_overdue = waited > _PATIENCE and not any(container.running_since for container in pod.containers)
     for claim in filter(None, map(facts.claims.get, pod.claims)):
         if volume := facts.volumes.get(claim.volume):

@@ -96,6 +96,7 @@ def ended(reason, message="", *, ago=590, site=None, phase="Failed", **more):
     "cluster",
     [
         lambda: ended("NodeAffinity", "Pod was rejected: Predicate NodeAffinity failed"),
+        lambda: ended("NodeAffinity", ago=90 * DAY),  # as on a real node: only the time of its creation is left
         lambda: ended("OutOfnvidia.com/gpu", policy="OnFailure"),
         lambda: ended("Terminated", "Pod was terminated in response to imminent node shutdown.", phase="Succeeded"),
         lambda: ended("Evicted", "The node was low on resource: memory.", site=Site()),
@@ -184,6 +185,11 @@ def test_an_attachment_that_its_node_does_not_use_is_deleted(on, error):
 def test_other_volumes_are_not_touched(cluster):
     allowed = cluster().allowing(CONSENTS)
     assert [step.kind for step in plan(allowed, judge(allowed)[0])[0] if step.kind.startswith("volume")] == []
+
+
+def test_a_restart_of_the_kubelet_by_another_repair_does_not_hide_the_attachment():
+    cluster = changed(database("w1", NO_DEVICE, free=("pv1",)), "w1", "kubelet", active_for=5)
+    assert "node.attachment_stale@w1" in dict(roots(cluster))
 
 
 def test_a_damaged_record_is_moved_and_the_attachment_is_left_to_kubernetes():
