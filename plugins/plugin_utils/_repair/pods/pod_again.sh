@@ -42,8 +42,8 @@ kr_successor() {
   printf '%s\n' "$kr_old" | kr_without "$(printf %s "$kr_added" | tr -s '\n ' ' ')"
 }
 
-# kr_why_not: print why the API server has refused a pod. Only a 403 is known not to quote its values.
-kr_why_not() {
+# kr_pod_refusal: print why the API server has refused a pod. Only a 403 is known not to quote its values.
+kr_pod_refusal() {
   if [ "$KR_CODE" = 403 ]; then kr_answered; return; fi
   printf 'HTTP %s %s' "$KR_CODE" "$({ kr_field reason; kr_field 'details.causes.*.field'; } | tr '\n' ' ')"
 }
@@ -60,7 +60,7 @@ kr_may_delete() {
     kr_keep_pod "the claim of its ephemeral volume only serves this very pod"
   # The name is tested last, so a conflict means that all else was accepted.
   kr_send 40 POST "$KR_PODS?dryRun=All&pretty=0" json "$(kr_successor)"
-  [ "$KR_CODE:$(kr_field reason)" = 409:AlreadyExists ] || kr_keep_pod "a new one would be refused: $(kr_why_not)"
+  [ "$KR_CODE:$(kr_field reason)" = 409:AlreadyExists ] || kr_keep_pod "a new one would be refused: $(kr_pod_refusal)"
 }
 
 kr_old_is_gone() {
@@ -70,7 +70,7 @@ kr_old_is_gone() {
 
 kr_admin
 if [ -n "${KR_ARG_MARK:-}" ]; then
-  KR_UNFINISHED=$KR_ARG_MARK kr_saved=${KR_ARG_MARK%/*}/${KR_ARG_MARK##*/unfinished-}.json
+  kr_saved=${KR_ARG_MARK%/*}/${KR_ARG_MARK##*/unfinished-}.json
   kr_private "${KR_ARG_MARK%/*/*}" && kr_old=$(cat "$kr_saved") && kr_uid=$(kr_field metadata.uid "$kr_old") &&
     [ -n "$kr_uid" ] || kr_refuse no_copy "$kr_saved cannot be read: make the pod yourself, and remove $KR_ARG_MARK"
 else
@@ -88,13 +88,13 @@ fi
 if ! kr_old_is_gone; then
   kr_journal "unrecorded pods/$KR_ARG_POD"
   kr_send 20 DELETE "$KR_POD" json "{\"propagationPolicy\":\"Orphan\",\"preconditions\":{\"uid\":\"$kr_uid\"}}"
-  case $KR_CODE in 20?) ;; *) kr_fail "the pod $KR_ARG_POD could not be deleted: $(kr_why_not)" ;; esac
+  case $KR_CODE in 20?) ;; *) kr_fail "the pod $KR_ARG_POD could not be deleted: $(kr_pod_refusal)" ;; esac
   kr_did "deleted the failed pod $KR_ARG_POD; it is saved as $kr_saved"
   kr_wait 180 "the pod to be gone" kr_old_is_gone || kr_fail "the pod $KR_ARG_POD is not gone yet: run again"
 fi
 if [ "$KR_CODE" = 200 ]; then kr_did "found that the pod $KR_ARG_POD has been made again"; else
   kr_send 40 POST "$KR_PODS?pretty=0" json "$(kr_successor)"
-  [ "$KR_CODE" = 201 ] || kr_fail "the pod $KR_ARG_POD could not be made, and is saved as $kr_saved: $(kr_why_not)"
+  [ "$KR_CODE" = 201 ] || kr_fail "the pod $KR_ARG_POD could not be made, and is saved as $kr_saved: $(kr_pod_refusal)"
   kr_did "made the pod $KR_ARG_POD again"
 fi
-rm -f "$KR_UNFINISHED"
+rm -f "${KR_ARG_MARK:-$KR_UNFINISHED}"
