@@ -23,6 +23,7 @@ __all__ = [
 ]
 
 _PATIENCE = 60  # seconds in which a volume is usually released, attached and mounted
+_ATTACHING = 20  # seconds in which a new attachment may still lack its device
 _STILL = 330  # seconds: after its first 25 events, a pod gets one in five minutes
 
 
@@ -34,6 +35,8 @@ class Need:
     volume: str
     # The SHA-256 of its handle, which names the directory of its device on a node.
     digest: str
+    # The name that Kubernetes gives to its attachment to the pod's node.
+    wanted: str
     # To nodes that report.
     attachments: tuple[Attachment, ...]
     # The pod has waited for too long, with no container running.
@@ -66,13 +69,18 @@ def _needs(pod: Pod, cluster: Cluster) -> Iterator[Need]:
     for claim in filter(None, map(facts.claims.get, pod.claims)):
         if volume := facts.volumes.get(claim.volume):
             living = (a for a in facts.attachments if a.volume == claim.volume and a.node not in silent_nodes(cluster))
-            yield Need(pod, claim.volume, hashlib.sha256(volume.handle.encode()).hexdigest(), tuple(living), is_overdue)
+            wanted = f"csi-{_digest(volume.handle + volume.driver + pod.node)}"
+            yield Need(pod, claim.volume, _digest(volume.handle), wanted, tuple(living), is_overdue)
 
 
-def mount_error(pod: Pod, cluster: Cluster) -> str:
-    """Return the kubelet's error in mounting a volume of the pod, unless a container has been started since."""
+def _digest(text: str) -> str:
+    return hashlib.sha256(text.encode()).hexdigest()
+
+
+def mount_error(pod: Pod, cluster: Cluster, after: int = 0) -> str:
+    """Return the kubelet's error in mounting a volume of the pod, if it is newer than `after` and all its starts."""
     times = (max(c.running_since, c.ending.began if c.ending else 0) for c in pod.containers)
-    since = max((cluster.now.timestamp() - _STILL, *times))
+    since = max((cluster.now.timestamp() - _STILL, after, *times))
     return next(
         (e.message for e in pod.events if e.reason in ("FailedMount", "FailedMapVolume") and e.last > since), ""
     )
@@ -117,11 +125,12 @@ def stale_attachments(node: Node, cluster: Cluster) -> dict[Attachment, Need]:
         return {}
     for need in (need for need in needs_on(node, cluster) if need.is_overdue and not need.pod.deleted):
         is_blocked = not any(attachment.node == need.pod.node for attachment in need.attachments)
-        lacks_device = search(mount_error(need.pod, cluster), "volume_device_missing")
         if need.volume not in state.free or any(map(need.has, state.torn)):
             continue
         for attachment in (a for a in need.attachments if a.is_attached and not a.deleted):
             is_old = cluster.now.timestamp() - attachment.created > _PATIENCE
+            said = mount_error(need.pod, cluster, attachment.created + _ATTACHING)
+            lacks_device = search(said, "volume_device_missing")
             is_in_the_way = lacks_device if attachment.node == need.pod.node else is_blocked
             if is_old and is_in_the_way and host_of(attachment.node, cluster) is node:
                 found[attachment] = need

@@ -98,6 +98,7 @@ class _Stale(TypedDict):
     attachment: str
     volume: str
     digest: str
+    wanted: str
 
 
 class AttachArgs(TypedDict):
@@ -108,7 +109,7 @@ class AttachArgs(TypedDict):
 def _plan_attach(node: Node, cluster: Cluster, findings: tuple[Finding, ...]) -> Planned[AttachArgs]:
     master, named = _master(cluster), {finding.about for finding in findings}
     stale: list[_Stale] = [
-        {"attachment": attachment.name, "volume": need.volume, "digest": need.digest}
+        {"attachment": attachment.name, "volume": need.volume, "digest": need.digest, "wanted": need.wanted}
         for attachment, need in stale_attachments(node, cluster).items()
         if attachment.name in named
     ]

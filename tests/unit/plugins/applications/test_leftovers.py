@@ -146,10 +146,10 @@ MOUNT = "/var/lib/kubelet/pods/pods-shop-db-0/volumes/kubernetes.io~csi/pv1/moun
 NO_DEVICE = "MountVolume.MountDevice failed: Failed to find device path /dev/xvdba"
 
 
-def database(on="w1", error="", since=500, cluster=None, pod=None, attachment=None, **state):
+def database(on="w1", error="", since=500, cluster=None, pod=None, attachment=None, said=10, **state):
     """db-0 waits on w1, and its volume is attached to `on`, which shows that state."""
     volumes = [{"name": "data", "persistentVolumeClaim": {"claimName": "data"}}]
-    events = [("FailedMount", error, 10)] * bool(error)
+    events = [("FailedMount", error, said)] * bool(error)
     pod = {**(pod or waiting("ContainerCreating", since)), "created": since, "volumes": volumes, "events": events}
     cluster = after_a_boot().workload("StatefulSet", "shop/db", pod).read(cluster)
     attached = replace(facts.Attachment("csi-1", "pv1", on, True, created=NOW - DAY), **attachment or {})
@@ -177,10 +177,19 @@ def test_an_attachment_that_its_node_does_not_use_is_deleted(on, error):
         lambda: database("m2", unread="no answer"),
         lambda: database("m2", free=("pv1",), since=20),
         lambda: database("m2", free=("pv1",), cluster=silenced(quiet_cluster(), "m2", 300)),
+        lambda: database("w1", NO_DEVICE, free=("pv1",), attachment={"created": NOW - 70}, said=100),
         lambda: database("w1", 'secret "key" not found', free=("pv1",)),
         lambda: database("w1", torn=("/var/lib/kubelet/pods/old/volumes/kubernetes.io~csi/pv2/vol_data.json",)),
     ],
-    ids=["in use", "unread", "on its way", "a silent node", "another error", "the record of another volume"],
+    ids=[
+        "in use",
+        "unread",
+        "on its way",
+        "a silent node",
+        "attached anew",
+        "another error",
+        "the record of another volume",
+    ],
 )
 def test_other_volumes_are_not_touched(cluster):
     allowed = cluster().allowing(CONSENTS)

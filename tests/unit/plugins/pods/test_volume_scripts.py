@@ -100,6 +100,9 @@ def test_the_attachment_is_saved_and_its_finalizer_left_to_the_driver(tmp_path, 
     machine, path = Machine(tmp_path, shell), "/apis/storage.k8s.io/v1/volumeattachments/csi-1"
     there = [(200, '{"metadata":{"uid":"u1","finalizers":["attacher"]}}')]
     machine.answers({f"GET {path}": there, f"DELETE {path}": there})
-    assert "has not detached" in machine.run("volume_attach.sh", AT_ONCE, attachment="csi-1", volume="pv1").failure
+    assert (
+        "has not detached"
+        in machine.run("volume_attach.sh", AT_ONCE, attachment="csi-1", volume="pv1", wanted="csi-1").failure
+    )
     assert machine.asked("DELETE", "PATCH", "PUT") == [f'DELETE {path} {{"preconditions":{{"uid":"u1"}}}}']
     assert len(list(tmp_path.rglob("volumeattachment-csi-1.json"))) == 1
