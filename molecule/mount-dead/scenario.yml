@@ -10,6 +10,7 @@ settle: 20
 allow: [node.volume_stuck]
 finds:
   kubelet.volume_stuck: [w1]
-follows: ["workload.*", host.mount_hangs]
+  host.mount_hangs: [w1]
+follows: ["workload.*"]
 steps:
   volume_release: [w1]
