@@ -29,6 +29,18 @@ LEFT_OUT = {
     "kubelet.network_plugin_broken": "it changes a Deployment that must be kept",
     "kubelet.only_etcd_manifest_emptied": "it needs a single control plane node",
     "kubelet.only_manifests_emptied": "it needs a single control plane node",
+    "etcd.restored_by_hand": "it needs a single control plane node",
+    "host.route_missing": "it only breaks flannel",
+    **dict.fromkeys(("node.cut_off", "node.cut_from_cluster", "node.reconnected"), "it needs a second worker"),
+    **dict.fromkeys(
+        (
+            *("kubelet.volume_mount_dead", "kubelet.volume_record_empty", "node.attachment_stale"),
+            *("node.driver_unregistered", "pki.stored_token_stale", "runtime.layer_empty", "shop.local_volume"),
+            *("shop.moved_since_snapshot", "workload.broken_by_teams", "workload.key_in_memory"),
+            "workload.pods_turned_away",
+        ),
+        "it needs the layout shop",
+    ),
 }
 _IMPOSSIBLE = {  # by profile, which lacks that runtime, add-on or feature of the kubelet
     "current": {

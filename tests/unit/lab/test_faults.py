@@ -14,7 +14,8 @@ from .test_state import lab
 
 CATALOGUE = {fault.name: fault for fault in faults.catalogue()}
 LAYERS = {"host", "runtime", "pki", "kubelet", "etcd", "apiserver", "rbac", "controllers", "network", "incident"}
-LAYERS |= {"boot", "addon", "node"}  # as the codes of their findings begin
+LAYERS |= {"boot", "addon", "node", "workload"}  # as the codes of their findings begin
+LAYERS |= {"shop"}  # changes of the shop that prepare a fault
 
 
 @pytest.mark.parametrize("name", sorted(CATALOGUE))
