@@ -354,6 +354,14 @@
   sample: '"command failed" err="failed to run Kubelet: [cpumanager] unable to determine reserved CPU resources for static policy"'
 
 # What the configuration names.
+- name: runtime_starting
+  pattern: 'server is not initialized yet'
+  check: nothing
+  cause: the container runtime was still starting
+  advice: wait until systemd starts the kubelet again; if the message stays, read the log of containerd
+  sample: >-
+    "command failed" err="failed to run Kubelet: validate service connection: validate CRI v1 runtime API for endpoint
+    \"unix:///run/containerd/containerd.sock\": rpc error: code = Unknown desc = server is not initialized yet"
 - name: runtime_unreachable
   pattern: 'dial unix:? (?P<subject>/\S+): connect|Cannot connect to the Docker daemon|unknown service runtime\.'
   check: socket
