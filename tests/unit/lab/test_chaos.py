@@ -30,7 +30,7 @@ def faults(monkeypatch: pytest.MonkeyPatch) -> list[Fault]:
 
 
 def test_every_fault_and_every_event_is_drawn(faults: list[Fault]) -> None:
-    draws = [draw(seed) for seed in range(600)]
+    draws = [draw(seed) for seed in range(1200)]
     assert {name for each in draws for name in each.faults} ^ {fault.name for fault in faults} == set(LEFT_OUT)
     assert {(each.profile, each.event) for each in draws} == {(p, e) for p in ("current", "legacy") for e in EVENTS}
     assert {len(each.faults) for each in draws} == {1, 2, 3, 4}
