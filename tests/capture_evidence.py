@@ -6,21 +6,15 @@ Keeps the facts without the logs as tests/fixtures/evidence/NAME.tar.gz, and tod
 from __future__ import annotations
 
 import sys
-import tarfile
 from pathlib import Path
 
-from builders.evidence import FIXTURES, findings_in
+from builders.evidence import FIXTURES, findings_in, keep_facts
 
 
 def main(archive: str, name: str) -> None:
     """Write both files."""
     kept = FIXTURES / f"{name}.tar.gz"
-    with tarfile.open(archive) as given, tarfile.open(kept, "w:gz") as facts:
-        for member in given:
-            if member.isreg() and member.name.endswith(".json"):
-                bare = tarfile.TarInfo(member.name)  # without the name of its owner
-                bare.size = member.size
-                facts.addfile(bare, given.extractfile(member))
+    keep_facts(Path(archive), kept)
     expected = Path(FIXTURES, f"{name}.txt")
     expected.write_text(findings_in(kept), encoding="utf-8")
     print(f"Correct {expected}: it has what is found today.")

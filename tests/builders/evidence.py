@@ -9,7 +9,7 @@ from pathlib import Path
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._actions.offline import judge_archive
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._run.evidence_archive import fact_files
 
-__all__ = ["FIXTURES", "FOLDER", "files_of", "findings_in", "packed"]
+__all__ = ["FIXTURES", "FOLDER", "files_of", "findings_in", "keep_facts", "packed"]
 
 FIXTURES = Path(__file__).parents[1] / "fixtures" / "evidence"
 FOLDER = "evidence-20270102T030405Z-0123abcd"
@@ -19,6 +19,16 @@ def findings_in(archive: Path) -> str:
     """One line for each finding of the archive, with its cause if it has one."""
     findings = judge_archive(archive).judgement.findings
     return "".join(sorted({f"{f.id} <- {f.cause}\n" if f.cause else f"{f.id}\n" for f in findings}))
+
+
+def keep_facts(archive: Path, kept: Path) -> None:
+    """Copy the facts of an archive, without its logs."""
+    with tarfile.open(archive) as given, tarfile.open(kept, "w:gz") as facts:
+        for member in given:
+            if member.isreg() and member.name.endswith(".json"):
+                bare = tarfile.TarInfo(member.name)  # without the name of its owner
+                bare.size = member.size
+                facts.addfile(bare, given.extractfile(member))
 
 
 def files_of(cluster, unread=()):

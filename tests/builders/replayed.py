@@ -26,6 +26,7 @@ case $sent in
   *"/apis/apps/v1/statefulsets?"*) cat "${0%/*}/workloads.txt" ;;
   *"kr_read_lists() {"*) echo @done ;; # no list of pods was captured
   *"kr_is_booting() {"*) echo @done ;; # nothing advances on a captured node
+  *"kr_view_rows() ("* | *"kr_silent=' '"* | *"kr_own_request() {"*) echo @done ;; # no views and no experiments
   *"kr_step() {"*) REPAIR ;;
   *) TZ=UTC printf -v now '%(%FT%T)T.000000Z' -1
     [ -z "$log" ] || echo "$host $(sed -n "/^KR_SECTIONS=/{s/^KR_SECTIONS=//;s/[:0-9']//g;p;q}" <<<"$sent")" >>"$log"

@@ -37,7 +37,7 @@ kr_off_start() {
   { [ -n "$kr_earlier" ] || printf '%s\n' "$KR_ARG_RECORD" >"$KR_OFF/json"; } &&
     printf '%s\n' "$KR_ARG_STEPS" >"$KR_OFF/steps" || kr_fail "could not write to $KR_OFF: free some space in /run"
   # Without the default dependencies, the unit outlives the others, and can force the power off.
-  kr_said=$(kr_limit 20 systemd-run --no-block "--unit=kuberevive-shutdown-$$" -p DefaultDependencies=no \
+  kr_said=$(kr_limit 20 systemd-run --no-block --unit "kuberevive-shutdown-$$" -p DefaultDependencies=no \
     /bin/sh "$KR_OFF/steps" 2>&1) || kr_fail "systemd did not start the steps: $kr_said"
 }
 

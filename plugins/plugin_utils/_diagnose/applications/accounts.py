@@ -7,6 +7,7 @@ from dataclasses import dataclass, field, replace
 
 from ..._inspect.applications.applications import Applications, Pod, Workload
 from ...model import Cluster, once
+from ..common.checklist import NotApplicable, Ok, Verdict
 from ..common.failure_rules import first_of, search
 from ..common.node_gates import briefly
 from ..views.last_shutdown import last_shutdown, ran_before
@@ -15,7 +16,7 @@ from .onset import Onset, has_started, onset
 from .outages import DAY, Outage, has_had_outage, kubelet_started, outages
 from .silence import host_of, silent_nodes
 
-__all__ = ["Account", "account_of", "accounts"]
+__all__ = ["Account", "account_of", "accounts", "nothing_found"]
 
 _REPLACED = 3600  # seconds after an outage in which a pod that somebody has deleted is taken for an attempt at a repair
 _CLOCKS = 2  # seconds
@@ -54,6 +55,12 @@ def accounts(cluster: Cluster) -> dict[str, Account]:
     found = (_with_shutdown(_account(workload, facts, cluster), cluster) for workload in down)
     past = int(cluster.now.timestamp()) - 1  # the clock of a node may be ahead
     return {account.workload.object: replace(account, since=min(account.since, past)) for account in found}
+
+
+def nothing_found(cluster: Cluster) -> Verdict:
+    """Return the verdict of a check that has found no cause for any pod. Unread pods prove nothing."""
+    facts = cluster.applications
+    return Ok() if facts is not None and not facts.unread else NotApplicable("the workloads were not read")
 
 
 def account_of(pod: str, cluster: Cluster) -> Account | None:

@@ -5,7 +5,8 @@ from __future__ import annotations
 from collections.abc import Iterator
 
 from ...model import Cluster, Node
-from ..common.checklist import CouldNotTell, Found, Ok, Verdict, check
+from ..applications.accounts import nothing_found
+from ..common.checklist import CouldNotTell, Found, Verdict, check
 from ..common.node_gates import briefly
 from ..views.leases import lease_reporter
 from .stored_tokens import failing_with
@@ -41,4 +42,5 @@ def _rejected(__: Node, cluster: Cluster) -> Iterator[Verdict]:
             explains=tuple(pods),
         )
     if not facts.rejected:
-        yield CouldNotTell(f"the tokens in Secrets could not be tested: {facts.unread}") if facts.unread else Ok()
+        unread = CouldNotTell(f"the tokens in Secrets could not be tested: {facts.unread}")
+        yield unread if facts.unread else nothing_found(cluster)

@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 from ...model import Cluster, Node
+from ..applications.accounts import nothing_found
 from ..common.checklist import Found, Ok, Verdict, check
 from ..views.leases import lease_reporter
 from .failed_pods import failed_pods, half_made
@@ -27,7 +28,7 @@ def _failed(__: Node, cluster: Cluster) -> list[Verdict]:
             explains=(name,),
         )
         for name, pod in failed_pods(cluster).items()
-    ] or [Ok()]
+    ] or [nothing_found(cluster)]
 
 
 @check("workload.pod_not_made", on="masters", layer="controllers", needs=("host",), at_boot="cured")

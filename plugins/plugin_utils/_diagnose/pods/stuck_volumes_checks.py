@@ -6,7 +6,7 @@ import re
 from collections.abc import Iterator
 
 from ...model import Cluster, Node
-from ..applications.accounts import account_of
+from ..applications.accounts import account_of, nothing_found
 from ..applications.silence import host_of
 from ..common.checklist import CouldNotTell, Found, Ok, Verdict, check
 from ..common.failure_rules import first_of
@@ -52,7 +52,7 @@ def _stale(node: Node, cluster: Cluster) -> list[Verdict]:
         summary = f"{pod.name} waits for the volume {need.volume}, which counts as attached to {node.name}, which {how}"
         evidence = (f"VolumeAttachment {attachment.name}", *filter(None, (innermost(mount_error(pod, cluster)),)))
         found.append(Found("critical", summary, evidence, about=attachment.name, explains=(pod.name,)))
-    return found or [Ok()]
+    return found or [nothing_found(cluster)]
 
 
 @check(
@@ -72,7 +72,7 @@ def _unusable(node: Node, cluster: Cluster) -> list[Verdict]:
         if why := _of_device(need, node, cluster) or _of_driver(need, node, cluster):
             summary = f"{need.pod.name} cannot get its volume {need.volume}: {why[0]}"
             found[summary] = Found("critical", summary, why[1:], about=need.volume, explains=(need.pod.name,))
-    return [*found.values()] or [Ok()]
+    return [*found.values()] or [nothing_found(cluster)]
 
 
 def _of_device(need: Need, node: Node, cluster: Cluster) -> tuple[str, ...]:

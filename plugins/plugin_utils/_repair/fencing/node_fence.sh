@@ -4,7 +4,7 @@
 # Refuses if a sign of life of a type in KR_ARG_SIGNS comes from KR_ARG_ADDRESSES. With KR_ARG_BY_HAND, this script does
 # what the controller manager does from version 1.28 on.
 # Needs: fence_lib.sh life_lib.sh
-# Requires: addresses attachments bare by_hand pods proof renewed signs value
+# Requires: addresses attachments bare by_hand node pods proof renewed signs value
 
 kr_add_taint() {
   case $kr_taints in

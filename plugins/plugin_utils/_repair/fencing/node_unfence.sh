@@ -1,7 +1,7 @@
 # shellcheck shell=sh
 # Removes the out-of-service taint with KR_ARG_VALUE from the Node KR_ARG_NODE. Any other taint stays.
 # Needs: fence_lib.sh
-# Requires: value
+# Requires: node value
 
 kr_drop_taint() {
   kr_taints=$(printf '%s\n' "$kr_taints" |

@@ -32,7 +32,8 @@ def test_maps_follow_and_only_a_rejected_token_is_renewed(machine):
         table |= {f"GET {path}": [{"data": {"a": text.replace("@", "10.0.0.1")}}], f"PUT {path}": [{}]}
     table["GET /api/v1/secrets"] = [{"rows": [{"object": {"metadata": {"name": n, "namespace": "a"}}} for n in tokens]}]
     for name in tokens:
-        secret = {"data": {"token": base64.b64encode(f"hunter2{name}".encode()).decode()}}
+        token = base64.b64encode(f"hunter2{name}".encode()).decode()
+        secret = {"type": "kubernetes.io/service-account-token", "data": {"token": token}}
         table |= {f"{method} /api/v1/namespaces/a/secrets/{name}": [secret] for method in ("GET", "PATCH")}
     machine.answers({key: [(200, json.dumps(body)) for body in bodies] for key, bodies in table.items()})
     reviews = [(201, json.dumps({"status": {"authenticated": name == "good"}})) for name in tokens]

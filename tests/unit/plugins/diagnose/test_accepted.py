@@ -123,7 +123,7 @@ def test_it_is_read_as_people_type_it(value):
 @pytest.mark.parametrize(
     ("value", "error"),
     [
-        ("host.swap_on", "kuberevive_accept must be a list of entries with code, hosts, reason"),
+        ("host.swap_on", "kuberevive_accept must be a list of entries with code, hosts or workloads, reason"),
         (entry(), "must be a list"),
         (["host.swap_on"], "entry 1: this is no map"),
         ([entry(), entry(reason=" ")], "entry 2: reason is missing"),

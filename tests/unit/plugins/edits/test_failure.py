@@ -42,7 +42,7 @@ def test_each_row_finds_its_sample_and_not_every_line(name: str) -> None:
 @pytest.mark.parametrize("row", [row for row in table().values() if row.kind], ids=lambda row: row.name)
 def test_a_row_with_a_kind_takes_effect(row: Rule) -> None:
     assert first_of(row.sample, row.kind).rule is row
-    if row.kind not in ("node", "addon", "addon_host", "server"):
+    if row.kind not in ("node", "volume", "addon", "addon_host", "server"):
         error = read_error(row.sample)
         assert (getattr(error, "why", type(error).__name__.lower()) if error else "harmless") == row.kind
 

@@ -21,12 +21,29 @@ from ansible_collections.kuberevive.cluster.plugins.plugin_utils.model import Cl
 _REPORTED = "the section is not read where the probe did not come so far"
 _FILE = "read from a file; one that cannot be read has a state of its own"
 _EXAMINED = "of files that were read to their end; otherwise the field why is set"
+_OF_POD = "of a pod that was read as a whole"
 _TABLE = "known of each runtime, and asked of no node"
 # Facts that are yes or no and nothing else, and why the default is not "nobody asked". Another one is `bool | None`.
 YES_OR_NO = {
     "OtherData.is_deleted": "only there if the open database was compared with that at its path",
     "Receipt.is_damaged": "from the listing of the location, which has the size of each archive",
     "VolumeFacts.has_running_pods": "from the same listing as the volumes, without which no kubelet is held",
+    "Container.is_init": _OF_POD,
+    "Container.is_ready": _OF_POD,
+    "Container.is_on_probation": _OF_POD,
+    "Workload.is_examined": "says itself that nobody asked",
+    "Row.has_ended": "a cell of a table that was read to its end",
+    "Row.has_controller": "a cell of a table that was read to its end",
+    "Comparison.is_early": "from the time of a start, on the controller; an unread view has a reason of its own",
+    "Comparison.has_differed": "what the run itself has seen before",
+    "Running.has_kubelet": "/proc needs no tool, and the field unread is set without an answer",
+    "Question.was_missed": "only set for a question that was answered",
+    "LastShutdown.is_over": "without the times of the logs, the record counts for one day at most",
+    "Motion.is_overdue": "what the run itself has waited for",
+    "Message.is_last": "the place of a line that was read",
+    "PodCanary.is_rejected": "only read together with not_started",
+    "DamagedFiles.are_blobs": "says which files were compared",
+    "ImageDamage.is_there": "only false where the runtime has said so",
     "Abilities.handles_images": _TABLE,
     "Abilities.keeps_containers": _TABLE,
     "Abilities.takes_empty_config": _TABLE,
