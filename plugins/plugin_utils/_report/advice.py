@@ -103,7 +103,6 @@ _ADVICE = {
     "apiserver.admission_blocks": Advice(
         "repair that step of admission, or let it skip these resources",
         "kubectl get validatingwebhookconfigurations,mutatingwebhookconfigurations,validatingadmissionpolicies",
-        True,
     ),
     "apiserver.aggregated_": _WEBHOOKS,
     "apiserver.conversion_": _WEBHOOKS,

@@ -19,7 +19,7 @@ kr_raise_files() {
   case $kr_now in '' | *[!0-9]*) return 0 ;; esac
   [ "$kr_now" -lt "$2" ] || return 0
   kr_error=$(prlimit --pid "$kr_main" "--nofile=$(kr_with_hard "$2" "${kr_both#* }")" 2>&1) ||
-    kr_fail "the running $1 keeps its limit of $kr_now open files ($kr_error): systemctl restart $1"
+    kr_fail "the running $1 keeps its limit of $kr_now open files ($kr_error): restart that unit"
   kr_did "raised the limit of open files of the running $1 from $kr_now to $2"
 }
 

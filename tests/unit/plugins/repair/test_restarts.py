@@ -141,6 +141,7 @@ STOPS = re.compile(
 UNGUARDED = {
     "etcd_hold": "a member without data must not start, whatever that costs",
     "kubelet_hold": "it only stops a kubelet that runs no pod, and must not start one",
+    "proxy_relist": "it only ends a kube-proxy that updates no rule, and the rules stay",
     "disk_space": "it only stops such a member",
     "swap_off": "it stops units of swap",
     "node_rebuild": "it gives a blank machine all its files",
