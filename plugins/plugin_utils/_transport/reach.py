@@ -11,11 +11,14 @@ import os
 from collections.abc import Mapping
 from copy import copy
 from typing import Any
+from uuid import uuid4
 
 from ansible import constants
 from ansible.errors import AnsibleError
 from ansible.module_utils.parsing.convert_bool import boolean
 from ansible.plugins.loader import become_loader, connection_loader
+
+from .paramiko_input import is_paramiko
 
 __all__ = ["reach"]
 
@@ -35,6 +38,10 @@ def reach(action: Any, host: str, task_vars: Mapping[str, Any]) -> Any:
     )
     if connection is None:
         raise AnsibleError(f"{host}: there is no connection plugin {name}")
+    if is_paramiko(connection):
+        # That plugin shares a connection by its address. A forked process would inherit it without its thread.
+        key = uuid4().hex
+        connection._cache_key = lambda: key
     # The connection has its own option named retries.
     keys = {k: v for k, v in task.dump_attrs().items() if k != "retries"}
     keys["timeout"] = context.timeout
