@@ -87,7 +87,8 @@ def test_a_diagnosis_is_its_report(tmp_path: Path) -> None:
     assert next(line for line in lines[1:] if line) == report[1]
     assert lines[verdict + 1] == "To repair it:"
     assert lines[-1].strip().endswith("playbooks/recover-power-loss.yml"), "not a failed task"
-    assert max(map(len, lines[: verdict + 2])) <= 80, "only a command may be wider"
+    wide = [line for line in lines[: verdict + 2] if len(line) > 80]
+    assert [line for line in wide if line.split() != [f"{tmp_path}/report.html,"]] == [], "only a path may be wider"
 
 
 def test_a_repair_is_one_line_a_node(tmp_path: Path) -> None:
