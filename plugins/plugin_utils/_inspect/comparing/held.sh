@@ -22,7 +22,7 @@ kr_held_open() {
     path ~ /^\/(proc|sys|dev|tmp|var\/(log|tmp))\/|^\/memfd:|\.(log|tmp)$|\/(pods|plugins|containers|ingest)\// { next }
     path ~ /\/io\.containerd\.(grpc|runtime|sandbox)|\/netns\// { next }
     !seen[path]++ && ++count <= 200 { print (link ~ /^\// ? link : top "/fd/" link), path }' |
-    while read -r kr_link kr_path; do kr_held_file "$1" "$kr_path" "$kr_link" "/proc/$2/root$kr_path"; done
+    while read -r kr_held_link kr_path; do kr_held_file "$1" "$kr_path" "$kr_held_link" "/proc/$2/root$kr_path"; done
 }
 
 # kr_held_mounts PROGRAM PID MANIFEST: report the volumes of a static pod. A mount keeps what was at its path when the
