@@ -32,7 +32,8 @@ from ..plugin_utils._typed.values import DAYS, SECONDS, amount, listed, truth, w
 
 __all__ = ["ActionModule"]
 
-_CONFIRM, _FORCE = "kuberevive_shutdown_confirm", "kuberevive_shutdown_force"
+_CONFIRM = "kuberevive_shutdown_confirm"
+_FORCE = "kuberevive_shutdown_force"
 _CALLED = "shutdown called"  # the note with the time at which the deadline began
 _ASKED = 3  # masters whose API servers are asked
 
