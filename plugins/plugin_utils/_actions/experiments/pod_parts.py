@@ -19,7 +19,7 @@ _MOST = 30  # endpoints of one Service
 _OF_THE_API = "default/kubernetes"
 _SLICE = (
     "address=endpoints.*.addresses ready=endpoints.*.conditions.ready pod=endpoints.*.targetRef.name"
-    " node=endpoints.*.nodeName port_name=ports.*.name protocol=ports.*.protocol port=ports.*.port"
+    " condition=endpoints.*.conditions.@ node=endpoints.*.nodeName port_name=ports.*.name protocol=ports.*.protocol port=ports.*.port"
 )
 _POD = (
     "node=spec.nodeName taken=status.startTime stage=status.conditions.*.type status=status.conditions.*.status"
@@ -40,7 +40,8 @@ _STAGES = {
 class _Endpoint:
     address: str
     port: str = ""
-    ready: str = ""
+    # As for kube-proxy, an endpoint without this condition counts as ready.
+    ready: str = "unknown"
     pod: str = ""
     node: str = ""
 
@@ -93,6 +94,8 @@ def _ready(fields: Fields, port_name: str | None) -> list[_Endpoint]:
     for field, value in fields:
         if field == "address":
             found.append(_Endpoint(value, port))
+        elif (field, value) == ("condition", "ready"):
+            found[-1].ready = ""  # its value follows, unless that is false
         elif field in ("ready", "pod", "node"):
             setattr(found[-1], field, value)
     return [endpoint for endpoint in found if endpoint.ready and port]

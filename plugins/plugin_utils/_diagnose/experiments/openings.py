@@ -46,6 +46,10 @@ def openings(symptoms: Collection[Finding], findings: Collection[Finding], clust
         wanted += [split for symptom in list(alike.values())[:_NODES] for split in for_symptom(symptom, cluster)]
     causes = (finding for finding in findings if finding.severity == "critical" and not finding.cause)
     services = for_services(cluster) if all(cause in symptoms for cause in causes) else ()
+    # A canary whose creation gets no answer has no result, so it is no symptom.
+    canaries = cluster.pod_canaries.values()
+    if canaries and all(canary.untried for canary in canaries) and any(canary.name for canary in canaries):
+        wanted.append(creation("pods"))
     return tuple(dict.fromkeys((*for_lists(cluster), *services, *wanted)))[:_MOST]
 
 
@@ -71,7 +75,7 @@ def for_symptom(symptom: Finding, cluster: Cluster) -> Iterator[Split]:
     elif code in ("kubelet.pods_stuck", "node.essential_pod_down") and (kubelet := cluster.node(host).kubelet):
         yield from (Split("stages", pod.name, host) for pod in kubelet.needs.pods.waiting[:1])
     elif code == "node.pod_network_broken":
-        yield from (split for split in for_services(cluster) if split.host == host)
+        yield from for_services(cluster)
     elif code == "workload.url_failed":
         urls = (url for url in map(urlsplit, cluster.urls) if symptom.object == f"url/{url.netloc}")
         yield from (Split("endpoints", f"{url.hostname}:{url.port or _PORTS[url.scheme]}", host) for url in urls)

@@ -15,6 +15,7 @@ from builders.reading import read_once
 from builders.small_steps import Machine
 from builders.work import Work
 
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._actions.experiments import pod_parts
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._actions.experiments.bench import Bench
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._actions.reads.experiments_read import narrow_down
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._diagnose.experiments import subjects
@@ -191,6 +192,26 @@ def test_one_dead_endpoint_among_good_ones_is_named_with_its_pod():
 @pytest.mark.parametrize("outcomes", [["answered"] * 2, ["timeout no answer"] * 2, ["answered", "unknown"]])
 def test_no_endpoint_is_blamed_unless_it_fails_while_a_peer_works(outcomes):
     assert outcome(missed(outcomes))[0] == {}
+
+
+def test_an_endpoint_without_conditions_is_asked_and_an_unready_one_is_not():
+    stated = [("address", "a"), ("condition", "ready"), ("ready", "true"), ("address", "b"), ("condition", "ready")]
+    fields = [*stated, ("address", "c"), ("port", "53")]
+    assert [endpoint.address for endpoint in pod_parts._ready(fields, None)] == ["a", "c"]
+
+
+def test_the_experiment_on_a_service_counts_for_each_node_that_fails_with_it():
+    cluster = missed(["answered", "timeout no answer"])
+    clues = clues_of(cluster, Finding("node.pod_network_broken", "m2", "critical", "it fails"))
+    assert [part.program for part in clues.failing] == ["kube-system/dns-1"]
+
+
+@pytest.mark.parametrize(
+    ("other", "splits"), [(PodCanary("no answer"), (subjects.creation("pods"),)), (PodCanary(), ())]
+)
+def test_the_creation_of_a_pod_is_tried_if_no_canary_has_a_result(other, splits):
+    cluster = replace(settled(), pod_canaries={"m1": PodCanary("no answer", name="canary"), "w1": other})
+    assert openings((), (), cluster) == splits
 
 
 def crashed(line):
