@@ -75,8 +75,7 @@ endpoints: [{addresses: [10.244.1.250]}, {addresses: [10.244.1.251]}]
 EOF
 """
 _EXTERNAL_ADDRESS = """
-kubectl -n bank create service clusterip dashboard --tcp=6443:8443
-kubectl -n bank patch service dashboard -p "{\\"spec\\": {\\"externalIPs\\": [\\"${m1%.*}.10\\"]}}"
+kubectl -n shop expose deployment web --name dashboard --port 6443 --target-port 8080 --external-ip "${m1%.*}.10"
 sleep 5
 """
 _POLICY = """
@@ -111,7 +110,7 @@ chmod +x "$runc"
 """
 _HALF_COPIED = """
 cd /var/lib/containerd/io.containerd.snapshotter.v1.overlayfs/snapshots
-for program in */fs/pause; do mv "${program%%/*}" /root/; done
+for program in $(find * -name pause -type f); do mv "${program%%/*}" /root/; done
 """
 _NEW_PODS = ("m1", "kubectl -n shop delete pods --all --wait=false")
 _SAME_ADDRESS = """

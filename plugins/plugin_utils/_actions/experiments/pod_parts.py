@@ -19,7 +19,8 @@ _MOST = 30  # endpoints of one Service
 _OF_THE_API = "default/kubernetes"
 _SLICE = (
     "address=endpoints.*.addresses ready=endpoints.*.conditions.ready pod=endpoints.*.targetRef.name"
-    " condition=endpoints.*.conditions.@ node=endpoints.*.nodeName port_name=ports.*.name protocol=ports.*.protocol port=ports.*.port"
+    " condition=endpoints.*.conditions.@ node=endpoints.*.nodeName"
+    " port_name=ports.*.name protocol=ports.*.protocol port=ports.*.port"
 )
 _POD = (
     "node=spec.nodeName taken=status.startTime stage=status.conditions.*.type status=status.conditions.*.status"

@@ -166,7 +166,7 @@ def missed(outcomes):
     ports = [("port_name", "metrics"), ("protocol", "TCP"), ("port", "9153")]
     ports += [("port_name", "dns"), ("protocol", "UDP"), ("port", "53")]
     service = [("name", "kube-dns"), ("namespace", "kube-system"), *ports, ("address", "10.96.0.10")]
-    endpoints = [("address", "10.244.0.99"), ("pod", "not-ready")]
+    endpoints = [("address", "10.244.0.99"), ("condition", "ready"), ("pod", "not-ready")]
     for number in range(len(outcomes)):
         endpoints += [("address", f"10.244.0.{number}"), ("ready", "true"), ("pod", f"dns-{number}"), ("node", "m2")]
 
