@@ -126,6 +126,8 @@
     - cold.repair_not_lasting
 - reason: A consequence of a dead node in worker-freed, and what is left when that node returns at its end.
   codes: [node.pods_stranded, node.volume_stranded, node.out_of_service]
+- reason: It has no repair. An outage of tests/scenarios/reported.py shows it on a lab.
+  codes: [node.pod_address_shared]
 - reason: No scenario has been played yet. Unit tests judge the comparison and plan the restart, which other scenarios make.
   codes:
     - apiserver.cache_outdated

@@ -119,6 +119,9 @@ _ADVICE = {
     "node.role_lost": Advice("give it the label and the taint of its role", "kubeadm init phase mark-control-plane"),
     "node.missing": Advice("start that machine, or delete its Node object if it is gone", "kubectl get nodes -o wide"),
     "node.pod": Advice("remove the cause of the warnings about its pods", _EVENTS),
+    "node.pod_address_shared": Advice(
+        "replace all pods of this node, so that the plugin records their addresses", "kubectl get pods -A -o wide", True
+    ),
     "node.pods_stranded": Advice("bring that node back, or turn it off", "kubectl get nodes -o wide"),
     "node.volume_stranded": Advice("bring that node back, and keep the claim", "kubectl get persistentvolumes"),
     "node.out_of_service": Advice("reboot it, so that it forgets its earlier volumes", "findmnt -t ext4,xfs,nfs4"),

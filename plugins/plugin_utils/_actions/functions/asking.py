@@ -121,7 +121,11 @@ class _Round:
         logs, now = self.store.note(f"asked-{_LOGS}"), datetime.now(timezone.utc)
         return listed.services, unread | {
             host: replace(
-                each, at=now, log=logs.get(host, ""), stray=ring.stray(places, host) if host in places else ()
+                each,
+                at=now,
+                log=logs.get(host, ""),
+                stray=ring.stray(places, host) if host in places else (),
+                shared=ring.shared(places[host]) if host in places else {},
             )
             for host, each in asked.items()
         }

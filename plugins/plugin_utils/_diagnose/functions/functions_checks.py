@@ -16,6 +16,7 @@ from .outside_names import zones_on
 
 __all__: list[str] = []
 
+_REPORTED = 60  # seconds after its start by which a kubelet has updated the status of its pods
 _UNPROVEN = "the network of the pods may be broken"
 _NO_LEADER = ("controllers.down@any", "controllers.lease_stale@any")
 _NO_START = (
@@ -44,6 +45,24 @@ _NO_LOGS = (
     *("rbac.kubeadm_object_missing@any", "rbac.bootstrap_object_missing@any", "rbac.bootstrap_rules_missing@any"),
     *("etcd.cluster_empty@any", "pki.ca_differs@any", *NODE_NOT_READY),
 )
+
+
+@check("node.pod_address_shared", layer="controllers", needs=(), at_boot="cured", breaks=("pod_address",))
+def _shared(node: Node, cluster: Cluster) -> Verdict:
+    """Several ready pods of a node have the same address, so connections reach the wrong one. The network plugin has
+    lost its records, as host-local does with `/var/lib/cni`.
+
+    Repair: reported only. Replace all pods of the node, so that the plugin records their addresses again.
+    """
+    if node.name not in cluster.asked or cluster.asked[node.name].untried:
+        return NotApplicable("the pods of this node were not asked")
+    if not (shared := cluster.asked[node.name].shared):
+        return Ok()
+    if node.kubelet is not None and (node.kubelet.active_for or _REPORTED) < _REPORTED:
+        return CouldNotTell("pods seem to share an address, but the kubelet may not have reported their new ones yet")
+    summary = f"several pods on {node.name} have the same address: the network plugin has lost its records"
+    evidence = tuple(f"{address}: {briefly(pods)}" for address, pods in shared.items())
+    return Found("critical", summary, evidence, settling=True)
 
 
 @check("node.canary_failed", layer="controllers", needs=(), at_boot="may_pass", explained_by=_NO_START)

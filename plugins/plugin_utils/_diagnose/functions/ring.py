@@ -11,6 +11,7 @@ from typing import get_args
 from ..._inspect.functions.listing import Listing, Place, RunningPod
 from ..._inspect.functions.questions import Question, Reply, Services
 from ...model import Cluster, Node
+from ..common.sizes import grouped
 from ..workloads.addons import deleted, without_workload
 from .policies.matching import CLOSED
 from .policies.verdict import Policies, may_be_denial
@@ -27,6 +28,7 @@ __all__ = [
     "rings",
     "sample",
     "serving",
+    "shared",
     "stray",
 ]
 
@@ -214,6 +216,13 @@ def stray(places: Mapping[str, Place], host: str) -> tuple[str, ...]:
         return ()
     votes = Counter(_is_within(pod, each) for each in places.values() for pod in each.pods if pod.address)
     return (place.canary.address, ", ".join(place.ranges)) if votes[True] > votes[False] else ()
+
+
+def shared(place: Place) -> dict[str, tuple[str, ...]]:
+    """Map each address that several ready pods of a node have to these pods."""
+    ready = (pod for pod in place.all_pods if pod.address and len(set(pod.ready.split("/"))) == 1)
+    holders = grouped((pod.address, pod.name) for pod in ready)
+    return {address: tuple(names) for address, names in holders.items() if len(names) > 1}
 
 
 def _is_within(pod: RunningPod, place: Place) -> bool:

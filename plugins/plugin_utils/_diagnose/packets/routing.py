@@ -20,6 +20,7 @@ _SELECTORS = {
     **{"ipproto": "protocol", "sport": "sport", "dport": "dport"},
 }
 _REFUSALS = ("blackhole", "unreachable", "prohibit")
+_EFFECTS = {"unicast": "sends them the wrong way", "local": "keeps them on this node"}
 _BY_HAND = ("", "boot", "static", "kernel")  # the `proto` of routes that no daemon maintains
 
 
@@ -57,7 +58,10 @@ def look_up(trip: Trip, host: str, packet: Packet) -> tuple[RouteRule | None, Ro
             return rule, None
         skipped = int(word_after(rule.text, "goto") or 0)
         route = best_route(space, packet.daddr, word_after(rule.text, "lookup"))
-        is_skipped = route is None or route.kind == "throw" or (route.kind, route.table) == ("local", "local")
+        # The table local only matters if it claims the address of another node.
+        is_foreign = trip.world.nodes.get(packet.daddr, host) != host and space.holder(packet.daddr) is None
+        is_own = route is not None and (route.kind, route.table) == ("local", "local") and not is_foreign
+        is_skipped = route is None or route.kind == "throw" or is_own
         if route and not is_skipped and route.length > int(word_after(rule.text, "suppress_prefixlength") or -1):
             return rule, route
     return None, None
@@ -108,7 +112,7 @@ def route_of(trip: Trip, host: str, packet: Packet, device: str = "") -> Route:
         raise _wrong_rule(world, host, packet, rule, route)
     lost = Lost(host, "route", f"{host} has no route to {address}", elsewhere=lambda kernel: _its(kernel, address))
     if route and (world.is_own(route.to) or route.kind != "unicast"):
-        does = "sends them the wrong way" if route.kind == "unicast" else "discards them"
+        does = _EFFECTS.get(route.kind, "discards them")
         says = f"the route of {host} for packets to {address} {does}"
         lost = replace(lost, says=says, culprit=route.text, words=(route.to, route.via or route.device or route.kind))
         if word_after(route.text, "proto") not in _BY_HAND:

@@ -71,6 +71,8 @@ class Asked:
     log: str = ""
     # The canary's address and the node's range, if the canary is outside that range while other pods are in theirs.
     stray: tuple[str, ...] = ()
+    # Each address that several ready pods of the node have, with these pods.
+    shared: dict[str, tuple[str, ...]] = field(default_factory=dict)
     # The policy of iptables' FORWARD chain; only read after a failure.
     forward_policy: str = ""
     further: Further = field(default_factory=Further)

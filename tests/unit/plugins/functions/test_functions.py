@@ -228,6 +228,17 @@ def test_the_range_of_a_node_counts_only_if_the_plugin_keeps_to_it(others, is_st
     assert bool(ring.stray({"w1": place}, "w1")) is is_stray
 
 
+@pytest.mark.parametrize(
+    ("other", "is_found"),
+    [({}, True), ({"ready": "0/1"}, False), ({"address": "10.244.1.99"}, False)],
+    ids=["the same address", "one that a pod has left", "another"],
+)
+def test_two_ready_pods_must_not_share_an_address(other, is_found):
+    shared = ring.shared(Place("Ready", (WEB, replace(WEB, name="shop/second", **other))))
+    found = [(f.code, f.evidence) for f in judged(asked(shared=shared)).findings]
+    assert found == ([("node.pod_address_shared", (f"{WEB.address}: {WEB.name}, shop/second",))] if is_found else [])
+
+
 def test_after_the_canaries_only_the_causes_of_failed_functions_are_repaired_and_only_once():
     findings = (
         Finding("node.canary_failed", "w1", "critical", "", cause="host.disk_full@w1"),
