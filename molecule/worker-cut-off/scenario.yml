@@ -8,7 +8,7 @@ breaks:
 settle: 65 # then its lease is old
 allow: [node.free_pods=w2, node.is_off=w2, host.gone=w2, node.gone=w2]
 finds:
-  node.not_ready: [w2]
-follows: [node.pods_stranded, "workload.*"]
+  network.packets_lost: [w2]
+follows: [node.not_ready, kubelet.endpoint_unreachable, node.pods_stranded, "workload.*"]
 refuses: {node.pods_stranded: it still runs shop/db-0}
 ends: refused

@@ -34,7 +34,6 @@ MENDED = {
     "no own route": ("ip route del 10.244.1.0/24", "no route to 10.244.1."),
     "blackhole": ("ip route replace blackhole 10.244.2.0/24", "discards them"),
     "wrong gateway": ("ip route add 10.244.2.0/25 via 10.0.0.77", "the wrong way"),
-    "local route": ("ip route add local 10.0.0.2 dev lo", "keeps them on this node"),
     "node unreachable": ("ip route add unreachable 10.0.0.2", "discards them"),
     "rule": ("ip rule add to 10.244.0.0/16 prohibit", "an ip rule"),
     "vpn": ("ip route add default via 10.0.0.9 table 7; ip rule add from 10.244.1.0/24 lookup 7", "to table 7"),

@@ -20,7 +20,6 @@ _SELECTORS = {
     **{"ipproto": "protocol", "sport": "sport", "dport": "dport"},
 }
 _REFUSALS = ("blackhole", "unreachable", "prohibit")
-_EFFECTS = {"unicast": "sends them the wrong way", "local": "keeps them on this node"}
 _BY_HAND = ("", "boot", "static", "kernel")  # the `proto` of routes that no daemon maintains
 
 
@@ -58,9 +57,7 @@ def look_up(trip: Trip, host: str, packet: Packet) -> tuple[RouteRule | None, Ro
             return rule, None
         skipped = int(word_after(rule.text, "goto") or 0)
         route = best_route(space, packet.daddr, word_after(rule.text, "lookup"))
-        # The table local only matters if it claims the address of another node.
-        is_foreign = trip.world.nodes.get(packet.daddr, host) != host and space.holder(packet.daddr) is None
-        is_own = route is not None and (route.kind, route.table) == ("local", "local") and not is_foreign
+        is_own = route is not None and (route.kind, route.table) == ("local", "local")
         is_skipped = route is None or route.kind == "throw" or is_own
         if route and not is_skipped and route.length > int(word_after(rule.text, "suppress_prefixlength") or -1):
             return rule, route
@@ -101,6 +98,7 @@ def route_of(trip: Trip, host: str, packet: Packet, device: str = "") -> Route:
     """Return the packet's route, or raise Lost. `device` leads to the destination, if that is a pod of this node."""
     world, address = trip.world, packet.daddr
     rule, route = look_up(trip, host, packet)
+    _check_claims(world, host, (address, route.via if route else ""))
     if route and ("nexthop" in route.text or " encap " in route.text or route.via == "inet6"):
         raise Unknown(host, "route", f"a route on {host} cannot be followed: {route.text}")
     if lacks_bgp_route(world, host, address, route):
@@ -112,7 +110,7 @@ def route_of(trip: Trip, host: str, packet: Packet, device: str = "") -> Route:
         raise _wrong_rule(world, host, packet, rule, route)
     lost = Lost(host, "route", f"{host} has no route to {address}", elsewhere=lambda kernel: _its(kernel, address))
     if route and (world.is_own(route.to) or route.kind != "unicast"):
-        does = _EFFECTS.get(route.kind, "discards them")
+        does = "sends them the wrong way" if route.kind == "unicast" else "discards them"
         says = f"the route of {host} for packets to {address} {does}"
         lost = replace(lost, says=says, culprit=route.text, words=(route.to, route.via or route.device or route.kind))
         if word_after(route.text, "proto") not in _BY_HAND:
@@ -131,6 +129,19 @@ def route_of(trip: Trip, host: str, packet: Packet, device: str = "") -> Route:
     if world.is_pod(address):
         raise replace(lost, owner=PLUGIN, command=restart(PLUGIN))
     raise replace(lost, command=f"ip route add {address} via GATEWAY")
+
+
+def _check_claims(world: World, host: str, addresses: tuple[str, ...]) -> None:
+    """Raise Lost if a route makes the host take another node's address for its own, although no interface has it.
+
+    As a gateway, that node then only works until its entry in the neighbour table expires.
+    """
+    space = world.kernels[host].own
+    for address in addresses:
+        route = best_route(space, address, "local") if world.nodes.get(address, host) != host else None
+        if route and route.kind == "local" and world.is_own(route.to) and not space.holder(address):
+            says = f"a route of {host} claims {address}, which {world.nodes[address]} has, and keeps its packets"
+            raise Lost(host, "route", says, (changes.delete_route(route),), route.text, words=(route.to, route.kind))
 
 
 def _its(kernel: Kernel, address: str) -> str:
