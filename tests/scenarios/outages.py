@@ -257,8 +257,8 @@ curl -fs --noproxy '*' --cacert ca.crt --cert server.crt --key server.key -d '{"
 """
 _RESTORE = f"""cd /etc/kubernetes
 peer=$(sed -n 's/.*--initial-advertise-peer-urls=//p' manifests/etcd.yaml)
-etcdutl snapshot restore {_SNAPSHOT} --data-dir /var/lib/etcd.new --name m1 --initial-cluster "m1=$peer" \
-    --initial-advertise-peer-urls "$peer"
+"/proc/$(pgrep -xo etcd)/root/usr/local/bin/etcdutl" snapshot restore {_SNAPSHOT} --data-dir /var/lib/etcd.new \
+    --name m1 --initial-cluster "m1=$peer" --initial-advertise-peer-urls "$peer"
 """
 
 
