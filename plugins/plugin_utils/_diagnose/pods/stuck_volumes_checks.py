@@ -12,6 +12,7 @@ from ..common.checklist import CouldNotTell, Found, Ok, Verdict, check
 from ..common.failure_rules import first_of
 from ..common.log_lines import innermost
 from ..common.node_gates import briefly
+from ..views.leases import heartbeats
 from .stuck_volumes import Need, dead_mounts, mount_error, needs_on, stale_attachments, torn_records
 
 __all__: list[str] = []
@@ -63,13 +64,14 @@ def _stale(node: Node, cluster: Cluster) -> list[Verdict]:
     explained_by=("addon.storage_broken@any",),
 )
 def _unusable(node: Node, cluster: Cluster) -> list[Verdict]:
-    """A pod's volume needs fsck, multipathd holds its device, or its driver does not attach or detach it.
+    """A pod's volume needs fsck, multipathd holds its device, its driver does not attach or detach it, or it is
+    still attached to a node that was deleted.
 
     Repair: reported only, with the device and what to do. No run checks or repairs a file system.
     """
     found = {}
     for need in (need for need in needs_on(node, cluster) if need.is_overdue and not need.pod.deleted):
-        if why := _of_device(need, node, cluster) or _of_driver(need, node, cluster):
+        if why := _of_device(need, node, cluster) or _of_driver(need, node, cluster) or _of_node(need, node, cluster):
             summary = f"{need.pod.name} cannot get its volume {need.volume}: {why[0]}"
             found[summary] = Found("critical", summary, why[1:], about=need.volume, explains=(need.pod.name,))
     return [*found.values()] or [nothing_found(cluster)]
@@ -88,6 +90,21 @@ def _of_device(need: Need, node: Node, cluster: Cluster) -> tuple[str, ...]:
     maps = briefly([f"{disk} ({name})" for disk, name in held.items()])
     problem = f"another program holds {device} on {node.name}"
     return (problem, innermost(said), *((f"multipathd holds {maps}", known.rule.advice) if held else ()))
+
+
+def _of_node(need: Need, node: Node, cluster: Cluster) -> tuple[str, ...]:
+    """Return the deleted Node that keeps the volume from the pod of this node, and the evidence; or nothing."""
+    beats = heartbeats(cluster)
+    if beats is None or not beats.listed or host_of(need.pod.node, cluster) is not node:
+        return ()
+    elsewhere = (a for a in need.attachments if a.is_attached and not a.deleted and a.node not in beats.nodes)
+    if (attachment := next(elsewhere, None)) is None or any(a.node == need.pod.node for a in need.attachments):
+        return ()
+    return (
+        f"it is still attached to {attachment.node}, whose Node object was deleted",
+        f"VolumeAttachment {attachment.name}",
+        f"Kubernetes detaches it six minutes after the old pod is gone: make sure that {attachment.node} is off",
+    )
 
 
 def _of_driver(need: Need, node: Node, cluster: Cluster) -> tuple[str, ...]:

@@ -231,6 +231,7 @@ def test_only_a_dead_mount_is_unmounted(fstype, error, is_dead):
             lambda: database(error="/dev/sdb already mounted or mount point busy.", held={"sdb": "mpatha"}),
             "sdb (mpatha)",
         ),
+        (lambda: database("w9"), "still attached to w9, whose Node object was deleted"),
         (lambda: database("m2", attachment={"deleted": NOW - 400, "detach_error": "no quorum"}), "no quorum"),
     ],
 )
