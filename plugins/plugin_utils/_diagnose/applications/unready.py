@@ -11,9 +11,13 @@ __all__ = ["siblings_of", "unready_pods"]
 
 @once
 def unready_pods(cluster: Cluster) -> tuple[Pod, ...]:
-    """Return the pods that were read, are not ready and have not ended, on nodes that report."""
+    """Return the pods that were read, are not ready and have not ended, on nodes that report.
+
+    A pod that is being deleted ends before its volumes are released, so it counts until it is gone.
+    """
     workloads = cluster.applications.workloads if cluster.applications else ()
-    pods = (pod for workload in workloads for pod in workload.pods if pod.phase not in ("Failed", "Succeeded"))
+    read = (pod for workload in workloads for pod in workload.pods)
+    pods = (pod for pod in read if pod.deleted or pod.phase not in ("Failed", "Succeeded"))
     return tuple(pod for pod in pods if pod.node and pod.node not in silent_nodes(cluster))
 
 

@@ -64,7 +64,9 @@ def _by_host(cluster: Cluster) -> dict[str, list[Need]]:
 
 def _needs(pod: Pod, cluster: Cluster) -> Iterator[Need]:
     facts = cluster.applications or Applications()
-    waited = cluster.now.timestamp() - max(pod.created, pod.accepted, pod.deleted)
+    # The release of a volume begins when the containers have ended, which may be long before the grace period does.
+    ended = max((container.ending.ended for container in pod.containers if container.ending), default=pod.deleted)
+    waited = cluster.now.timestamp() - max(pod.created, pod.accepted, min(pod.deleted, ended))
     is_overdue = waited > _PATIENCE and not any(container.running_since for container in pod.containers)
     for claim in filter(None, map(facts.claims.get, pod.claims)):
         if volume := facts.volumes.get(claim.volume):

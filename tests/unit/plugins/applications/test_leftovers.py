@@ -201,6 +201,14 @@ def test_a_restart_of_the_kubelet_by_another_repair_does_not_hide_the_attachment
     assert "node.attachment_stale@w1" in dict(roots(cluster))
 
 
+def test_a_deleted_pod_that_has_ended_still_waits_for_the_release_of_its_volume():
+    cluster = database(torn=(f"{DEVICE}/vol_data.json",))
+    (workload,) = cluster.applications.workloads
+    pods = tuple(replace(pod, phase="Succeeded", deleted=NOW - 100) for pod in workload.pods)
+    known = replace(cluster.applications, workloads=(replace(workload, pods=pods),))
+    assert roots(replace(cluster, applications=known)) == [("kubelet.volume_stuck@w1", "critical")]
+
+
 def test_a_damaged_record_is_moved_and_the_attachment_is_left_to_kubernetes():
     cluster = database("m2", free=("pv1",), torn=(f"{DEVICE}/vol_data.json",))
     assert roots(cluster) == [("kubelet.volume_stuck@m2", "critical")]
