@@ -1,9 +1,10 @@
 # shellcheck shell=sh
 # Restarts the sidecars that register KR_ARG_DRIVERS, unmounts the dead KR_ARG_MOUNTS, and moves the damaged
 # KR_ARG_RECORDS aside. The kubelet is stopped meanwhile: it would start a container on the empty mount point.
+# KR_ARG_CONTENTS has "PATH JSON" for each record that can be written again.
 # Writes only: the kubelet's records of volumes that do not parse.
 # Needs: kubelet_lib.sh volume_lib.sh
-# Requires: drivers healthz mounts records root
+# Requires: contents drivers healthz mounts records root
 
 kr_is_dead() {
   kr_limit 5 stat -f "$1" 2>&1 >/dev/null | grep -Eq ': [A-Za-z ]*(not connected|Stale|connection abort)[A-Za-z ]*$'
@@ -18,9 +19,18 @@ kr_unmount() {
 }
 
 # Without its record, the kubelet would not let the driver unmount a volume.
+kr_write_record() {
+  kr_record=$NL$KR_ARG_CONTENTS
+  case $kr_record in *"$NL$1 {"*) ;; *) kr_note "$1 stays, because its volume is mounted"; return ;; esac
+  kr_record=${kr_record#*"$NL$1 "}
+  kr_backup "$1"
+  printf '%s\n' "${kr_record%%"$NL"*}" | kr_put "$1" 644 root:root || exit 4
+  kr_did "wrote the damaged $1 again, because its volume is mounted"
+}
+
 kr_move_record() {
   kr_is_torn "$1" || return 0
-  if kr_mount_points | grep -qF "${1%/*}/"; then kr_note "$1 stays, because its volume is mounted"; return; fi
+  if kr_mount_points | grep -qF "${1%/*}/"; then kr_write_record "$1"; return; fi
   kr_move_away "$1"
   kr_did "moved the damaged $1 to $KR_MOVED_TO"
 }

@@ -2,10 +2,12 @@
 
 from __future__ import annotations
 
+import json
+from collections.abc import Iterator
 from typing import TypedDict
 
 from ..._diagnose.common.node_gates import briefly
-from ..._diagnose.pods.stuck_volumes import dead_mounts, stale_attachments, torn_records
+from ..._diagnose.pods.stuck_volumes import Need, dead_mounts, stale_attachments, torn_records
 from ..._diagnose.views.working_apiservers import serving
 from ..._inspect.kubelet.kubelet import KubeletFacts
 from ...model import Cluster, Finding, Node, facts_of
@@ -40,6 +42,18 @@ def _has_registrar(finding: Finding, node: Node, cluster: Cluster) -> bool:
     return node.volume_state is not None and finding.about in node.volume_state.registrars
 
 
+def _contents(torn: dict[str, list[Need]], cluster: Cluster) -> Iterator[str]:
+    """Yield "PATH JSON" for each damaged record of a pod's own mount: what the kubelet has written there."""
+    volumes = cluster.applications.volumes if cluster.applications else {}
+    for path, needs in torn.items():
+        for need in needs:
+            if path.endswith(f"/pods/{need.pod.uid}/volumes/kubernetes.io~csi/{need.volume}/vol_data.json"):
+                volume = volumes[need.volume]
+                record = {"attachmentID": need.wanted, "driverName": volume.driver, "nodeName": need.pod.node}
+                record |= {"specVolID": need.volume, "volumeHandle": volume.handle, "volumeLifecycleMode": "Persistent"}
+                yield f"{path} {json.dumps(record)}"
+
+
 def _plan_release(node: Node, cluster: Cluster, findings: tuple[Finding, ...]) -> Planned[ReleaseArgs]:
     master, kubelet, dead = _master(cluster), facts_of(node, KubeletFacts), dead_mounts(node, cluster)
     records, mounts = sorted(torn_records(node, cluster)), sorted((mount.mount for mount in dead), reverse=True)
@@ -54,11 +68,12 @@ def _plan_release(node: Node, cluster: Cluster, findings: tuple[Finding, ...]) -
         args["replaces"] = {"what": "named", "names": sorted(running)}
     acts = (
         drivers and f"restart the sidecar that registers {briefly(drivers)}",
-        records and f"move {briefly(records)} aside",
+        records and f"move {briefly(records)} aside, or write it again if its volume is mounted",
         mounts and f"unmount {briefly(mounts)}",
         (records or mounts) and "restart the kubelet",
     )
     sh = {**admin_args(master), "root": kubelet.root, "healthz": kubelet.healthz_at, "drivers": drivers}
+    sh["contents"] = list(_contents(torn_records(node, cluster), cluster))
     title = ", ".join(str(act) for act in acts if act)
     return Planned(title, args, sh=sh, covers=(*drivers, *records, *mounts))
 
@@ -80,7 +95,8 @@ StepKind[ReleaseArgs](
     doc="""Let the kubelet release or mount a volume that is stuck on its node.
 
 With the kubelet stopped, unmounts what has lost its FUSE daemon or its server, and moves a damaged C(vol_data.json) to
-the run directory if nothing is mounted beside it. The kubelet then mounts the volume before it starts a container.
+the run directory. If the pod's volume is mounted beside that file, it is written again from the PersistentVolume, so
+that the driver can unmount. The kubelet then mounts the volume before it starts a container.
 Pods whose containers still have the dead mount are replaced. A mount that works, hangs or is busy stays, and no
 directory is deleted.
 

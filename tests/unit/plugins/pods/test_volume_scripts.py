@@ -67,7 +67,7 @@ def release(machine, root, said="", **args):
         machine.program(
             "stat", f'[ "$1" != -f ] || {{ echo "stat: cannot read: {said}" >&2; exit 1; }}; exec /usr/bin/stat "$@"'
         )
-    given = {"root": root, "healthz": "", "drivers": "", "mounts": "", "records": "", **args}
+    given = {"root": root, "healthz": "", "drivers": "", "mounts": "", "records": "", "contents": "", **args}
     assert machine.run("volume_release.sh", "kr_kubelet_comes_up() { :; }", **given).done
     return [line for line in (machine.root / "asked").read_text().splitlines() if "reset" not in line]
 
@@ -78,6 +78,13 @@ def test_the_record_of_a_mounted_volume_stays_and_no_data_is_touched(tmp_path, s
     release(machine, root, records=volume / "vol_data.json")
     assert (volume / "vol_data.json").exists() == is_mounted
     assert (volume / "mount" / "rows").read_text() == "data"
+
+
+def test_the_record_of_a_mounted_volume_is_written_again_and_nothing_is_unmounted(tmp_path, shell):
+    machine, root, volume = node(tmp_path, shell, ["{volume}/mount"])
+    path, content = volume / "vol_data.json", '{"volumeHandle": "a $(b) \\n"}'
+    asked = release(machine, root, records=path, contents=f"{path}.other {{}}\n{path} {content}\n/last {{}}")
+    assert (path.read_text(), asked) == (f"{content}\n", ["systemctl stop", "systemctl restart"])
 
 
 @pytest.mark.parametrize("said", ["Transport endpoint is not connected", ""])
