@@ -10,9 +10,10 @@ short_description: Let the kubelet release or mount a volume that is stuck on it
 version_added: 2.0.0
 description:
   - With the kubelet stopped, unmounts what has lost its FUSE daemon or its server, and moves a damaged C(vol_data.json)
-    to the run directory if nothing is mounted beside it. The kubelet then mounts the volume before it starts a
-    container. Pods whose containers still have the dead mount are replaced. A mount that works, hangs or is busy stays,
-    and no directory is deleted.
+    to the run directory. If the pod's volume is mounted beside that file, it is written again from the
+    PersistentVolume, so that the driver can unmount. The kubelet then mounts the volume before it starts a container.
+    Pods whose containers still have the dead mount are replaced. A mount that works, hangs or is busy stays, and no
+    directory is deleted.
   - If a CSI driver runs but the kubelet does not know it, only the sidecar that registers it is restarted.
   - Needs the consent C(node.volume_stuck).
   - "C(rollback.yml) never undoes this repair: the volume would be stuck again; the damaged records are among the saved
