@@ -1,7 +1,9 @@
 # shellcheck shell=sh
 # Watches this node for two seconds, and reports as the value "sign" what advances. Changes nothing.
 # KR_ARG_PROGRAMS: the programs that do not work yet.
+# KR_ARG_CRASHING: the pods whose next start is no progress. The kubelet removes the logs of their earlier ones.
 # Requires: programs
+# Optional: crashing
 KR_NO_JOURNAL=1 # a diagnosis writes nothing on a node
 KR_YOUNG=900 # seconds after which a boot that still waits, or a program that is only busy, counts as stuck
 
@@ -21,7 +23,8 @@ kr_new_container() {
     /\/(kuberevive-canary|etcd|kube-apiserver|kube-controller-manager|kube-scheduler)-/ { next }
     { name = $NF; sub(/.*\//, "", name); sub(/-[0-9a-f]+\.log$/, "", name); starts[name]++ }
     $1 == "new" { fresh[name] = 1 }
-    END { for (name in fresh) if (starts[name] == 1) { sub(/_.*/, "", name); print name; exit } }'
+    END { for (name in fresh) if (starts[name] == 1) { sub(/_.*/, "", name); print name } }' |
+    grep -vxF -e "${KR_ARG_CRASHING:-/}" | head -n 1
 }
 
 # kr_layers: print how far the container runtime has read or written each open layer of an image.

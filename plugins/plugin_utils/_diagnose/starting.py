@@ -21,6 +21,7 @@ from .workloads.roles import role_of, workload_of
 
 __all__ = [
     "awaits_attempt",
+    "crashing_pods",
     "exits",
     "has_failed",
     "has_just_started",
@@ -36,6 +37,7 @@ __all__ = [
 
 _API = "kube-apiserver"
 _PAUSED = re.compile("CrashLoopBackOff|Error$|Unknown|Completed")  # the statuses of a pod between two containers
+_CRASHED = re.compile("CrashLoopBackOff|Error$")
 _BACK_OFF = re.compile(f"{_PAUSED.pattern}|ErrImagePull|ImagePullBackOff")
 _WARM = 20  # seconds after its start by which a server answers
 _BETWEEN = 60  # seconds for which a component that has stopped may be between two containers
@@ -113,15 +115,22 @@ def _last_attempts(cluster: Cluster) -> Iterator[float | None]:
         down = (name for name in broken(cluster, node) if name in CONTROL_PLANE and _age(node, name) is None)
         yield from (_silent_for(node, name) for name in down)
     for node in (node for node in cluster.nodes if node.kubelet is not None):
-        errors = {error.pod: error for error in pods_of(node).errors if error.step != "sandbox"}
+        errors = {error.pod: error for error in pods_of(node).errors}
         now = cluster.now.timestamp() + (node.clock_skew or 0)
         for pod in pods_of(node).waiting:
-            is_paused = _BACK_OFF.search(pod.status) or pod.name in errors
+            step = errors[pod.name].step if pod.name in errors else ""
+            is_paused = _BACK_OFF.search(pod.status) or step not in ("", "sandbox")
             if is_paused and (role_of(workload_of(pod)) or unanswered(cluster)):
                 runs = (run for run in (node.addons.words if node.addons else ()) if run.pod == pod.name)
                 ages = [now - line.at.timestamp() for run in runs for line in run.lines if line.at]
-                is_mounting = pod.name in errors and errors[pod.name].step == "volume"
-                yield errors[pod.name].last if is_mounting else min(ages, default=None)
+                # Without its volumes or its sandbox, no container runs that could log the attempt.
+                yield errors[pod.name].last if step in ("volume", "sandbox") else min(ages, default=None)
+
+
+def crashing_pods(node: Node) -> list[str]:
+    """Return the names of the node's pods whose container has exited with an error, without their namespaces."""
+    waiting = pods_of(node).waiting if node.kubelet is not None else ()
+    return [pod.name.rpartition("/")[2] for pod in waiting if _CRASHED.search(pod.status)]
 
 
 def has_recurred_since(finding: Finding, cluster: Cluster, moment: datetime) -> bool:

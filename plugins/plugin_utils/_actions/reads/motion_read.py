@@ -9,6 +9,7 @@ from datetime import datetime, timedelta, timezone
 
 from ansible.errors import AnsibleError
 
+from ..._diagnose.starting import crashing_pods
 from ..._inspect.host.motion import Motion
 from ..._run import settling
 from ..._run.proving import LAST_PHASE
@@ -81,7 +82,8 @@ def _read(work: Reader, known: Known, hosts: Sequence[str]) -> dict[str, Motion]
         if os.getpid() != parent:
             work.after_fork()
         try:
-            answer = work.pipe("motion.sh", {"programs": programs.get(host, [])}, _LIMIT, host)
+            args = {"programs": programs.get(host, []), "crashing": crashing_pods(known.cluster.node(host))}
+            answer = work.pipe("motion.sh", args, _LIMIT, host)
             store.put_note(f"motion-{host}", answer.values.get("sign", "") if answer.done else None)
         except AnsibleError:
             store.put_note(f"motion-{host}", None)
