@@ -17,13 +17,14 @@ from builders.work import Work
 
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._actions import motion
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._actions.reads import motion_read
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._diagnose.starting import crashing_pods
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._inspect.addons.addon_facts import (
     AddonFacts,
     LastWords,
 )
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._inspect.controllers.controllers import Workload
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._inspect.host.motion import Motion
-from ansible_collections.kuberevive.cluster.plugins.plugin_utils._inspect.pods.pods import Pods, WaitingPod
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._inspect.pods.pods import Pods, StartError, WaitingPod
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._inspect.text.logs import Line
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._report.next_steps import next_steps
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._run.proving import patience
@@ -122,7 +123,7 @@ def test_what_comes_back_is_progress_and_a_failed_measurement_is_none(tmp_path, 
     assert not signs(NOT_READY)["w1"]  # a node that comes and goes is no progress
 
 
-def sign_of(tmp_path, shell, program="pass", name="etcd", jobs="", links=()):
+def sign_of(tmp_path, shell, program="pass", name="etcd", jobs="", links=(), **args):
     """Watch a real process that stands for the program of that name."""
     machine = Machine(tmp_path, shell, places={"/var/log/containers": tmp_path / "containers"})
     machine.program(
@@ -140,7 +141,7 @@ def sign_of(tmp_path, shell, program="pass", name="etcd", jobs="", links=()):
             found = (
                 f'kr_find_own() {{ KR_PIDS=" {process.pid}"; [ "$1" = {name} ]; }}; kr_between_polls() {{ sleep 0.1; }}'
             )
-            return machine.run("motion.sh", found, programs="etcd").values["sign"]
+            return machine.run("motion.sh", found, programs="etcd", **args).values["sign"]
         finally:
             process.kill()
 
@@ -154,6 +155,8 @@ DNS = "coredns-5d-x_kube-system_coredns"
     [
         ({"links": [(DNS, 200), (DNS, 5), ("web_shop_web", 5), ("etcd-m1_kube-system_etcd", 5)]}, ""),
         ({"links": [(DNS, 2000), (DNS, 5)]}, "the pod coredns-5d-x has just started"),
+        ({"links": [(DNS, 5)], "crashing": "kube-proxy-x\ncoredns-5d-x"}, ""),
+        ({"links": [(DNS, 5)], "crashing": "coredns-5d"}, "the pod coredns-5d-x has just started"),
         ({"jobs": "91 kubelet.service start waiting"}, "the machine is booting"),
         ({"program": f"{LOOP}kept.append(b'x' * 2**20)"}, LOADING),
         ({"program": "while True: pass"}, "etcd is busy with its start"),
@@ -217,6 +220,25 @@ def test_a_back_off_is_waited_for_until_its_first_attempt_after_a_change(repaire
     cluster = changed(cluster, "w1", "kubelet", needs=needs)
     cluster = replace(cluster, nodes=tuple(replace(node, addons=words, clock_skew=0) for node in cluster.nodes))
     assert is_still(judgement(NOT_READY), overdue(cluster, repaired_ago)) is not is_waited_for
+
+
+def with_pods(*waiting, errors=()):
+    cluster = started(9000)
+    needs = replace(cluster.node("w1").kubelet.needs, pods=Pods(is_listed=True, waiting=waiting, errors=errors))
+    return changed(cluster, "w1", "kubelet", needs=needs)
+
+
+@pytest.mark.parametrize(("tried_ago", "is_waited_for"), [(130, True), (10, False)])
+def test_a_sandbox_that_has_failed_since_the_repair_is_no_back_off(tried_ago, is_waited_for):
+    pod = WaitingPod("kube-flannel/kube-flannel-ds-x", "Unknown", 900, "DaemonSet/kube-flannel-ds")
+    cluster = with_pods(pod, errors=(StartError(pod.name, "sandbox", "network is unreachable", 9, 500, tried_ago),))
+    assert is_still(judgement(NOT_READY), overdue(cluster, repaired_ago=100)) is not is_waited_for
+
+
+def test_the_node_is_told_which_pods_crash():
+    statuses = {"a": "CrashLoopBackOff", "b": "Error", "c": "ContainerCreating", "d": "Unknown"}
+    cluster = with_pods(*(WaitingPod(f"kube-system/{name}", status, 900, "") for name, status in statuses.items()))
+    assert crashing_pods(cluster.node("w1")) == ["a", "b"]
 
 
 @pytest.mark.parametrize(
