@@ -42,7 +42,7 @@ class ActionModule(ActionBase):
         names = set(variables)
         of_hosts = {host: hosts[host] for host in hosts_of(groups)}
         for host, given in of_hosts.items():
-            own[host] = {name: given[name] for name in (*OF_THE_RUN, *_CHECKED) if name in given}
+            own[host] = self._values_of(host, hosts)
             names.update(given)
         # Play variables are not in hostvars.
         of_play = {name: setting(self._templar, variables, name) for name in _CHECKED if name in variables}
@@ -67,3 +67,9 @@ class ActionModule(ActionBase):
         if found:
             return {**result, "failed": True, "problems": found, "msg": "Nothing was done: " + "; ".join(found)}
         return {**result, "changed": False, "problems": [], "allow": typed("kuberevive_allow", allow) or []}
+
+    def _values_of(self, host: str, hosts: Any) -> dict[str, Any]:
+        """Return the checked variables of a host. Read through hostvars, a template could not use hostvars itself."""
+        raw = hosts.raw_get(host)
+        templar = self._templar.copy_with_new_env(available_variables={**raw, "hostvars": hosts})
+        return {name: templar.template(raw[name]) for name in (*OF_THE_RUN, *_CHECKED) if name in raw}

@@ -313,6 +313,20 @@ def test_values_as_people_type_them_and_a_misspelt_name(tmp_path: Path) -> None:
     ]
 
 
+@pytest.mark.parametrize(
+    ("window", "sentence"),
+    [("2w", "2 critical findings: host.unreachable"), ("soon", "Nothing was done: kuberevive_renew_within must be")],
+)
+def test_a_setting_may_use_the_variables_of_another_host(tmp_path: Path, window: str, sentence: str) -> None:
+    shared = {
+        "kuberevive_required_urls": ["http://{{ hostvars['w1'].ansible_host }}:1/shop"],
+        "kuberevive_renew_within": "{{ hostvars[groups.masters[0]].window }}",
+    }
+    masters, workers = {"m1": {**NOBODY, **shared, "window": window}}, {"w1": {**NOBODY, **shared}}
+    done = play(inventory(tmp_path / "hosts.yml", masters=masters, workers=workers), "diagnose")
+    assert sentence in done.stdout, done.stdout + done.stderr
+
+
 def test_a_schedule_without_a_control_machine(tmp_path: Path) -> None:
     done = play(inventory(tmp_path / "hosts.yml", masters={"m1": NOBODY}), "schedule-renewal")
     assert done.returncode == 2, done.stdout + done.stderr
