@@ -141,14 +141,15 @@ class Site:
         return self
 
     def pod(self, name, *, node="w1", status="Running", phase="Running", created=_LONG_AGO, unready=None, **more):
-        """A pod. It is ready unless `unready` says since when it is not."""
+        """A pod. It is ready unless `unready` says since when it is not. seen: when its kubelet noticed, if later."""
         about = {"creationTimestamp": _at(created), **more.get("about", {})}
         if "owner" in more:
             about["ownerReferences"] = [{"kind": more["owner"], "name": "x", "controller": True}]
         running = {"state": {"running": {"startedAt": _at((more.get("starts") or [created])[-1])}}}
         container = {"name": "app", "ready": unready is None, **more.get("container", running)}
         condition = {"type": "Ready", "status": str(unready is None), "lastTransitionTime": _at(unready or 0)}
-        state = {"phase": phase, "conditions": [condition], "containerStatuses": [container] if node else []}
+        seen = condition | {"type": "ContainersReady", "lastTransitionTime": _at(more.get("seen", unready or 0))}
+        state = {"phase": phase, "conditions": [condition, seen], "containerStatuses": [container] if node else []}
         state |= {"startTime": _at(more.get("accepted", created))} if node else {}
         spec = {"nodeName": node, "containers": [{"name": "app", "image": more.get("image", "own:1")}]}
         spec |= {"restartPolicy": more.get("policy", "Always"), "volumes": more.get("volumes", [])}

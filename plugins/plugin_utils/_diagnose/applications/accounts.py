@@ -127,6 +127,8 @@ def _of_pod(pod: Pod, workload: Workload, facts: Applications, cluster: Cluster)
         return Account(workload, pod, since, LastError(f"its node {pod.node} does not report"), outage, pod.node)
     since = min(began.since, _older_sign(pod, workload, cluster) or began.since)
     outage = f"the boot of {pod.node}" if began.ran_until else _outage(pod, since, error, workload, cluster)
+    if not outage and since == pod.unready_since < pod.noticed:  # it was only unready for want of a report
+        outage = _outage(pod, pod.noticed, error, workload, cluster)
     outage = outage or _seen_before(workload, facts)
     is_faulty = _is_of_node(error) and bool(elsewhere or began.ran_until)
     is_unknown = runs is None and host is not None and not host.outside and host.seen_at and _crashes(pod)

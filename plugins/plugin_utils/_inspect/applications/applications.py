@@ -88,6 +88,8 @@ class Pod:
     deleted: int = 0
     # When its condition Ready last became false. A container that crashes renews this time with each start.
     unready_since: int = 0
+    # The same for ContainersReady, which only the kubelet sets. It is later if the kubelet was away.
+    noticed: int = 0
     # KIND/NAME of its controller; empty for a bare pod.
     owner: str = ""
     # The hash of its template.

@@ -55,6 +55,7 @@ def pod_of(row: Row, whole: ApiObject) -> Pod:
         accepted=_epoch(status.get("startTime")),
         deleted=_epoch(about.get("deletionTimestamp")),
         unready_since=_epoch(dig(conditions, "Ready", "lastTransitionTime")),
+        noticed=_epoch(dig(conditions, "ContainersReady", "lastTransitionTime")),
         owner=f"{owner['kind']}/{owner['name']}" if owner else "",
         revision=row.revision,
         containers=(*_containers(whole, "initContainer"), *_containers(whole, "container")),

@@ -232,6 +232,21 @@ def test_a_start_of_the_kubelet_is_an_outage_of_its_own_pods_only():
 
 
 @pytest.mark.parametrize(
+    ("pod", "fault"),
+    [
+        ({"unready": HOUR, "seen": 595}, "unknown"),
+        (crashing([WEEK, *crash_loop(590)]) | {"unready": HOUR, "seen": 595}, "unknown"),
+        (waiting("CreateContainerError", HOUR, starts=[WEEK]) | {"seen": 595}, "unknown"),
+        ({"unready": HOUR}, "own"),
+        ({"unready": HOUR, "seen": 100}, "own"),
+    ],
+)
+def test_a_pod_that_failed_while_its_kubelet_was_stopped_is_down_since_that_outage(pod, fault):
+    cluster = changed(quiet_cluster(), "w1", "kubelet", active_for=600)
+    assert faults(Site().workload("StatefulSet", "shop/db", pod).read(cluster)) == {"shop/db": fault}
+
+
+@pytest.mark.parametrize(
     ("log", "other", "is_cause"),
     [
         ("sealed", Finding("runtime.damage", "w1", "warning", "", explains=("shop/web-0",)), True),
