@@ -34,7 +34,8 @@ def last_error(pod: Pod, runs: NodeRuns | None, of_node: Pods | None) -> LastErr
     failing = [container for container in pod.containers if not container.is_ready]
     for container in failing:
         if container.waits and container.waits not in _NO_ERROR:
-            return LastError(_of_kubelet(pod, of_node) or f"{container.waits}: {innermost(container.message)}")
+            said = _of_kubelet(pod, of_node, passed=("volume", "sandbox"))
+            return LastError(said or f"{container.waits}: {innermost(container.message)}")
         if (crash := _crash(pod, container, runs)) is not None:
             return crash
     known = [event for event in pod.events if event.reason not in _NO_NEWS]
@@ -46,8 +47,10 @@ def last_error(pod: Pod, runs: NodeRuns | None, of_node: Pods | None) -> LastErr
     return LastError(("" if started else _of_kubelet(pod, of_node)) or (innermost(event.message) if event else ""))
 
 
-def _of_kubelet(pod: Pod, of_node: Pods | None) -> str:
-    return next((innermost(error.said) for error in (of_node.errors if of_node else ()) if error.pod == pod.name), "")
+def _of_kubelet(pod: Pod, of_node: Pods | None, passed: tuple[str, ...] = ()) -> str:
+    """Return the kubelet's last error about the pod, unless it is of a step that the pod has passed since."""
+    errors = (error for error in (of_node.errors if of_node else ()) if error.step not in passed)
+    return next((innermost(error.said) for error in errors if error.pod == pod.name), "")
 
 
 def _crash(pod: Pod, container: Container, runs: NodeRuns | None) -> LastError | None:

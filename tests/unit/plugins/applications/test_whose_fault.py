@@ -24,7 +24,9 @@ from ansible_collections.kuberevive.cluster.plugins.plugin_utils._diagnose.appli
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._diagnose.applications.following import (
     with_workload_causes,
 )
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._diagnose.applications.last_error import last_error
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._diagnose.applications.outages import api_lost_at
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._inspect.pods.pods import Pods, StartError
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._report.report import end
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._run.judgement import judged
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils.model import Finding, Node
@@ -222,6 +224,20 @@ def test_an_unread_pod_only_leaves_a_doubt_after_an_outage(boot, state):
     site = rebooted(boot).workload("Deployment", "shop/web", crashing(crash_loop(600)))
     site.failing = "/pods/web-0"
     assert end(judged(site.read()), 0)[0] == state
+
+
+@pytest.mark.parametrize(
+    ("step", "quoted"),
+    [
+        ("volume", "ImagePullBackOff: no such image"),
+        ("sandbox", "ImagePullBackOff: no such image"),
+        ("image", "denied"),
+    ],
+)
+def test_an_error_of_a_step_that_the_pod_has_passed_is_not_quoted(step, quoted):
+    site = Site().workload("StatefulSet", "shop/db", waiting("ImagePullBackOff", 300, "no such image"))
+    (pod,) = site.read().applications.workloads[0].pods
+    assert last_error(pod, None, Pods(errors=(StartError(pod.name, step, "denied", 5, 400, 310),))).text == quoted
 
 
 def test_a_start_of_the_kubelet_is_an_outage_of_its_own_pods_only():
