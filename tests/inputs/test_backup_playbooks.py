@@ -29,8 +29,9 @@ OURS = replace(INDEX, cluster=authorities(cluster_of(of_today("healthy"))).pop()
 
 
 def play(tmp_path, playbook, situation="healthy", **values):
-    """Exit code and text. A step on a node would leave the file "touched"."""
-    hosts = replayed(tmp_path, f"touch {tmp_path}/touched", situation)
+    """Exit code and text. A step on a node would leave the file "touched". Collecting evidence only reads."""
+    step = f"case $sent in *kr_evidence_piece*) ;; *) touch {tmp_path}/touched ;; esac"
+    hosts = replayed(tmp_path, step, situation)
     settings = {"report_dir": str(tmp_path), "backup": str(tmp_path / "backups"), **values}
     given = json.dumps({f"kuberevive_{name}": value for name, value in settings.items()})
     done = ansible_playbook("-i", str(hosts), f"playbooks/{playbook}.yml", "-e", given)
