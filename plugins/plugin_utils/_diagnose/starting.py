@@ -36,8 +36,8 @@ __all__ = [
 ]
 
 _API = "kube-apiserver"
-_PAUSED = re.compile("CrashLoopBackOff|Error$|Unknown|Completed")  # the statuses of a pod between two containers
 _CRASHED = re.compile("CrashLoopBackOff|Error$")
+_PAUSED = re.compile(f"{_CRASHED.pattern}|Unknown|Completed")  # the statuses of a pod between two containers
 _BACK_OFF = re.compile(f"{_PAUSED.pattern}|ErrImagePull|ImagePullBackOff")
 _WARM = 20  # seconds after its start by which a server answers
 _BETWEEN = 60  # seconds for which a component that has stopped may be between two containers

@@ -56,7 +56,8 @@ def _contents(torn: dict[str, list[Need]], cluster: Cluster) -> Iterator[str]:
 
 def _plan_release(node: Node, cluster: Cluster, findings: tuple[Finding, ...]) -> Planned[ReleaseArgs]:
     master, kubelet, dead = _master(cluster), facts_of(node, KubeletFacts), dead_mounts(node, cluster)
-    records, mounts = sorted(torn_records(node, cluster)), sorted((mount.mount for mount in dead), reverse=True)
+    torn = torn_records(node, cluster)
+    records, mounts = sorted(torn), sorted((mount.mount for mount in dead), reverse=True)
     drivers = sorted(finding.about for finding in findings if finding.code == "node.storage_driver_missing")
     args: ReleaseArgs = {"master": master.name, "records": records, "mounts": mounts}
     if records or mounts:
@@ -73,7 +74,7 @@ def _plan_release(node: Node, cluster: Cluster, findings: tuple[Finding, ...]) -
         (records or mounts) and "restart the kubelet",
     )
     sh = {**admin_args(master), "root": kubelet.root, "healthz": kubelet.healthz_at, "drivers": drivers}
-    sh["contents"] = list(_contents(torn_records(node, cluster), cluster))
+    sh["contents"] = list(_contents(torn, cluster))
     title = ", ".join(str(act) for act in acts if act)
     return Planned(title, args, sh=sh, covers=(*drivers, *records, *mounts))
 
