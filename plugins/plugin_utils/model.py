@@ -51,6 +51,7 @@ from .codec import INTERNAL, from_plain
 __all__ = [
     "LAYERS",
     "Args_co",
+    "Choice",
     "Cluster",
     "Finding",
     "Forecast",
@@ -435,6 +436,34 @@ class Outcome:
     cause: str = ""
 
 
+@dataclass(frozen=True)
+class Choice:
+    """One way in which the operator can go on. Each text is a sentence without its capital letter and full stop."""
+
+    # Imperative: "salvage the etcd database of m1".
+    does: str
+    # What is gone afterwards, that of the operator's applications first. Empty is no claim that nothing is lost.
+    loses: tuple[str, ...] = ()
+    # What stays, if the operator could fear that it does not.
+    keeps: tuple[str, ...] = ()
+    # What is down meanwhile, and what may go wrong.
+    risks: tuple[str, ...] = ()
+    # What the operator must have, or make sure of, before.
+    needs: tuple[str, ...] = ()
+    # What is not repaired.
+    leaves: tuple[str, ...] = ()
+    # This is the repair that was planned or refused, and no alternative to it.
+    is_proposed: bool = False
+    # An alternative that is better than the proposed repair, if it is possible, and so is listed before it.
+    is_preferred: bool = False
+    # The consents that the choice takes, separated by spaces.
+    consent: str = ""
+    # The playbook that makes the choice, such as "restore-etcd". If empty, the run's own command does.
+    playbook: str = ""
+    # The variables to set for that.
+    variables: dict[str, str] = field(default_factory=dict)
+
+
 # The TypedDict of a repair's arguments. Only mypy needs the default, which Python supports from 3.13 on.
 if TYPE_CHECKING:
     import typing_extensions
@@ -465,6 +494,8 @@ class Step(Generic[Args_co]):
     bound_consent: str = ""
     # What the operator has to know after the step, such as who will undo it.
     warnings: tuple[str, ...] = ()
+    # The step and its alternatives, if the operator has any.
+    choices: tuple[Choice, ...] = field(default=(), metadata=INTERNAL)
 
     @classmethod
     def from_plain(cls, data: Mapping[str, Any]) -> Step:
@@ -502,6 +533,8 @@ class Refusal:
     bound_consent: str = ""
     # Each thing that a yes allows; bound_consent has their digests.
     covers: tuple[str, ...] = field(default=(), metadata=INTERNAL)
+    # What the plan knows about this repair and its alternatives. _repair/alternatives.py completes the list.
+    choices: tuple[Choice, ...] = field(default=(), metadata=INTERNAL)
 
 
 @dataclass(frozen=True)

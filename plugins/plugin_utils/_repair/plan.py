@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 from collections.abc import Iterable, Iterator, Sequence
-from dataclasses import asdict, replace
+from dataclasses import fields, replace
 
 from .._diagnose.common.node_gates import clock_problem, exclusion, is_blank
 from .._diagnose.etcd.etcd_split import wrong_cluster
@@ -103,7 +103,7 @@ def _decide_bound(
             if not (more := _covered(_forms(first, kind.kind, node, cluster), allowed)):
                 no, then = _with_consent(_bound(first, kind.kind, node), kind, node, allowed, findings)
                 no = replace(no, reason=pod_counts.added(no.reason, _effects(no, then, allowed)))
-                return Refusal(kind.kind, node.name, _codes(findings), **asdict(no))
+                return Refusal(kind.kind, node.name, _codes(findings), **{f.name: getattr(no, f.name) for f in fields(no)})
         else:
             # An earlier try of this step may have stopped on the node for a consent that no plan asks for.
             names = sorted(for_host(cluster.bound, node.name))
@@ -170,6 +170,7 @@ def _with_consent(
         both = Refuse(f"{no.reason}; {then.reason}", f"{no.consent} {then.consent}", diff=(*no.diff, *then.diff))
         both.bound_consent = f"{no.bound_consent} {_bound(then, kind.kind, node).bound_consent}"
         both.wants_backup = no.wants_backup or then.wants_backup
+        both.choices = (*no.choices, *then.choices)
         return _with_consent(both, kind, node, cluster, findings)
 
 
@@ -187,7 +188,7 @@ def _decide(kind: registry.StepKind, node: Node, cluster: Cluster, findings: tup
     seen = node.seen_at.isoformat() if node.seen_at else ""
     phase = planned.phase or kind.phase
     args = {**planned.args, "keeps_kubelet": True} if cluster.asks_next_boot else planned.args
-    step = Step(kind.kind, phase, node.name, planned.title, _codes(findings), args, used, seen)
+    step = Step(kind.kind, phase, node.name, planned.title, _codes(findings), args, used, seen, choices=planned.choices)
     return replace(step, warnings=edited_objects.warnings(cluster, step)) if kind.edits else step
 
 
@@ -200,7 +201,7 @@ def _given_consent(
         needed = [to_apply(kind.kind)]
     for name in (name for consent in needed for name in names_in(consent)):
         if name not in cluster.allow:
-            raise Refuse(f"{planned.title}: this needs consent", name, covers=planned.covers)
+            raise Refuse(f"{planned.title}: this needs consent", name, covers=planned.covers, choices=planned.choices)
     return next(iter(needed), "")
 
 

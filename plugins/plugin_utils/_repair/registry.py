@@ -11,7 +11,7 @@ from typing import Any, Generic, Literal, TypedDict, TypeVar, cast
 
 from .._diagnose.common.file_owners import named_by
 from .._inspect.edits.history import BLANKED
-from ..model import Args_co, Cluster, Finding, Node
+from ..model import Args_co, Choice, Cluster, Finding, Node
 from .binding import for_host, hunks_of
 from .consents import OF_THE_HOST
 from .phases import PHASES
@@ -92,6 +92,8 @@ class Planned(Generic[Args_co]):
     sh: InitVar[Mapping[str, object] | None] = None
     # As in Refuse, for the question that the planner asks if a consent is missing.
     covers: Collection[str] = ()
+    # The step and its alternatives, if the operator has any.
+    choices: tuple[Choice, ...] = ()
 
     def __post_init__(self, sh: Mapping[str, object] | None) -> None:
         """Add `sh` to the arguments. Refuse a step that would write the redactor's placeholder to a node."""
@@ -115,13 +117,16 @@ class Refuse(Exception):
     # Only if a narrower consent exists. Otherwise the planner binds `consent` to what the question shows.
     bound_consent: str = ""
     # Each thing that a yes allows, such as a path or a name, without what changes by itself. By default the hunks of
-    # the diff; without a diff, a yes only answers this very reason.
+    # the diff; without a diff, a yes only answers this very reason, and what the proposed choice says.
     covers: Collection[str] = ()
+    choices: tuple[Choice, ...] = ()
 
     def __post_init__(self) -> None:
         """Make the reason the exception's message, and fill in what a yes covers."""
         super().__init__(self.reason)
-        self.covers = tuple(self.covers) or hunks_of(self.diff) or (self.reason,)
+        proposed = (each for each in self.choices if each.is_proposed)
+        said = (text for each in proposed for text in (each.does, *each.loses, *each.keeps, *each.risks))
+        self.covers = tuple(self.covers) or hunks_of(self.diff) or ("\n".join((self.reason, *said)),)
 
     def after(self, words: str) -> Refuse:
         """Return a copy with these words before the reason, for a repair that depends on the refused one."""

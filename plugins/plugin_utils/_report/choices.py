@@ -1,0 +1,112 @@
+"""Show the operator's choices side by side, for the terminal, the prompt, the page and report.json. Pure."""
+
+from __future__ import annotations
+
+import textwrap
+from collections.abc import Collection, Iterable, Iterator, Mapping, Sequence
+from dataclasses import dataclass
+from string import ascii_uppercase
+from typing import Any
+
+from .._repair.alternatives import NOTHING, choices_for
+from .._repair.consents import names_in
+from .._repair.step_report import StepReport
+from .._run import rerun
+from ..codec import from_plain, to_plain
+from ..model import Choice, Cluster, Refusal, Step
+from .terminal import Line, command, filled
+
+__all__ = ["Listed", "as_data", "as_lines", "from_data", "listed"]
+
+_LABELS = {"loses": "Loses", "keeps": "Keeps", "risks": "Risks", "leaves": "Leaves", "needs": "Needs"}
+_MARGIN = max(map(len, _LABELS.values())) + len(": ")
+
+
+@dataclass(frozen=True)
+class Listed:
+    """A choice as the operator sees it. See model.Choice for the fields."""
+
+    letter: str
+    does: str
+    loses: tuple[str, ...] = ()
+    keeps: tuple[str, ...] = ()
+    risks: tuple[str, ...] = ()
+    leaves: tuple[str, ...] = ()
+    needs: tuple[str, ...] = ()
+    is_proposed: bool = False
+    consent: str = ""
+    # The words of the command that makes this choice. Empty for doing nothing, and for a step that is planned anyway.
+    command: tuple[str, ...] = ()
+
+    @property
+    def title(self) -> str:
+        """Return the choice's first line, such as "A: Do nothing."."""
+        return f"{self.letter}: {self.does[:1].upper()}{self.does[1:]}."
+
+    @property
+    def rows(self) -> list[tuple[str, tuple[str, ...]]]:
+        """Return the label and the texts of each field that says something."""
+        return [(label, texts) for name, label in _LABELS.items() if (texts := getattr(self, name))]
+
+
+def listed(
+    about: Sequence[Refusal] | Sequence[StepReport] | Sequence[Step], cluster: Cluster, again: Collection[str]
+) -> tuple[Listed, ...]:
+    """Return the choices about one entry of a report, or none if the operator has nothing to choose.
+
+    about: refusals or step reports that share their consent, or planned steps of one kind. again: see rerun.
+    """
+    planned = next((each.choices for each in about if isinstance(each, Step) and each.choices), ())
+    choices = planned or choices_for([_as_refusal(each) for each in about if not isinstance(each, Step)], cluster)
+    return tuple(
+        _listed(letter, each, () if planned and each.is_proposed else _command(each, cluster, again))
+        for letter, each in zip(ascii_uppercase, choices, strict=False)
+    )
+
+
+def _as_refusal(each: Refusal | StepReport) -> Refusal:
+    if isinstance(each, Refusal):
+        return each
+    return Refusal(each.kind, each.host, each.codes, each.why, each.consent, bound_consent=each.bound_consent)
+
+
+def _listed(letter: str, each: Choice, words: tuple[str, ...]) -> Listed:
+    texts = {name: getattr(each, name) for name in _LABELS}
+    return Listed(letter, each.does, **texts, is_proposed=each.is_proposed, consent=each.consent, command=words)
+
+
+def _command(choice: Choice, cluster: Cluster, again: Collection[str]) -> tuple[str, ...]:
+    """Return the command for a choice. After work by hand, that is the run's own command."""
+    if choice.does == NOTHING:
+        return ()
+    words = rerun.with_values(rerun.another(again, choice.playbook) if choice.playbook else again, choice.variables)
+    if not choice.consent:
+        return words
+    return rerun.allowing(words, {*(() if choice.playbook else cluster.allow), *names_in(choice.consent)})
+
+
+def as_lines(choices: Iterable[Listed], columns: int, indent: int = 3) -> Iterator[Line]:
+    """Yield the choices for a terminal, each after an empty line."""
+    left, inner = " " * indent, " " * (indent + len("A: "))
+    hanging = inner + " " * _MARGIN
+    for each in choices:
+        yield Line("")
+        yield from map(Line, filled(each.title, columns, left, inner))
+        for label, texts in each.rows:
+            bullet = "- " if len(texts) > 1 else ""
+            for number, text in enumerate(texts):
+                first = hanging if number else inner + f"{label}:".ljust(_MARGIN)
+                yield from map(Line, filled(text, columns, first + bullet, hanging + " " * len(bullet)))
+        # No label stands beside the command, so that its lines can be copied as they are.
+        words = "\n".join(line.text for line in command(each.command, columns - indent))
+        yield from (Line(inner + text, "command") for text in textwrap.dedent(words).split("\n") if words)
+
+
+def as_data(choices: Iterable[Listed]) -> list[dict[str, Any]]:
+    """Return the choices for report.json."""
+    return [to_plain(each) for each in choices]
+
+
+def from_data(data: Iterable[Mapping[str, Any]]) -> tuple[Listed, ...]:
+    """Return the choices that report.json has."""
+    return tuple(from_plain(Listed, dict(each)) for each in data)
