@@ -6,7 +6,6 @@ A page marks such a part with `<!-- generated: NAME ARGUMENT … -->` and `<!-- 
 from __future__ import annotations
 
 import re
-import textwrap
 from collections.abc import Callable, Iterable
 from functools import cache
 from pathlib import Path
@@ -137,27 +136,21 @@ def _free() -> str:
 
 
 def _undo(*names: str) -> str:
-    """Say which of a runbook's repairs are undone, and give the rollback command if that undoes any."""
+    """Say which of a runbook's repairs are undone. Give the rollback command, unless it would bring the fault back."""
     sentences = {
-        "needless": "Nothing to undo for {}.",
+        "needless": "There is nothing to undo for {}.",
         "never": "{} cannot be [undone](../undo.md).",
         "always": "A [rollback](../undo.md) undoes {}.",
-        "if_named": "[Undoing](../undo.md) {} brings the fault back.",
+        "if_named": "A [rollback](../undo.md) only undoes {} on request, because the fault would come back.",
     }
+    others = [name for name in names if name != _RESTORE]
+    groups = {when: [name for name in others if undone_when(registry.KINDS[name]) == when] for when in sentences}
+    lines = [sentences[when].format(_listed(each)) for when, each in groups.items() if each]
+    commands = [_ROLLBACK] if groups["always"] else []
     if _RESTORE in names:
-        sentences["if_named"] = f"You can [undo](../undo.md) {{}}, but {_RESTORE_LOSES}."
-    groups = {when: [name for name in names if undone_when(registry.KINDS[name]) == when] for when in sentences}
-    text = _linked("\n".join(sentences[when].format(_listed(each)) for when, each in groups.items() if each), "../..")
-    if not groups["always"] and not groups["if_named"]:
-        return text
-    option = f" -e kuberevive_undo={','.join(groups['if_named'])}" if groups["if_named"] else ""
-    return f"{text}\n\n```sh\n{_ROLLBACK}{option}\n```"
-
-
-def _repairs(when: str) -> str:
-    """List the repairs for which undone_when() returns `when`."""
-    names = [name for name, kind in sorted(registry.KINDS.items()) if undone_when(kind) == when]
-    return _linked(textwrap.fill(f"{len(names)} of the {len(registry.KINDS)} repairs: {_listed(names)}."), "..")
+        lines.append(f"You can [undo](../undo.md) `{_RESTORE}`, but {_RESTORE_LOSES}.")
+        commands = [f"{_ROLLBACK} -e kuberevive_undo={_RESTORE}"]
+    return "\n\n".join([_linked("\n".join(lines), "../.."), *(f"```sh\n{each}\n```" for each in commands)])
 
 
 def _role(role: str) -> str:
@@ -199,7 +192,6 @@ _PARTS: dict[str, Callable[..., str]] = {
     "entry_points": _entry_points,
     "findings": _findings,
     "free": _free,
-    "repairs": _repairs,
     "role": _role,
     "undo": _undo,
 }
