@@ -20,32 +20,33 @@ validation:
   links: {not_found: warn, anchors: warn, unrecognized_links: warn}
 nav:
   - Home: index.md
-  - Runbooks: runbooks/
-  - Use:
+  - Start:
       - install.md
+      - first-recovery.md
+      - settings.md
       - command.md
-      - clusters.md
       - playbooks.md
+      - clusters.md
+      - glossary.md
+  - Understand a failure:
       - report.md
-      - no-cause.md
-      - differences.md
-      - certificate-report.md
-      - reboot.md
-      - shutdown.md
-      - scheduled.md
-      - compatibility.md
+      - applications.md
+      - causes.md
+      - catalogue.md
+  - Runbooks: runbooks/
+  - Know the risks:
       - safety.md
       - consents.md
-      - secrets.md
       - undo.md
+      - secrets.md
+  - Be prepared:
       - backup.md
-      - limits.md
-      - catalogue.md
-      - connections.md
-      - applications.md
+      - reboot.md
+      - shutdown.md
+      - certificate-report.md
+      - scheduled.md
       - site-checks.md
-      - comparison.md
-      - faq.md
+      - compatibility.md
   - Plays of each playbook: playbooks/
   - Roles: roles/
   - Development:
