@@ -137,6 +137,7 @@ class Report:
                 run_id=self.run_id,
                 repairs=is_end,
                 no_cause=no_cause.as_data(self.inquiry, self.evidence),
+                again=self.again,
             )
             if self.show != "nothing":
                 page = page_of(

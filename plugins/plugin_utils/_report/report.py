@@ -17,11 +17,11 @@ from .._diagnose.views.backups import last_backup
 from .._diagnose.views.coverage import coverage
 from .._repair.consents import meaning, names_in
 from .._repair.step_report import StepReport
-from .._run.rerun import playbook_for
+from .._run.rerun import DEFAULT, playbook_for
 from .._run.settling import NO_OBSTACLE
 from ..codec import to_plain
 from ..model import Cluster, Judgement, Node, Outcome, Refusal, Step
-from . import reboot_text
+from . import choices, reboot_text
 from .consequences import with_consequences
 from .page.connections import plain_paths
 from .private_file import private_file
@@ -156,8 +156,13 @@ def save(
     run_id: str,
     repairs: bool = False,
     no_cause: dict[str, Any] | None = None,
+    again: Collection[str] = DEFAULT,
 ) -> str:
     """Write report.json (docs/report.md) into the directory (atomically) and return its path."""
+
+    def with_choices(each: Any) -> dict[str, Any]:
+        return {**to_plain(each), "choices": choices.as_data(choices.listed([each], cluster, again))}
+
     state, ending = end(judgement, would, done, repairs)
     data = {
         "schema": 1,
@@ -180,11 +185,11 @@ def save(
         "changes": to_plain(what_changed(judgement, cluster)),
         "paths": plain_paths(cluster),
         "could_not_tell": to_plain(judgement.unknown),
-        "steps": to_plain(judgement.steps),
-        "refused": [{**to_plain(r), "means": _means(r.consent)} for r in judgement.refusals],
+        "steps": [with_choices(step) for step in judgement.steps],
+        "refused": [{**with_choices(r), "means": _means(r.consent)} for r in judgement.refusals],
         "undecided": to_plain(judgement.undecided),
         "expected": to_plain(judgement.forecast),
-        "done": to_plain(list(done)),
+        "done": [with_choices(step) for step in done],
     }
     if isinstance(judgement, RebootJudgement):
         data["reboot"] = reboot_text.as_data(judgement.outlook)
