@@ -17,7 +17,7 @@ from builders.check_sources import modules
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._diagnose import engine
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._diagnose.common.runbooks import section_of
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._repair import registry
-from ansible_collections.kuberevive.cluster.plugins.plugin_utils._repair.consents import CONSENTS
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._repair.consent_terms import LABELS, TERMS
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._repair.phases import PHASES
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._repair.registry import StepKind
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._repair.undo.undo import title_of
@@ -122,7 +122,14 @@ def _listed(names: Iterable[str]) -> str:
 
 
 def _consents() -> str:
-    return _table(("name", "what yes means"), [(f"`{name}`", means) for name, means in sorted(CONSENTS.items())])
+    rows = []
+    for name, terms in sorted(TERMS.items()):
+        effects = (
+            f"**{label}:** {'; '.join(texts)}." for key, label in LABELS.items() if (texts := getattr(terms, key))
+        )
+        cells = (f"`{name}`", terms.does, " ".join(effects))
+        rows.append(tuple(cell.replace("{}", name.partition("=")[2]) for cell in cells))
+    return _table(("consent", "what a yes does", "what to consider"), rows)
 
 
 def _free() -> str:

@@ -1,6 +1,6 @@
 says: |
   Nothing is broken: kube-apiserver keeps serving for twenty seconds after it was asked to stop, so that load balancers can
-  redirect their clients first, as docs/safety.md recommends.
+  redirect their clients first, as docs/runbooks/certificate-has-expired.md recommends.
 nodes: [m1]
 steps:
   - sh: |

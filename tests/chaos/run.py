@@ -25,7 +25,7 @@ __all__ = ["Outcome", "experiment", "played", "recorded"]
 
 _TABLE = RESULTS / "chaos.csv"
 _SETTLE = 15  # seconds until the operator is there
-_STOPS_ETCD = ("etcd.quorum_restore=", "etcd.snapshot_restore=")  # consents; see "etcd quorum" in docs/safety.md
+_STOPS_ETCD = ("etcd.quorum_restore=", "etcd.snapshot_restore=")  # consents; see "keeps its quorum" in docs/safety.md
 
 
 @dataclass(frozen=True)

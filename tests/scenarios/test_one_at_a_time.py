@@ -1,4 +1,4 @@
-"""The guarantees "One run at a time" and "Current facts" of docs/safety.md. Only in make test-all, in its first shard.
+"""The guarantees of the lock and of current facts in docs/safety.md. Only in make test-all, in its first shard.
 
 Two runs at the same time are part of the scenarios: see meanwhile.py.
 """

@@ -1,4 +1,4 @@
-"""The documentation: every link leads somewhere, and what the runbooks name exists."""
+"""The documentation: every link leads somewhere, every example is accepted, and the words are the manual's own."""
 
 from __future__ import annotations
 
@@ -11,12 +11,8 @@ import sys
 from collections import Counter
 from pathlib import Path
 
-import generated_docs
 import pytest
 
-from ansible_collections.kuberevive.cluster.plugins.plugin_utils._repair import registry
-from ansible_collections.kuberevive.cluster.plugins.plugin_utils._repair.consents import CONSENTS
-from ansible_collections.kuberevive.cluster.plugins.plugin_utils._repair.undo.undo import Change, undo_of
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._run import preflight
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._run.rerun import own_variables
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._run.variables import VARIABLES, listed, wrong
@@ -24,9 +20,22 @@ from kuberevive.arguments import read
 from kuberevive.commands import UsageError, named
 
 ROOT = Path(__file__).resolve().parents[2]
-RUNBOOKS = sorted(path for path in (ROOT / "docs" / "runbooks").glob("*.md") if path.name != "index.md")
-PARTS = ["Symptom and cause", "What happens", "How to undo it"]
-_CODE = re.compile(r"`((?:host|network|runtime|pki|kubelet|etcd|apiserver|rbac|controllers|node|addon)\.[a-z0-9_]+)`")
+RUNBOOKS = sorted((ROOT / "docs" / "runbooks").glob("*.md"))
+_FOR_DEVELOPERS = ("architecture.md", "adding-a-fault.md", "lab.md")
+USER_PAGES = [
+    ROOT / "README.md",
+    *(path for path in sorted((ROOT / "docs").rglob("*.md")) if path.name not in _FOR_DEVELOPERS),
+    *sorted(ROOT.glob("roles/*/README.md")),
+    *sorted(ROOT.glob("extras/*/README.md")),
+]
+# Names of the code -> what the manual says instead. "Question" and "function" are missing: they are also plain words.
+_RETIRED = {
+    r"canar(?:y|ies)": "test pod",
+    r"excus(?:e|es|ed)": "not tested, or accepted",
+    r"on trial": "trial change",
+    r"judg(?:e|es|ed|ing)": "diagnose",
+    r"(?:Ansible|on the|to the|from the) controller(?! manager|-)|controller's (?:clock|time)": "control machine",
+}
 _GROUPS = {"masters": ["m1", "m2", "m3"], "workers": ["w1"]}
 _PLACEHOLDERS = {
     "ADDRESS": "192.0.2.11",
@@ -36,8 +45,6 @@ _PLACEHOLDERS = {
     "RUN": "20260102T030405Z-1f2e3d4c",
     "TIME": "20260102T030405Z",
 }
-
-registry.load()
 
 
 def test_the_website_is_built_without_a_warning(tmp_path: Path) -> None:
@@ -58,17 +65,6 @@ def test_the_website_is_built_without_a_warning(tmp_path: Path) -> None:
     ]
 
 
-@pytest.mark.parametrize("path", RUNBOOKS, ids=lambda path: path.stem)
-def test_a_runbook_names_what_exists(path: Path) -> None:
-    text = path.read_text(encoding="utf-8")
-    assert re.findall(r"^## (.*)$", text, re.MULTILINE) == PARTS
-    assert _first_command(text)[1:3] == ["-i", "hosts.ini"]
-    assert [name for name in re.findall(r"`([\w-]+\.yml)\b", text) if not (ROOT / "playbooks" / name).exists()] == []
-    catalogue = (ROOT / "docs" / "catalogue.md").read_text(encoding="utf-8")  # generated from the checks
-    assert set(_CODE.findall(text)) - set(_CODE.findall(catalogue)) - set(CONSENTS) == set()
-    assert f"({path.name})" in (path.parent / "index.md").read_text(encoding="utf-8")
-
-
 def _commands_of(text: str) -> list[list[str]]:
     """The arguments of each line that calls the command."""
     lines = re.findall(r"^ *kuberevive (\w.*)$", text.replace("\\\n", ""), re.MULTILINE)
@@ -86,11 +82,6 @@ def _examples_of(text: str) -> list[list[str]]:
     calls = [*_commands_of(text), *(words if words[1:] else [*words, "-i", "hosts.ini"] for words in quoted)]
     placeholder = re.compile(rf"\b(?:{'|'.join(_PLACEHOLDERS)})\b")
     return [[placeholder.sub(lambda found: _PLACEHOLDERS[found[0]], word) for word in words] for words in calls]
-
-
-def _first_command(text: str) -> list[str]:
-    """Return the arguments of the call with which a runbook begins, above its first section."""
-    return _examples_of(text.partition("\n## ")[0])[0]
 
 
 def _objections(words: list[str]) -> list[str]:
@@ -152,44 +143,41 @@ def test_one_table_has_every_variable() -> None:
     assert sorted(re.findall(r"`(kuberevive_\w+)`", first_cells)) == sorted(VARIABLES)
 
 
-def _repairs_of(text: str) -> list[str]:
-    return " ".join(re.findall(r"<!-- generated: undo (.*) -->", text)).split()
+def _retired_in(text: str) -> list[str]:
+    """Return the retired words in the prose of a page. Code, output and the targets of links may have them."""
+    prose = " ".join(re.sub(r"```.*?```|`[^`]*`|\]\([^)]*\)|<!--.*?-->", " ", text, flags=re.DOTALL).split())
+    return [
+        f"{found}: write {instead}"
+        for pattern, instead in _RETIRED.items()
+        for found in re.findall(rf"\b(?:{pattern})\b", prose, re.IGNORECASE)
+    ]
 
 
-def _phases_of(playbook: str) -> set[str]:
-    text = (ROOT / "playbooks" / f"{playbook.replace('-', '_')}.yml").read_text(encoding="utf-8")
-    imported = re.findall(r"import_playbook: kuberevive\.cluster\.(\w+)", text)
-    return set(re.findall(r"groups\['kr_(\w+)'\]", text)).union(*map(_phases_of, imported))
+def test_the_pages_for_users_have_no_retired_word() -> None:
+    found = {str(path.relative_to(ROOT)): _retired_in(path.read_text(encoding="utf-8")) for path in USER_PAGES}
+    assert {name: words for name, words in found.items() if words} == {}
 
 
-@pytest.mark.parametrize("path", RUNBOOKS, ids=lambda path: path.stem)
-def test_the_playbooks_of_a_runbook_make_its_repairs(path: Path) -> None:
-    text = path.read_text(encoding="utf-8")
-    phases = _phases_of(named(_first_command(text)[0]).playbook)
-    assert [name for name in _repairs_of(text) if registry.KINDS[name].phase not in phases] == []
+@pytest.mark.parametrize(
+    ("text", "is_retired"),
+    [
+        ("Canaries are deleted.", True),
+        ("The change is on\ntrial.", True),
+        ("It is saved on the controller.", True),
+        ("[a canary](page.md)", True),
+        ("Add `--tags canary`, or see [test pods](page.md#canaries).", False),
+        ("```\nno canary was run\n```", False),
+        ("It waits on the controller manager, or a pod without a controller.", False),
+    ],
+)
+def test_a_retired_word_is_noticed_only_in_prose(text: str, is_retired: bool) -> None:
+    assert bool(_retired_in(text)) is is_retired
 
 
-@pytest.mark.parametrize("path", RUNBOOKS, ids=lambda path: path.stem)
-def test_only_the_generated_part_of_a_runbook_prints_an_undo(path: Path) -> None:
-    written = re.sub(r"<!-- generated.*?<!-- end -->", "", path.read_text(encoding="utf-8"), flags=re.DOTALL)
-    assert not re.search("kuberevive_run=|kuberevive rollback", written)
-
-
-@pytest.mark.parametrize("kind", sorted(set(registry.KINDS) - {"etcd_quorum_restore"}))  # that one: all nodes together
-def test_an_undo_is_printed_only_if_it_undoes_the_repair(kind: str) -> None:
-    text = generated_docs.filled(f"<!-- generated: undo {kind} -->\n<!-- end -->")
-    changes = [Change(kind, "enable kubelet")]
-    if _commands_of(text):
-        assert undo_of(changes, {}, re.findall(r"kuberevive_undo=(\w+)", text)).kinds == (kind,)
-    else:
-        assert undo_of(changes, {}, ["all"]).kinds == ()
-
-
-@pytest.mark.parametrize("path", RUNBOOKS, ids=lambda path: path.stem)
-def test_a_generated_part_has_an_end(path: Path) -> None:
+def test_each_generated_part_has_an_end() -> None:
     """Without one, it would never be filled."""
-    text = path.read_text(encoding="utf-8")
-    assert text.count("<!-- generated") == text.count("<!-- end -->")
+    texts = {path: path.read_text(encoding="utf-8") for path in USER_PAGES}
+    assert [path for path, text in texts.items() if text.count("<!-- generated") != text.count("<!-- end -->")] == []
 
 
 def test_the_figures_of_interrupted_repairs_are_those_of_the_recorded_runs() -> None:

@@ -244,7 +244,7 @@ class StepKind(Generic[Args_co]):
     answers: tuple[str | Case, ...] = ()
 
     # --- When a step is refused or skipped ---
-    # Why a step needs no consent: it only changes what is Kubernetes' own (docs/safety.md lists these reasons). Without
+    # Why a step needs no consent: it only changes what belongs to Kubernetes (docs/consents.md lists these). Without
     # a reason, every step needs a consent: the one that its plan or its findings name, or else repair.apply=KIND.
     free: str = ""
     restarts: Restarts[Args_co] | None = None

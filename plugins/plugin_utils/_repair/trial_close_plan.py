@@ -31,7 +31,7 @@ StepKind[CloseArgs](
     99,
     _plan,
     answers=("host.trial_open",),
-    free="it ends a trial that was allowed; after a reboot or an hour, it asks before it takes the change back",
+    free="ends a trial change that had consent; after a reboot or an hour, taking it back needs a new one",
     limit=1200,
     alone=True,
     is_partial=True,

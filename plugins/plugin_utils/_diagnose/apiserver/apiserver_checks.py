@@ -261,8 +261,8 @@ def crash_loop_backoff(node: Node, cluster: Cluster) -> Verdict:
     ),
 )
 def canary_failed(node: Node, cluster: Cluster) -> Verdict:
-    """A [canary](safety.md#canaries) ConfigMap, encrypted Secret or Deployment was not stored or processed. If
-    admission rejects it, and a Lease too, the result is unknown.
+    """A [test object](consents.md#test-pods) (a ConfigMap, an encrypted Secret or a Deployment) was not stored or
+    processed. If admission rejects it, and a Lease too, the result is unknown.
 
     Repair: reported only.
     """

@@ -215,7 +215,7 @@ def _images(machine: Machine, settings: dict[str, str]) -> Iterator[Difference]:
             owner if owner in _COMPONENTS else "",
             partial(_without_image, image),
         )
-    # No repair copies these (docs/safety.md), and it is usual that a start pulls them.
+    # No repair copies these images, and it is usual that a start pulls them.
     named = (image for image in boot.workload_images if not image.startswith("sha256:") and image not in running)
     gone = (image for image in named if full_name(image) not in {*stored, *wanted})
     if lost := [image for image in gone if _has_no_registry(machine, settings, full_name(image))]:

@@ -49,7 +49,7 @@ def _verdict(subject: Subject, name: str, harm: str, node: Node, cluster: Cluste
 
 @check("apiserver.cache_outdated", on="masters", needs=("apiserver",), at_boot="cured", breaks=("start_pod", "service"))
 def _cache_outdated(node: Node, cluster: Cluster) -> Verdict:
-    """The cache of kube-apiserver [does not follow](differences.md) etcd, so its clients see no change.
+    """The cache of kube-apiserver [does not follow](causes.md#comparisons) etcd, so its clients see no change.
 
     Repair: `component_restart`.
     """
@@ -60,8 +60,8 @@ def _cache_outdated(node: Node, cluster: Cluster) -> Verdict:
 
 @check("node.cache_outdated", layer="controllers", needs=("kubelet",), at_boot="may_pass", breaks=("start_pod@here",))
 def _kubelet_outdated(node: Node, cluster: Cluster) -> Verdict:
-    """The pods of a kubelet [differ](differences.md) from the API's. A warning if it has only been running since
-    before a restore of etcd.
+    """The pods of a kubelet [differ](causes.md#comparisons) from the API's. It is a warning if they do not differ yet,
+    but the kubelet has been running since before a restore of etcd.
 
     Repair: `kubelet_relist`: restarts the kubelet; with consent if that ends a pod with data.
     """
@@ -94,8 +94,8 @@ def _kubelet_outdated(node: Node, cluster: Cluster) -> Verdict:
     breaks=("service@here", "dns@here"),
 )
 def _proxy_outdated(node: Node, cluster: Cluster) -> Verdict:
-    """The rules of kube-proxy [differ](differences.md) from the API's Services and endpoints. A warning if it has
-    only been running since before a restore of etcd.
+    """The rules of kube-proxy [differ](causes.md#comparisons) from the API's Services and endpoints. It is a warning
+    if they do not differ yet, but kube-proxy has been running since before a restore of etcd.
 
     Repair: `proxy_relist`: restarts kube-proxy; its rules stay meanwhile.
     """
@@ -106,7 +106,7 @@ def _proxy_outdated(node: Node, cluster: Cluster) -> Verdict:
 
 @check("host.file_outdated", on="machines", needs=("host",), at_boot="cured")
 def _file_outdated(node: Node, cluster: Cluster) -> Iterator[Verdict]:
-    """A component fails at a file or a directory that was [replaced or deleted](differences.md) while it held that.
+    """A component fails because a file or directory that it has open was [replaced or deleted](causes.md#comparisons).
 
     Repair: `etcd_restart`, `component_restart`, `controller_restart` or `kubelet_relist`, if the paths of all that the
     component holds show a file.

@@ -51,7 +51,7 @@ def _evidence(cluster: Cluster, experiments: Iterable[Experiment], summary: str)
     BLOCKS, layer="rbac", on="masters", needs=(), at_boot="stays", reported_by=_reporter, breaks=("write", "start_pod")
 )
 def _blocks(node: Node, cluster: Cluster) -> Verdict:
-    """A write that the cluster needs fails in a [dry run](no-cause.md#experiments), because a step of admission takes
+    """A write that the cluster needs fails in a [dry run](causes.md#experiments), because a step of admission takes
     longer than its client waits, or fails. That may be a webhook with `failurePolicy: Ignore`.
 
     Repair: `webhook_ignore`, with consent, for a webhook that does not answer: sets it aside until it does.
@@ -76,7 +76,7 @@ def _blocks(node: Node, cluster: Cluster) -> Verdict:
     explained_by=("etcd.data_corrupt@any", "apiserver.encryption_records_unreadable@master"),
 )
 def _list(node: Node, cluster: Cluster) -> Verdict:
-    """An API server cannot list a kind of objects. [Experiments](no-cause.md#experiments) name the keys that fail.
+    """An API server cannot list a kind of objects. [Experiments](causes.md#experiments) name the keys that fail.
 
     Repair: reported only.
     """

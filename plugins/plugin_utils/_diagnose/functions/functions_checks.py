@@ -67,7 +67,7 @@ def _shared(node: Node, cluster: Cluster) -> Verdict:
 
 @check("node.canary_failed", layer="controllers", needs=(), at_boot="may_pass", explained_by=_NO_START)
 def _canary(node: Node, cluster: Cluster) -> Verdict:
-    """A [canary pod](safety.md#canaries) did not start on a Ready node, or got an address outside the pod network.
+    """A [test pod](consents.md#test-pods) did not start on a Ready node, or got an address outside the pod network.
     Unknown if the node is full.
 
     Repair: repair its cause; the latest warning of the pod is reported.
@@ -151,7 +151,7 @@ def _logs(node: Node, cluster: Cluster) -> Verdict:
 
 @check("controllers.garbage_not_collected", needs=(), at_boot="stays", explained_by=_NO_LEADER)
 def _garbage(node: Node, cluster: Cluster) -> Verdict:
-    """A canary ConfigMap without its owner was not deleted.
+    """A test ConfigMap was not deleted, although its owner does not exist.
 
     Repair: repair its cause.
     """

@@ -131,10 +131,10 @@ def _other_run(node: Node, cluster: Cluster) -> Verdict:
 
 @check("host.clock_wrong", on="machines", needs=("host",), at_boot="stays")
 def _clock(node: Node, cluster: Cluster) -> Verdict:
-    """The node's clock differs from the Ansible controller's, which [stops
-    signing](safety.md#certificates-and-identities).
+    """The node's clock differs from the control machine's, so [no certificate is
+    signed](runbooks/certificate-is-not-yet-valid.md).
 
-    Repair: `clock_set`, with consent, if another node or a time server confirms the controller's clock.
+    Repair: `clock_set`, with consent, if another node or a time server confirms the control machine's clock.
     """
     if node.clock_skew is None:
         return CouldNotTell("the probe returned no time")
@@ -336,7 +336,7 @@ def _corrupted(node: Node, cluster: Cluster) -> Verdict:
 def _mounts(node: Node, cluster: Cluster) -> Verdict:
     """A file system of /etc/fstab is not mounted, or a mount unit, dataset or earlier mount with data of Kubernetes.
 
-    Repair: reported only; nothing below it is changed, and etcd is held.
+    Repair: reported only; nothing below it is changed, and etcd is kept stopped.
     """
     host = facts_of(node, HostFacts)
     return _merge_verdicts(_absent(host)) if host.disks else CouldNotTell("df did not answer")

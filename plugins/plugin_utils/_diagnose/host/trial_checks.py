@@ -11,7 +11,7 @@ __all__: list[str] = []
 
 @check("host.trial_open", layer="controllers", needs=("host",), at_boot="stays")
 def _trial_open(node: Node, cluster: Cluster) -> Verdict:
-    """A run was interrupted during a [trial](safety.md#trials), so an untested change may be in force.
+    """A run was interrupted during a [trial change](undo.md#trial-changes), so an untested change may be in force.
 
     Repair: `trial_close`: tests the change, and takes it back unless it has helped.
     """

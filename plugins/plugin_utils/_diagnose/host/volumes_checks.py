@@ -27,7 +27,7 @@ def _evidence(wrong: Sequence[Misplaced]) -> tuple[str, ...]:
 def _unmounted(node: Node, cluster: Cluster) -> Verdict:
     """The mount of a pod's local volume or writable hostPath is missing, so the pod would start without its data.
 
-    Repair: reported only; [no step lets the pod start](safety.md#volumes-of-pods) without consent.
+    Repair: reported only; [no step lets the pod start](safety.md#guarantees) without consent.
     """
     if wrong := [volume for volume in misplaced(cluster, node.name) if volume.is_unused]:
         return _found(wrong, "a pod that starts now does not get its data")

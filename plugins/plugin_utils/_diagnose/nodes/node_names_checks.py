@@ -45,7 +45,7 @@ def twice(node: Node, cluster: Cluster) -> Verdict:
 
 @check("kubelet.node_name_taken", needs=("kubelet",), at_boot="stays")
 def node_name_taken(node: Node, cluster: Cluster) -> Verdict:
-    """The host uses [another node's name](safety.md#certificates-and-identities), as a clone does. If the owner is
+    """The host uses [another node's name](safety.md#what-it-never-does), as a clone does. If the owner is
     unknown, all hosts with that name are reported.
 
     Repair: reported only; nothing is signed or started under that name.

@@ -316,7 +316,7 @@ StepKind[OwnArgs](
     scripts=MEMBER_SCRIPTS,
     limit=900,
     restarts=Restarts("kubelet"),
-    free="ends a hold of Kuberevive",
+    free="lets an etcd member start that Kuberevive itself has kept stopped",
     undo=Undoing("needless"),
     doc="""Let an etcd member start again that was kept from starting.
 

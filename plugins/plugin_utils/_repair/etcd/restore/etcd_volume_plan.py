@@ -104,7 +104,7 @@ StepKind[VolumeArgs](
     _plan,
     lambda node, args: uninspected(node, "etcd would have other data", ("etcd", "apiserver", "rbac", "controllers")),
     answers=(Case("etcd.data_not_kept", when=_is_outside),),
-    free="it only stops an etcd member that has begun a new cluster beside the real one, and keeps its data",
+    free="only stops an etcd member that has begun a new cluster beside the real one, and keeps its data",
     restarts=Restarts("kubelet"),
     visits=Visits(own=("kubelet", "etcd", "apiserver", "rbac", "controllers"), everyone=("controllers",)),
     undo=Undoing("never", "etcd would start without its data again"),
