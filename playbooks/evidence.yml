@@ -14,3 +14,4 @@
       ansible.builtin.import_role:
         name: kuberevive.cluster.survey
         tasks_from: evidence
+        rolespec_validate: false

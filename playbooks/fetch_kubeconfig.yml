@@ -14,3 +14,4 @@
       ansible.builtin.import_role:
         name: kuberevive.cluster.survey
         tasks_from: kubeconfig
+        rolespec_validate: false

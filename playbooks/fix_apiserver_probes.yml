@@ -12,6 +12,7 @@
     - name: Run the due repairs
       ansible.builtin.import_role:
         name: kuberevive.cluster.apiserver
+        rolespec_validate: false
 
 - name: "Repair schedulers and controller managers"
   hosts: "{{ groups['kr_controllers'] | default([]) }}"

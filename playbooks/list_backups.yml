@@ -1,7 +1,13 @@
 ---
 # Lists the backups in kuberevive_backup. Needs no key, and connects to no node.
+- name: Read the inventory # Ansible only knows its variables, which may name the groups, from the second play on
+  hosts: all
+  gather_facts: false
+  tags: [always]
+  tasks: []
+
 - name: List the backups
-  hosts: "{{ groups['all'][:1] or 'localhost' }}" # the inventory may say where they are
+  hosts: "{{ query('kuberevive.cluster.hosts') or groups['all'] or 'localhost' }}" # the inventory may say where they are
   gather_facts: false
   tasks:
     - name: Read their receipts

@@ -9,6 +9,7 @@
       ansible.builtin.import_role:
         name: kuberevive.cluster.survey
         tasks_from: members
+        rolespec_validate: false
       vars:
         survey_group: kr_found
 
@@ -20,6 +21,7 @@
       ansible.builtin.import_role:
         name: kuberevive.cluster.survey
         tasks_from: members
+        rolespec_validate: false
       vars:
         survey_group: kr_found_later
 
@@ -32,6 +34,7 @@
       ansible.builtin.import_role:
         name: kuberevive.cluster.survey
         tasks_from: members
+        rolespec_validate: false
       vars:
         survey_group: kr_not_inspected
 
@@ -43,3 +46,4 @@
       ansible.builtin.import_role:
         name: kuberevive.cluster.survey
         tasks_from: members_inventory
+        rolespec_validate: false

@@ -92,6 +92,7 @@
     - name: Run the due repairs
       ansible.builtin.import_role:
         name: kuberevive.cluster.pki
+        rolespec_validate: false
 
 - name: "Repair and start kubelets"
   hosts: "{{ groups['kr_kubelet'] | default([]) }}"
@@ -101,6 +102,7 @@
     - name: Run the due repairs
       ansible.builtin.import_role:
         name: kuberevive.cluster.kubelet
+        rolespec_validate: false
 
 - name: "Repair etcd members, one at a time"
   hosts: "{{ groups['kr_etcd'] | default([]) }}"
@@ -143,6 +145,7 @@
     - name: Run the due repairs
       ansible.builtin.import_role:
         name: kuberevive.cluster.apiserver
+        rolespec_validate: false
 
 - name: "Recreate default roles and bindings"
   hosts: "{{ groups['kr_rbac'] | default([]) }}"
@@ -173,6 +176,7 @@
       ansible.builtin.import_role:
         name: kuberevive.cluster.kubelet
         tasks_from: serving
+        rolespec_validate: false
 
 - name: Verify and report
   ansible.builtin.import_playbook: kuberevive.cluster.verify

@@ -26,6 +26,7 @@
     - name: Run the due repairs
       ansible.builtin.import_role:
         name: kuberevive.cluster.pki
+        rolespec_validate: false
 
 - name: "Renew kubelet certificates"
   hosts: "{{ groups['kr_kubelet'] | default([]) }}"
@@ -35,6 +36,7 @@
     - name: Run the due repairs
       ansible.builtin.import_role:
         name: kuberevive.cluster.kubelet
+        rolespec_validate: false
 
 - name: "Repair API servers, one at a time"
   hosts: "{{ groups['kr_apiserver'] | default([]) }}"
@@ -44,6 +46,7 @@
     - name: Run the due repairs
       ansible.builtin.import_role:
         name: kuberevive.cluster.apiserver
+        rolespec_validate: false
 
 - name: "Repair schedulers and controller managers"
   hosts: "{{ groups['kr_controllers'] | default([]) }}"
@@ -64,6 +67,7 @@
       ansible.builtin.import_role:
         name: kuberevive.cluster.kubelet
         tasks_from: serving
+        rolespec_validate: false
 
 - name: Verify and report
   ansible.builtin.import_playbook: kuberevive.cluster.verify

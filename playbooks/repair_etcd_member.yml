@@ -24,6 +24,7 @@
     - name: Run the due repairs
       ansible.builtin.import_role:
         name: kuberevive.cluster.kubelet
+        rolespec_validate: false
 
 - name: "Repair etcd members, one at a time"
   hosts: "{{ groups['kr_etcd'] | default([]) }}"
@@ -55,6 +56,7 @@
     - name: Run the due repairs
       ansible.builtin.import_role:
         name: kuberevive.cluster.apiserver
+        rolespec_validate: false
 
 - name: Verify and report
   ansible.builtin.import_playbook: kuberevive.cluster.verify

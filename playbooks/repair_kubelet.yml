@@ -24,6 +24,7 @@
     - name: Run the due repairs
       ansible.builtin.import_role:
         name: kuberevive.cluster.kubelet
+        rolespec_validate: false
 
 - name: "Approve serving certificates of kubelets"
   hosts: "{{ groups['kr_kubelet_serving'] | default([]) }}"
@@ -34,6 +35,7 @@
       ansible.builtin.import_role:
         name: kuberevive.cluster.kubelet
         tasks_from: serving
+        rolespec_validate: false
 
 - name: Verify and report
   ansible.builtin.import_playbook: kuberevive.cluster.verify

@@ -20,6 +20,7 @@
       ansible.builtin.import_role:
         name: kuberevive.cluster.survey
         tasks_from: undo_plan
+        rolespec_validate: false
 
 - name: Undo the run, one node at a time
   hosts: "{{ groups['kr_undo'] | default([]) }}"
@@ -30,6 +31,7 @@
       ansible.builtin.import_role:
         name: kuberevive.cluster.survey
         tasks_from: undo
+        rolespec_validate: false
 
 - name: Verify and report
   ansible.builtin.import_playbook: kuberevive.cluster.verify

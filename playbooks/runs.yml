@@ -20,3 +20,4 @@
       ansible.builtin.import_role:
         name: kuberevive.cluster.survey
         tasks_from: runs
+        rolespec_validate: false

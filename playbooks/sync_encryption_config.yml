@@ -23,6 +23,7 @@
     - name: Run the due repairs
       ansible.builtin.import_role:
         name: kuberevive.cluster.apiserver
+        rolespec_validate: false
 
 - name: Verify and report
   ansible.builtin.import_playbook: kuberevive.cluster.verify

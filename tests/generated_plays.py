@@ -72,7 +72,7 @@ def _play(turn: Turn) -> str:
         "      ansible.builtin.import_role:",
         f"        name: kuberevive.cluster.{phase.role}",
         *([f"        tasks_from: {phase.tasks_from}"] if phase.tasks_from != "main" else []),
-        *([] if phase.has_options else ["        rolespec_validate: false"]),
+        "        rolespec_validate: false",  # the preflight has validated the variables
     ]
     return _comment(turn.why) + "".join(f"{line}\n" for line in lines)
 

@@ -18,7 +18,7 @@ from ..plugin_utils._actions.backup.backup_trial import file_problems, proof_of,
 from ..plugin_utils._actions.reads.backup_read import open_backup
 from ..plugin_utils._actions.step_base import StepBase
 from ..plugin_utils._backup import keys, store
-from ..plugin_utils._backup.errors import BackupError
+from ..plugin_utils._backup.errors import BackupError, NoRecipient
 from ..plugin_utils._backup.retention import is_same_cluster, outdated
 from ..plugin_utils._diagnose.common.sizes import counted, human
 from ..plugin_utils._diagnose.nodes.backup_lacks import lacks_of
@@ -59,7 +59,8 @@ class ActionModule(StepBase):
             if not self._option("needed", "bool", True):
                 Display().warning(plain(f"the backup is not used: {error}"))
                 return {"changed": False}
-            return {"changed": False, "failed": True, "msg": plain(str(error))}
+            wanted = {"public_key": error.public} if isinstance(error, NoRecipient) else {}
+            return {"changed": False, "failed": True, "msg": plain(str(error)), **wanted}
         finally:
             self.leave()
 
@@ -70,6 +71,9 @@ class ActionModule(StepBase):
         except ValueError as error:
             raise BackupError(f"the option {name} must be {error}") from None
         return str(read) if kind == "text" else read
+
+    def _recipients(self) -> list[Any]:
+        return keys.recipients(keys.or_usual(self._task.args.get("recipients")))
 
     def _location(self) -> tuple[store.Store, str]:
         return store.located(self._option("location"), self._option("endpoint"))
@@ -82,7 +86,7 @@ class ActionModule(StepBase):
 
     def _check(self) -> dict[str, Any]:
         """Check the recipients and the location. This needs no inspection of a node."""
-        keys.recipients(self._task.args.get("recipients"))
+        self._recipients()
         place, name = self._location()
         if name:
             raise BackupError(f"kuberevive_backup must be a directory to make a backup in, but {name} is a file")
@@ -102,9 +106,9 @@ class ActionModule(StepBase):
                 "msg": f"A backup would be made in {place.location}, with a snapshot from {source.name}.",
             }
         _tell([f"Making a backup, with a snapshot from {source.name}."])
-        made = make(
-            self, cluster, place, keys.recipients(self._task.args.get("recipients")), self._option("images", "bool")
-        )
+        if not any(keys.items(self._task.args.get("recipients"))):
+            _tell([f"It is encrypted for the public key in {keys.PUBLIC_FILE.absolute()}."])
+        made = make(self, cluster, place, self._recipients(), self._option("images", "bool"))
         receipt, path = made.receipt, f"{place.location}/{made.receipt.name}"
         stored = store.receipts(place)
         self._write_report(made, [each for each in stored if is_same_cluster(each, receipt)], path)
@@ -169,7 +173,7 @@ class ActionModule(StepBase):
                 if not problems and not index.proof.kinds:
                     problems = ("no API server was ever started from it",)
                 lines = [
-                    "Its trial was not repeated, because that needs a working etcd and API server, and no --check."
+                    "The test restore was not repeated: it needs a working etcd and API server, and no --check."
                 ]
             else:
                 stage(self, unpacker, index.snapshot, f"{place}/snapshot.db", hosts.master)

@@ -5,6 +5,7 @@ from __future__ import annotations
 
 import json
 import os
+import shlex
 from pathlib import Path
 from typing import Any
 from urllib.parse import quote
@@ -13,13 +14,16 @@ from ansible import constants, context
 from ansible.errors import AnsibleError
 
 from ..plugin_utils._actions.step_base import StepBase
+from ..plugin_utils._backup.keys import is_private_key
 from ..plugin_utils._diagnose.common.node_gates import briefly
 from ..plugin_utils._diagnose.common.sizes import counted
 from ..plugin_utils._repair.etcd.restore.etcd_source import scanned
 from ..plugin_utils._repair.work import StepRefused
-from ..plugin_utils._run import call
+from ..plugin_utils._run import call, cluster_directory
+from ..plugin_utils._run.host_variables import evaluated
 from ..plugin_utils._run.inventory import Machine, inventory, machines
 from ..plugin_utils._run.options import check_options
+from ..plugin_utils._run.places import PLACES, starting_from
 from ..plugin_utils._run.rerun import mention
 from ..plugin_utils.model import Node
 
@@ -53,6 +57,13 @@ class ActionModule(StepBase):
         has_api = any(node.controllers and node.controllers.nodes_listed for node in inspected)
         stored, unread = ([], "") if has_api else self._stored(inspected)
         found = machines(inspected, stored)
+        if path.endswith("/") or (path and Path(path).expanduser().is_dir()):
+            directory = Path(path).expanduser()
+            given = self._given_settings(directory)
+            result = self._write(directory / cluster_directory.INVENTORY, found, inspected, has_api, unread)
+            if not result.get("failed"):
+                result["msg"] += f". {self._add_settings(directory, given)}"
+            return result
         if path:
             return self._write(Path(path).expanduser(), found, inspected, has_api, unread)
         new = [each.address for each in found if not each.is_inspected]
@@ -137,6 +148,37 @@ class ActionModule(StepBase):
             return {"changed": True, "msg": " ".join([f"found {count}: {names}.", *notes[1:]])}
         shown = os.path.relpath(path) if path.is_absolute() else str(path)
         return {"changed": True, "path": str(path), "msg": f"wrote {shown} with {count}{missing}"}
+
+    def _add_settings(self, directory: Path, given: dict[str, Any]) -> str:
+        """Write ansible.cfg and the settings beside the inventory, unless they exist. Return what to tell about it."""
+        config, settings = directory / cluster_directory.CONFIG, directory / cluster_directory.SETTINGS
+        texts = {} if os.path.lexists(config) else {config: cluster_directory.config_text()}
+        # A new group_vars/all/ would hide a group_vars/all.yml, and a new file could override another.
+        if not os.path.lexists(directory / "group_vars"):
+            texts[settings] = cluster_directory.settings_text(given)
+        for path, text in () if self._task.check_mode else texts.items():
+            path.parent.mkdir(parents=True, exist_ok=True)
+            path.write_text(text, encoding="utf-8")
+        kept = [name for name, path in ((config.name, config), ("group_vars", settings)) if path not in texts]
+        sentences = [f"The settings go into {settings}."] if settings in texts else []
+        sentences += [f"Your {' and '.join(kept)} stayed unchanged."] if kept else []
+        if config in texts:
+            sentences.append(f"After cd {shlex.quote(str(directory))}, commands need neither an address nor -i.")
+        return " ".join(sentences)
+
+    def _given_settings(self, directory: Path) -> dict[str, Any]:
+        """Return the settings that -e gives to this run. A path in the directory is made relative to it."""
+        extra = self._task.get_variable_manager().extra_vars
+        names = [name for name in cluster_directory.NAMES if name in extra]
+        given: dict[str, Any] = json.loads(json.dumps(evaluated(self._templar, self._vars, names)))
+        for name in set(given) & set(PLACES):
+            value, inside = starting_from(os.getcwd(), name, given[name]), f"{os.path.abspath(directory)}/"
+            paths = [str(each or "") for each in (value if isinstance(value, list) else [value])]
+            if any(map(is_private_key, paths)):
+                raise AnsibleError(f"{name} contains a private key, which is not written down: name a file instead")
+            paths = [each.removeprefix(inside) for each in paths]
+            given[name] = paths if isinstance(value, list) else paths[0]
+        return given
 
     def _login(self, inspected: list[Node], folder: Path) -> dict[str, Any]:
         """Return the login variables, except passwords, for an inventory in `folder`. Variables beat CLI options."""

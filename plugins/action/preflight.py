@@ -17,10 +17,12 @@ from ..plugin_utils._report.colours import colour_of
 from ..plugin_utils._report.interrupted import left_behind
 from ..plugin_utils._run.command_line import unknown_tags
 from ..plugin_utils._run.groups import groups_of, hosts_of, misspelt_groups, unknown_groups
+from ..plugin_utils._run.host_variables import evaluated, of_the_play, raw_variables
 from ..plugin_utils._run.loaded_files import loaded_tags, misread
 from ..plugin_utils._run.options import check_options
-from ..plugin_utils._run.preflight import OF_THE_RUN, outside, problems, strategy_problems, unreadable
-from ..plugin_utils._run.variables import VARIABLES, misspelt, setting, typed
+from ..plugin_utils._run.places import moved
+from ..plugin_utils._run.preflight import outside, problems, strategy_problems, unreadable
+from ..plugin_utils._run.variables import VARIABLES, misspelt, typed
 
 # A path may be a template of what only its own host or a later task knows.
 _CHECKED = tuple(name for name, kind in VARIABLES.items() if kind not in ("text", "checks"))
@@ -37,21 +39,20 @@ class ActionModule(ActionBase):
         check_options("preflight", self._task.args)
         result: dict[str, Any] = super().run(tmp, task_vars)
         variables = task_vars or {}
-        groups, hosts = groups_of(variables), variables.get("hostvars", {})
-        own: dict[str, dict[str, Any]] = {}
-        names = set(variables)
-        of_hosts = {host: hosts[host] for host in hosts_of(groups)}
-        for host, given in of_hosts.items():
-            own[host] = self._values_of(host, hosts)
-            names.update(given)
-        # Play variables are not in hostvars.
-        of_play = {name: setting(self._templar, variables, name) for name in _CHECKED if name in variables}
+        groups = groups_of(variables)
+        of_hosts = raw_variables(variables, hosts_of(groups))
+        own = {host: evaluated(self._templar, given, _CHECKED) for host, given in of_hosts.items()}
+        names = set(variables).union(*of_hosts.values())
+        # A template of the inventory may need a node's variables, such as inventory_dir, which localhost lacks.
+        of_play = evaluated(self._templar, variables, of_the_play(variables, _CHECKED) if own else _CHECKED)
         found = misread(self) or unreadable([of_play, *own.values()]) or unknown_groups(variables)
-        warnings = misspelt(map(str, names))
+        warnings = [*misspelt(map(str, names)), *moved(variables)]
         tags = [*variables.get("ansible_run_tags", ()), *variables.get("ansible_skip_tags", ())]
         if set(tags) - {"all"}:
             warnings += unknown_tags(tags, loaded_tags(self._loader))
         allow = self._task.args.get("allow", [])
+        if not allow and own and variables.get("inventory_hostname") not in own:  # localhost is not in their groups
+            allow = next(iter(own.values())).get("kuberevive_allow") or []
         if not found and not boolean(self._task.args.get("variables_only", False)):
             inside = variables.get("ansible_play_hosts_all") or []
             limit = str(context.CLIARGS.get("subset") or "")
@@ -67,9 +68,3 @@ class ActionModule(ActionBase):
         if found:
             return {**result, "failed": True, "problems": found, "msg": "Nothing was done: " + "; ".join(found)}
         return {**result, "changed": False, "problems": [], "allow": typed("kuberevive_allow", allow) or []}
-
-    def _values_of(self, host: str, hosts: Any) -> dict[str, Any]:
-        """Return the checked variables of a host. Read through hostvars, a template could not use hostvars itself."""
-        raw = hosts.raw_get(host)
-        templar = self._templar.copy_with_new_env(available_variables={**raw, "hostvars": hosts})
-        return {name: templar.template(raw[name]) for name in (*OF_THE_RUN, *_CHECKED) if name in raw}

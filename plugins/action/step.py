@@ -12,6 +12,7 @@ from typing import Any, cast
 from ansible.errors import AnsibleError
 from ansible.plugins.action import ActionBase
 
+from ..plugin_utils._actions.own_playbooks import say_done
 from ..plugin_utils._actions.step_base import StepBase
 from ..plugin_utils._actions.unplanned import repair, settings_of_task
 from ..plugin_utils._repair import registry
@@ -43,7 +44,8 @@ class ActionModule(StepBase):
             raise AnsibleError(f"{name} does not apply steps of kind {planned!r}")
         self.LIMIT = kind.limit
         if name == "step" or "step" in self._task.args:
-            return super().run(tmp, task_vars)
+            say_done(result := super().run(tmp, task_vars))
+            return result
         return {**ActionBase.run(self, tmp, task_vars), **repair(self, task_vars or {})}
 
     def do(self, step: Step, task_vars: dict[str, Any]) -> dict[str, Any]:

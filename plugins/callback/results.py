@@ -27,7 +27,7 @@ from ..plugin_utils._run.task_results import parts
 
 _OURS = "kuberevive.cluster."
 # The keys of a task's result that the command gets.
-_KEPT = ("allow", "backup", "backups", "due", "lines", "msg", "path", "runs")
+_KEPT = ("allow", "backup", "backups", "due", "lines", "msg", "path", "public_key", "runs")
 
 
 class CallbackModule(CallbackBase):  # type: ignore[misc]  # Ansible has no type information
@@ -65,7 +65,9 @@ class CallbackModule(CallbackBase):  # type: ignore[misc]  # Ansible has no type
 
     def v2_runner_on_failed(self, result: Any, ignore_errors: bool = False) -> None:
         """Record the error, except that of the `fail` task, which only sets the exit code after the report."""
-        __, task, data = parts(result)
+        host, task, data = parts(result)
+        if "public_key" in data:
+            self._actions.setdefault("backup", {})[host] = {"public_key": data["public_key"]}
         if str(task.action) != "ansible.builtin.fail":
             self._errors.append(str(data.get("msg") or f"{task.name} failed"))
 

@@ -37,7 +37,8 @@ options:
     type: str
   recipients:
     description: The public keys (age, ssh-ed25519 or ssh-rsa) that a new backup is encrypted for, or files that contain
-      them. A list, or a text with commas.
+      them. A list, or a text with commas. Without any, C(kuberevive-backup.key.pub) in the current directory is used,
+      unless other users can write to that file or directory.
     type: raw
   key:
     description: The file with a private key that opens the backup.
@@ -88,6 +89,10 @@ EXAMPLES = r"""
 """
 
 RETURN = r"""
+public_key:
+  description: The file in which a public key is expected.
+  returned: if the task fails for lack of a public key
+  type: str
 path:
   description: The archive.
   returned: if one was made or opened

@@ -17,6 +17,8 @@ options:
     description:
       - Write an inventory to this file, with the login of this run but without passwords. An existing file is never
         overwritten.
+      - If the path ends with C(/) or is a directory, write C(hosts.yml) into that directory, and beside it
+        C(ansible.cfg) and C(group_vars) with the settings of the cluster, unless these exist.
       - Without it, only return the nodes that were not inspected yet.
     type: path
 attributes:

@@ -15,12 +15,13 @@ from ansible_collections.kuberevive.cluster.plugins.plugin_utils._run.rerun impo
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._run.variables import consents_in
 from kuberevive.addresses import login
 from kuberevive.commands import Command, UsageError, named
+from kuberevive_run.directory import inventory_of
 
-__all__ = ["Request", "read"]
+__all__ = ["Request", "has_default_inventory", "read"]
 
 _COMMON = """\
 the most useful options of ansible-playbook (all others work, too):
-  -i INVENTORY        an inventory: your installer's, or with masters and workers
+  -i INVENTORY        an inventory file, or a directory from make-inventory
   --check             show what would be done, and change nothing
   -l HOSTS            change only these hosts
   -u USER, -b, -K     log in as this user; use sudo; ask for its password
@@ -68,9 +69,11 @@ def read(command: Command, words: Sequence[str]) -> Request:
             action.nargs, action.required = "*", False  # addresses stand where it expects playbooks
     options = {name: value for name, value in vars(cli.parser.parse_intermixed_args(rest)).items() if value is not None}
     addresses = [str(each) for each in options.pop("args", ())]
+    if "inventory" in options:
+        options["inventory"] = [inventory_of(each) for each in options["inventory"]]
     if own.evidence is not None:  # an archive needs no nodes
         return Request(command, own, addresses, options, flags)
-    if command.name == "list-backups" and not addresses and not _has_default_inventory():
+    if command.name == "list-backups" and not addresses and not has_default_inventory():
         options.setdefault("inventory", ["localhost,"])  # the playbook connects to no host
     _check_nodes(command, addresses, options.get("inventory", []))
     own.allow = _consents(own.allow, options.get("extra_vars", []))
@@ -98,7 +101,7 @@ def _refuse(message: str) -> NoReturn:
 def _parser(command: Command) -> argparse.ArgumentParser:
     parser = argparse.ArgumentParser(
         f"kuberevive {command.name}",
-        "%(prog)s ([USER@]ADDRESS[:PORT] ... | -i INVENTORY) [OPTION ...]",
+        "%(prog)s [[USER@]ADDRESS[:PORT] ... | -i INVENTORY] [OPTION ...]",
         f"{command.summary[0].upper()}{command.summary[1:]}.",
         _COMMON,
         formatter_class=argparse.RawDescriptionHelpFormatter,
@@ -114,7 +117,7 @@ def _parser(command: Command) -> argparse.ArgumentParser:
     add("--accept-host-keys", action="store_true", help="trust SSH host keys that are not known yet")
     if command.name == "diagnose":
         add("--save-evidence", action="store_true", help="also save facts and logs as evidence-RUN.tar.gz")
-        add("--evidence", metavar="FILE", help="judge such an archive instead of a cluster")
+        add("--evidence", metavar="FILE", help="diagnose such an archive instead of a cluster")
     if command.name == "rollback":
         add("--run", metavar="ID", help="the run to undo, as kuberevive runs lists it")
     if command.name == "check-reboot":
@@ -124,7 +127,8 @@ def _parser(command: Command) -> argparse.ArgumentParser:
         add("--back-on", metavar="DAY", help="check the certificates for this day: 2027-03-01, or 14d")
         add("--force", action="store_true", help="skip the checks and the backup, and stop despite warnings")
     if command.output:
-        add("--output", "-o", metavar="FILE", help="the file to write")
+        what = ", or DIRECTORY/ to get the cluster's settings, too" if command.name == "make-inventory" else ""
+        add("--output", "-o", metavar="FILE", help=f"the file to write{what}")
     return parser
 
 
@@ -139,7 +143,8 @@ def _consents(allowed: Sequence[str], extra_vars: Sequence[str]) -> list[str]:
         raise UsageError(f"kuberevive_allow must be {error}") from None
 
 
-def _has_default_inventory() -> bool:
+def has_default_inventory() -> bool:
+    """Tell whether ansible.cfg or the environment names an inventory that exists."""
     return any("," in each or os.path.exists(each) for each in constants.DEFAULT_HOST_LIST)
 
 
@@ -157,5 +162,5 @@ def _check_nodes(command: Command, addresses: Sequence[str], inventories: Sequen
         login(addresses)
     elif missing := [each for each in inventories if "," not in each and not os.path.exists(each)]:
         raise UsageError(f"the inventory {missing[0]} does not exist: correct the path, or give an address without -i")
-    elif not inventories and not _has_default_inventory():
+    elif not inventories and not has_default_inventory():
         raise UsageError(f"name a control plane node or an inventory: kuberevive {command.name} root@HOST, or -i FILE")

@@ -2,6 +2,8 @@
 
 from __future__ import annotations
 
+from pathlib import Path
+
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._backup import keys
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._backup.errors import BackupError
 from kuberevive.commands import UsageError
@@ -16,11 +18,12 @@ def offer_key(result: Result, terminal: Terminal) -> str:
 
     result comes from the first attempt, because only the playbook knows whether the inventory names a key.
     """
-    if keys.no_recipient() not in result.errors:
+    wanted = (each["public_key"] for each in result.actions.get("backup", {}).values() if "public_key" in each)
+    if not (name := next(wanted, "")):
         return ""
-    private, public = keys.PRIVATE_FILE, keys.PUBLIC_FILE
-    exists = public.exists()
-    question = f"Use the public key in ./{public}?" if exists else f"Make a new key in ./{private}?"
+    public = Path(name).absolute()
+    private, exists = public.with_name(keys.PRIVATE_FILE.name), public.exists()
+    question = f"Use the public key in {public}?" if exists else f"Make a new key in {private}?"
     terminal.say()
     if terminal.ask(f"{question} [y/N]") not in ("y", "yes"):
         return ""
@@ -30,8 +33,9 @@ def offer_key(result: Result, terminal: Terminal) -> str:
         except BackupError as error:
             raise UsageError(str(error)) from None
         terminal.say(
-            f"Move {private.absolute()} to two safe places, away from the cluster and from this machine: "
+            f"Move {private} to two safe places, away from the cluster and from this machine: "
             "no backup can be opened without it."
         )
-    terminal.say(f"For later backups, add -e kuberevive_backup_recipients={public}")
+    if name == str(keys.PUBLIC_FILE):  # no setting names it
+        terminal.say(f"To use it from any directory, set kuberevive_backup_recipients: {public} in your inventory.")
     return str(public)

@@ -49,7 +49,7 @@ COMMANDS = {
         Command("restore-etcd", "restore a snapshot of etcd", True),
         Command("backup", "make an encrypted backup, and prove it"),
         Command("list-backups", "list the backups"),
-        Command("verify-backup", "read a backup, and repeat its trial"),
+        Command("verify-backup", "read a backup, and repeat its test restore"),
         Command("restore-cluster", "restore a lost control plane from a backup", True),
         Command("shutdown", "stop the cluster in order, and switch it off"),
         Command("sync-encryption-config", "repair encryption at rest", True),
@@ -60,7 +60,7 @@ COMMANDS = {
         Command("rollback", "undo what can be undone of a run", True),
         Command("certificate-report", "list every certificate by expiry date"),
         Command("schedule-renewal", "install a weekly renewal on a control machine"),
-        Command("make-inventory", "write an inventory of the cluster", output="kuberevive_inventory"),
+        Command("make-inventory", "write an inventory, and a place for the settings", output="kuberevive_inventory"),
         Command(
             "fetch-kubeconfig", "copy an administrator's kubeconfig to this machine", output="kuberevive_kubeconfig"
         ),
@@ -93,6 +93,11 @@ one control plane node is enough: the other nodes are found from there.
 
   kuberevive diagnose root@192.0.2.11
   kuberevive recover -i hosts.ini --check
+
+To write down a cluster's nodes and settings once:
+
+  kuberevive make-inventory root@192.0.2.11 -o prod/
+  cd prod && kuberevive diagnose
 
 commands:
 {listed}

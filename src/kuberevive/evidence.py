@@ -19,10 +19,12 @@ from ansible_collections.kuberevive.cluster.plugins.plugin_utils._run.evidence_a
 from kuberevive import process
 from kuberevive.arguments import Request
 from kuberevive.commands import UsageError
+from kuberevive.configured import report_directory
 
 __all__ = ["diagnose_archive"]
 
 _DIRECTORY = "kuberevive_report_dir"
+_USED = ("verbosity", "extra_vars", "inventory", "vault_ids", "vault_password_files")
 _NOT_HEALTHY = 2
 
 
@@ -34,8 +36,9 @@ def diagnose_archive(request: Request) -> dict[str, Any]:
     os.environ[call.VARIABLE] = call.Call("kuberevive", [], typed, "").encoded()
     try:
         report = judge_archive(path, rerun.repair_command({}))
-        text = report.text(painted, full=bool(request.options.get("verbosity")))
         saved = _save(report, Path(directory).expanduser()) if directory else {}
+        where = f"Report: {Path(directory) / 'report.html'}" if saved else ""
+        text = report.text(painted, full=bool(request.options.get("verbosity")), files=where)
     except ArchiveError as error:
         raise UsageError(plain(f"{path}: {error}")) from None
     except Exception as error:  # values of the right types can still contradict each other
@@ -58,7 +61,7 @@ def _report_directory(request: Request) -> str:
     variables: Mapping[str, Any] = {name: value for each in given for name, value in rerun.own_variables(each).items()}
     unused = [
         *request.addresses,
-        *(request.flags[name] for name in request.options if name not in ("verbosity", "extra_vars")),
+        *(request.flags[name] for name in request.options if name not in _USED),
         *(f"--{name}".replace("_", "-") for name in ("allow", "save_evidence") if getattr(request.own, name)),
         *(f"-e {name}" for name in variables if name != _DIRECTORY),
         *("-e" for each in given if not rerun.own_variables(each)),
@@ -66,9 +69,9 @@ def _report_directory(request: Request) -> str:
     if unused:
         raise UsageError(
             f"--evidence judges the archive with the nodes and the settings that it has: leave out {unused[0]}. "
-            f"Only -v, --json and -e {_DIRECTORY}=DIR go with it"
+            f"Only -v and --json go with it, and -i or -e {_DIRECTORY}=DIR for the place of the reports"
         )
-    return str(variables.get(_DIRECTORY, ".") or "")
+    return str(variables[_DIRECTORY] or "") if _DIRECTORY in variables else report_directory(request)
 
 
 def _save(report: Report, directory: Path) -> dict[str, Any]:

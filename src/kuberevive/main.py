@@ -71,6 +71,7 @@ def _run(command: Command, words: Sequence[str]) -> dict[str, Any]:
     try:  # not earlier, because importing Ansible checks the locale and reads its configuration
         from kuberevive.arguments import read  # noqa: PLC0415
         from kuberevive.backup_key import offer_key  # noqa: PLC0415
+        from kuberevive.configured import with_inventory_of_address  # noqa: PLC0415
         from kuberevive.dialogue import Terminal, repair  # noqa: PLC0415
         from kuberevive.playbooks import LISTING, Playbooks  # noqa: PLC0415
         from kuberevive.shutdown import shut_down  # noqa: PLC0415
@@ -86,8 +87,9 @@ def _run(command: Command, words: Sequence[str]) -> dict[str, Any]:
     is_preview = any(request.options.get(name) for name in ("check", *LISTING))
     may_ask, terminal = os.isatty(0) and not own.yes and not is_preview, Terminal(2 if own.json else 1)
     with tempfile.TemporaryDirectory(prefix="kuberevive-") as directory:
-        playbooks = Playbooks(request, Path(directory), began)
-        found = playbooks.find_nodes() if request.addresses else None
+        configured = with_inventory_of_address(request) if request.addresses else None
+        playbooks = Playbooks(configured or request, Path(directory), began)
+        found = playbooks.find_nodes() if request.addresses and not configured else None
         if found and (found.exit_code or command.name == "make-inventory"):
             result = found
         elif command.name == "shutdown":

@@ -16,7 +16,7 @@ __all__ = ["shut_down"]
 def shut_down(playbooks: Playbooks, terminal: Terminal, *, may_ask: bool) -> Result:
     """Run the playbook, and ask if it stopped for lack of a yes. Return the last result."""
     result = playbooks.run(())
-    if may_ask and (public := offer_key(replace(result, errors=_pending(result).get("lines", [])), terminal)):
+    if may_ask and (public := offer_key(result, terminal)):
         result = playbooks.run((), kuberevive_backup_recipients=[public])
     if not (pending := _pending(result)):
         return result

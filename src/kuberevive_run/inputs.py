@@ -16,6 +16,7 @@ from pathlib import Path
 from ansible.config.manager import ConfigManager
 from cryptography.hazmat.primitives.serialization import SSHCertificate, load_ssh_public_identity
 
+from kuberevive_run.directory import inventory_of
 from kuberevive_run.jobs import NAME, Job, Settings
 from kuberevive_run.outcome import BadInput, WrongUser
 
@@ -81,7 +82,8 @@ def _cluster(path: Path) -> Cluster:
         raise BadInput(
             f"inventory {path} would name a cluster {name!r}: use letters, digits, dots, hyphens, underscores"
         )
-    return Cluster(name, path.absolute(), _unreadable(path))
+    inventory = Path(inventory_of(str(path)))
+    return Cluster(name, inventory.absolute(), _unreadable(inventory))
 
 
 def _unreadable(path: Path) -> str:

@@ -65,9 +65,7 @@ def test_a_diagnosis_from_one_address(venv: Path, tmp_path: Path) -> None:
     assert report == json.loads((tmp_path / "report.json").read_text(encoding="utf-8"))
     assert [node["name"] for node in report["nodes"]] == ["m1", "m2", "m3"]
     assert f" kuberevive recover {address}\n" in done.stderr
-    # ansible-core 2.16.20 says this of the task that it adds itself to each role with an argument specification.
-    said = done.stderr.replace("[DEPRECATION WARNING]: Using a mapping for `action` is deprecated. Use a", "", 1)
-    assert "WARNING]" not in said  # as Ansible marks its warnings
+    assert "WARNING]" not in done.stderr  # as Ansible marks its warnings
     pages = re.findall(r"\S*docs/\S+\.md", done.stderr)
     assert pages
     assert [page for page in pages if not (tmp_path / page).is_file()] == []
@@ -77,7 +75,7 @@ def test_a_no_on_a_terminal_changes_nothing(venv: Path, tmp_path: Path) -> None:
     hosts = replayed(tmp_path, f"touch {tmp_path}/changed; echo @done")
     arguments = ["free-disk-space", "-i", str(hosts)]
     command = pexpect.spawn(str(venv / "bin/kuberevive"), arguments, cwd=tmp_path, env=ENVIRONMENT, timeout=300)
-    command.expect_exact("Allow it? Type yes or no:")
+    command.expect_exact("Allow A? Type yes or no:")
     assert b"host.disk_full" in command.before
     assert b"This needs your consent: repair.apply=swap_off" in command.before
     command.sendline("no")

@@ -13,6 +13,7 @@ from .._diagnose.site_findings import applies
 from .._inspect.site.definitions import SiteCheck, is_checks_variable, read_checks, too_many
 from .._inspect.site.site import SiteResult, parse, site_probe
 from .._run.groups import groups_of, hosts_of
+from .._run.host_variables import evaluated, of_the_play, raw_variables
 from .._run.store import RunStore
 from .._run.variables import nearest, setting
 from .._transport.waiting import adopt_factor, scaled
@@ -26,10 +27,8 @@ _AT_ONCE = 20
 
 
 def load_site_checks(templar: Any, task_vars: Mapping[str, Any], hosts: Mapping[str, Mapping[str, Any]]) -> list[str]:
-    """Save the checks of the hosts in the run store, and return the errors. hosts: the variables of each host."""
-    # The variables of a play are not among those of a host.
-    inherited = task_vars.get("hostvars", {}).get(task_vars.get("inventory_hostname", ""), {})
-    of_play = {name: task_vars for name in task_vars if is_checks_variable(str(name)) and name not in inherited}
+    """Save the checks of the hosts in the run store, and return the errors. hosts: the result of raw_variables."""
+    of_play = dict.fromkeys(of_the_play(task_vars, filter(is_checks_variable, map(str, task_vars))), task_vars)
     checks: dict[str, list[SiteCheck]] = {}
     errors: dict[str, list[str]] = {}
     for host, own in hosts.items():
@@ -38,7 +37,7 @@ def load_site_checks(templar: Any, task_vars: Mapping[str, Any], hosts: Mapping[
             try:
                 values[name] = source[name]
                 if not too_many(values):  # thousands of templates would take minutes
-                    values[name] = templar.template(values[name])
+                    values[name] = evaluated(templar, source, [name])[name]
             except AnsibleError:  # its message may quote a command with a secret
                 values.pop(name, None)
                 hint = "define the variables that the template uses, or mark text with literal braces as !unsafe"
@@ -87,7 +86,7 @@ def _defined(action: Any, task_vars: Mapping[str, Any]) -> dict[str, list[SiteCh
     """Return the checks that preflight has loaded, or load them for a playbook without preflight."""
     store = RunStore.of_this_run()
     if store.note(_NOTE) is None:
-        hosts = {host: task_vars.get("hostvars", {}).get(host, {}) for host in hosts_of(groups_of(task_vars))}
+        hosts = raw_variables(task_vars, hosts_of(groups_of(task_vars)))
         if errors := load_site_checks(action._templar, task_vars, hosts):
             raise AnsibleActionFail("; ".join(errors))
     return dict(store.note(_NOTE))

@@ -5,19 +5,32 @@ from __future__ import annotations
 import importlib
 import os
 import re
+import shlex
 from collections.abc import Iterator
 from contextlib import suppress
 from pathlib import Path
 from typing import Any
 
-from .errors import BackupError
+from .errors import BackupError, NoRecipient
 
-__all__ = ["PRIVATE_FILE", "PUBLIC_FILE", "age", "generate", "identities", "no_recipient", "recipients"]
+__all__ = [
+    "PRIVATE_FILE",
+    "PUBLIC_FILE",
+    "age",
+    "generate",
+    "identities",
+    "is_key",
+    "is_private_key",
+    "items",
+    "or_usual",
+    "recipients",
+]
 
 # Where the command puts a new key.
 PRIVATE_FILE = Path("kuberevive-backup.key")
 PUBLIC_FILE = Path("kuberevive-backup.key.pub")
 _VARIABLE = "kuberevive_backup_recipients"
+_WHY = "A backup contains all keys and Secrets of the cluster, so it is encrypted for a public key"
 _MOST = 1 << 20  # the most characters of a key file
 _PRIVATE = re.compile(r"AGE-SECRET-KEY-|PRIVATE KEY-", re.IGNORECASE)
 # A public key, and its comment. That of an SSH key needs no #.
@@ -25,15 +38,42 @@ _PUBLIC = re.compile(r"(age1[^\s#]*)\s*(#.*)?|((?:ssh|ecdsa|sk)-[\w@.-]+\s+[^\s#
 _ANY_KEY = re.compile(r"age1[a-z0-9]{50}|AAAA[\w+/]{40}")
 
 
-def no_recipient() -> str:
-    """Return the error for a backup without a recipient. A key in the current directory is never used unasked."""
-    why = "A backup contains all keys and Secrets of the cluster, so it is encrypted for a public key"
-    if os.path.isfile(PUBLIC_FILE):
-        return f"{why}. This directory has one: to use it, add -e {_VARIABLE}={PUBLIC_FILE}"
-    return (
-        f"{why}: name one with -e {_VARIABLE}=FILE. On a terminal, 'kuberevive backup' offers to make a key; "
-        f"ssh-keygen -t ed25519 -N '' -f {PRIVATE_FILE} makes one, too. Keep the private key in two safe places"
+def or_usual(given: object) -> object:
+    """Return the given recipients, or else the public key that a first backup has left in the current directory.
+
+    Whoever could have put a key there could read the backups, so nobody else may have write access.
+    """
+    if any(items(given)) or not os.path.isfile(PUBLIC_FILE):
+        return given
+    seen = [PUBLIC_FILE.stat(), os.stat(".")]
+    if any(each.st_uid not in (0, os.geteuid()) or each.st_mode & 0o022 for each in seen):
+        raise NoRecipient(
+            f"{_WHY}. This directory has one, but other users could have put it there: "
+            f"to use it, add -e {_VARIABLE}={PUBLIC_FILE}",
+            str(PUBLIC_FILE),
+        )
+    return [str(PUBLIC_FILE)]
+
+
+def _no_recipient(public: Path) -> NoRecipient:
+    """Return the error for a backup without a recipient. `public` is the file in which its key is expected."""
+    what = f": name one with -e {_VARIABLE}=FILE" if public == PUBLIC_FILE else f", but {public} does not exist"
+    private = shlex.quote(str(public.with_name(PRIVATE_FILE.name)))
+    return NoRecipient(
+        f"{_WHY}{what}. On a terminal, 'kuberevive backup' offers to make a key; "
+        f"ssh-keygen -t ed25519 -N '' -f {private} makes one, too. Keep the private key in two safe places",
+        str(public),
     )
+
+
+def is_key(text: str) -> bool:
+    """Tell whether a text is a public or a private key, and not the name of a file."""
+    return is_private_key(text) or bool(_PUBLIC.fullmatch(text) and _ANY_KEY.search(text))
+
+
+def is_private_key(text: str) -> bool:
+    """Tell whether a text contains a private key."""
+    return bool(_PRIVATE.search(text))
 
 
 def age() -> Any:
@@ -41,7 +81,7 @@ def age() -> Any:
     try:
         return importlib.import_module("pyrage")
     except ImportError:
-        raise BackupError("backups need the Python package pyrage on the controller: pip install pyrage") from None
+        raise BackupError("backups need the Python package pyrage on the control machine: pip install pyrage") from None
 
 
 def generate(private: Path, public: Path) -> None:
@@ -69,7 +109,10 @@ def recipients(given: object) -> list[Any]:
     """Parse public keys, and files of them, from a list or a text. Each item and each line must hold a key."""
     _refuse_private(_VARIABLE, str(given))
     found: dict[str, Any] = {}
-    for number, item in enumerate(_items(given), 1):
+    listed = list(items(given))
+    if len(listed) == 1 and Path(listed[0]).name == PUBLIC_FILE.name and not (_is_file(listed[0]) or is_key(listed[0])):
+        raise _no_recipient(Path(os.path.abspath(os.path.expanduser(listed[0]))))
+    for number, item in enumerate(listed, 1):
         place = f"{_VARIABLE}, item {number}"
         if _is_file(item):
             found |= dict(_in_file(item))
@@ -80,25 +123,28 @@ def recipients(given: object) -> list[Any]:
         else:
             found |= dict([_recipient(place, item)])
     if not found:
-        raise BackupError(no_recipient())
+        raise _no_recipient(PUBLIC_FILE)
     return list(found.values())
 
 
-def _items(given: object) -> Iterator[str]:
-    """Yield each file name, and each key with its comment. A list's item is only divided at its line ends."""
+def items(given: object, directory: str = "") -> Iterator[str]:
+    """Yield each file name, and each key with its comment. A list's item is only divided at its line ends.
+
+    A text is not divided if it names a file. A relative name is looked for in `directory`.
+    """
     if isinstance(given, list | tuple):
         yield from (line for item in given for __, line in _lines(str(item or "")))
         return
     for __, line in _lines(str(given or "").strip().removeprefix("[").removesuffix("]")):
-        for part in [line] if _is_file(line) else line.split(","):
+        for part in [line] if _is_file(line, directory) else line.split(","):
             text = part.strip().strip("'\"")
             # Blanks divide items, too, up to the first comment.
             pattern = r"(?:ssh|ecdsa|sk)-[\w@.-]+\s+AAAA.*|age1\S*\s*#.*|\S+"
-            yield from [text] if _is_file(text) else re.findall(pattern, text)
+            yield from [text] if _is_file(text, directory) else re.findall(pattern, text)
 
 
-def _is_file(text: str) -> bool:
-    return os.path.isfile(os.path.expanduser(text))
+def _is_file(text: str, directory: str = "") -> bool:
+    return os.path.isfile(os.path.join(directory, os.path.expanduser(text)))
 
 
 def _in_file(path: str) -> Iterator[tuple[str, Any]]:
@@ -110,7 +156,7 @@ def _in_file(path: str) -> Iterator[tuple[str, Any]]:
 
 
 def _refuse_private(place: str, text: str) -> None:
-    if _PRIVATE.search(text):
+    if is_private_key(text):
         raise BackupError(
             f"{place} contains a private key: give its public key instead, "
             "which is in the .pub file beside it or in its comment"
@@ -136,7 +182,7 @@ def identities(path: str) -> list[Any]:
     """Load the private age or SSH keys from a file."""
     if not path:
         raise BackupError("a backup can only be opened with its key: add -e kuberevive_backup_key=FILE")
-    if _PRIVATE.search(path):
+    if is_private_key(path):
         raise BackupError("kuberevive_backup_key must be the path of the file with the key, not the key itself")
     library, text = age(), "\n".join(line for __, line in _lines(_key_text(path)))
     try:

@@ -23,8 +23,6 @@ class Phase:
     codes: tuple[str, ...] = ()
     # The playbook that runs the phase and the fewest others; by default the recovery.
     playbook: str = ""
-    # The entry point has variables of its own, which its play validates. That costs a task.
-    has_options: bool = False
     # The play works on one host at a time.
     is_serial: bool = False
     # No step leads a worker into the phase.
@@ -92,7 +90,6 @@ _TABLE = (
         "Renew control plane certificates",
         "pki",
         playbook="renew-certificates",
-        has_options=True,
         is_of_masters=True,
     ),
     Phase(
@@ -100,7 +97,6 @@ _TABLE = (
         "Repair and start kubelets",
         "kubelet",
         playbook="repair-kubelet",
-        has_options=True,
         is_repeatable=True,
         starts_kubelets=True,
     ),
@@ -125,7 +121,6 @@ _TABLE = (
         "apiserver",
         "Repair API servers, one at a time",
         "apiserver",
-        has_options=True,
         is_of_masters=True,
         is_repeatable=True,
     ),
@@ -158,7 +153,6 @@ _TABLE = (
         "serving",
         codes=("kubelet.serving_csr_",),
         playbook="repair-kubelet",
-        has_options=True,
         is_repeatable=True,
         starts_kubelets=True,
     ),

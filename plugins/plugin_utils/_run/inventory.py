@@ -59,8 +59,9 @@ def machines(inspected: Collection[Node], stored: Collection[str]) -> tuple[Mach
         found[node.name] = Machine(
             name, node.name, master and not node.is_etcd_only, True, node.why, has_etcd, not node.is_etcd_only
         )
+    answered = {each.name: place for place, each in found.items() if not each.why}
     for name, address, master in _named(inspected, stored):
-        place = others.get(address, address)
+        place = others.get(address) or answered.get(name, address)  # it may have been reached by its name
         known = found.get(place)
         if known is None:
             found[place] = Machine(name, place, master)

@@ -1,4 +1,4 @@
-"""Validate a run before anything is inspected: inventory, variables, consents, the controller's packages. Pure."""
+"""Validate a run before anything is inspected: inventory, variables, consents, the installed packages. Pure."""
 
 from __future__ import annotations
 

@@ -1,4 +1,4 @@
-"""The operator's kuberevive_* variables: their names, and their values as people type them. Pure.
+"""The operator's kuberevive_* variables: their names, and their values as people type them.
 
 -e NAME=VALUE and INI inventories give text, whatever the variable is.
 """
@@ -16,6 +16,7 @@ from .._repair.consents import CONSENTS, names_in
 from .._transport.time_factor import TIME_FACTOR, factor_of
 from .._typed.values import DAYS, SECONDS, amount, listed, truth, whole
 from .acceptances import read_acceptances
+from .places import anchored
 from .requirements import read_urls, read_workloads
 
 __all__ = ["READERS", "VARIABLES", "consents_in", "listed", "misspelt", "nearest", "setting", "typed", "wrong"]
@@ -96,7 +97,10 @@ def typed(name: str, value: object) -> Any:
 
 def setting(templar: Any, variables: Mapping[str, Any], name: str) -> Any:
     """Return a task variable, templated and converted to its type, or None if it is not set."""
-    return typed(name, templar.template(variables[name])) if name in variables else None
+    if name not in variables:
+        return None
+    value = typed(name, templar.template(variables[name]))
+    return anchored(name, value, variables) if VARIABLES.get(name) == "text" else value
 
 
 def wrong(name: str, value: object) -> str:

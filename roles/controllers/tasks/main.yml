@@ -3,6 +3,7 @@
   ansible.builtin.include_role:
     name: kuberevive.cluster.survey
     tasks_from: layer
+    rolespec_validate: false
   vars:
     survey_phases: [controllers]
 
@@ -21,6 +22,7 @@
   ansible.builtin.include_role:
     name: kuberevive.cluster.survey
     tasks_from: layer
+    rolespec_validate: false
   vars:
     survey_phases: [controllers]
     survey_max_age: 0
@@ -30,3 +32,4 @@
   ansible.builtin.include_role:
     name: kuberevive.cluster.survey
     tasks_from: steps
+    rolespec_validate: false

@@ -17,13 +17,13 @@
 # A failure becomes a warning of the shutdown. No rescue could do that: after run_once, it only saves one host.
 - name: Make the backup
   kuberevive.cluster.backup:
-    location: "{{ kuberevive_backup }}"
+    location: "{{ lookup('kuberevive.cluster.place', 'kuberevive_backup') }}"
     endpoint: "{{ kuberevive_backup_endpoint }}"
-    recipients: "{{ kuberevive_backup_recipients }}"
+    recipients: "{{ lookup('kuberevive.cluster.place', 'kuberevive_backup_recipients') }}"
     images: "{{ kuberevive_backup_images }}"
     keep_days: "{{ kuberevive_backup_keep_days }}"
     keep_weeks: "{{ kuberevive_backup_keep_weeks }}"
-    report_dir: "{{ kuberevive_report_dir }}"
+    report_dir: "{{ lookup('kuberevive.cluster.place', 'kuberevive_report_dir') }}"
   run_once: true
   register: shutdown_backup
   failed_when: false

@@ -7,9 +7,9 @@
 - name: Check the public keys and the location
   kuberevive.cluster.backup:
     do: check
-    location: "{{ kuberevive_backup }}"
+    location: "{{ lookup('kuberevive.cluster.place', 'kuberevive_backup') }}"
     endpoint: "{{ kuberevive_backup_endpoint }}"
-    recipients: "{{ kuberevive_backup_recipients }}"
+    recipients: "{{ lookup('kuberevive.cluster.place', 'kuberevive_backup_recipients') }}"
   run_once: true
 
 - name: Inspect every node
@@ -18,11 +18,11 @@
 
 - name: Make the backup
   kuberevive.cluster.backup:
-    location: "{{ kuberevive_backup }}"
+    location: "{{ lookup('kuberevive.cluster.place', 'kuberevive_backup') }}"
     endpoint: "{{ kuberevive_backup_endpoint }}"
-    recipients: "{{ kuberevive_backup_recipients }}"
+    recipients: "{{ lookup('kuberevive.cluster.place', 'kuberevive_backup_recipients') }}"
     images: "{{ kuberevive_backup_images }}"
     keep_days: "{{ kuberevive_backup_keep_days }}"
     keep_weeks: "{{ kuberevive_backup_keep_weeks }}"
-    report_dir: "{{ kuberevive_report_dir }}"
+    report_dir: "{{ lookup('kuberevive.cluster.place', 'kuberevive_report_dir') }}"
   run_once: true

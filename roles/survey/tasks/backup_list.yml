@@ -7,6 +7,6 @@
 - name: List the backups
   kuberevive.cluster.backup:
     do: list
-    location: "{{ kuberevive_backup }}"
+    location: "{{ lookup('kuberevive.cluster.place', 'kuberevive_backup') }}"
     endpoint: "{{ kuberevive_backup_endpoint }}"
   run_once: true

@@ -12,7 +12,7 @@
 - name: Verify the backup
   kuberevive.cluster.backup:
     do: verify
-    location: "{{ kuberevive_backup }}"
+    location: "{{ lookup('kuberevive.cluster.place', 'kuberevive_backup') }}"
     endpoint: "{{ kuberevive_backup_endpoint }}"
-    key: "{{ kuberevive_backup_key }}"
+    key: "{{ lookup('kuberevive.cluster.place', 'kuberevive_backup_key') }}"
   run_once: true

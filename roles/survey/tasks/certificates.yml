@@ -11,7 +11,7 @@
 
 - name: Report the certificates
   kuberevive.cluster.expiry_calendar:
-    report_dir: "{{ kuberevive_report_dir }}"
+    report_dir: "{{ lookup('kuberevive.cluster.place', 'kuberevive_report_dir') }}"
   run_once: true
   register: survey_calendar
 

@@ -11,7 +11,7 @@
 
 - name: Save the facts and the logs
   kuberevive.cluster.evidence:
-    directory: "{{ kuberevive_report_dir }}"
+    directory: "{{ lookup('kuberevive.cluster.place', 'kuberevive_report_dir') }}"
     hosts: "{{ (survey_judgement.keep_logs_of + ansible_play_batch[:1]) | intersect(ansible_play_batch) }}"
     pack: true
   when: kuberevive_save_evidence | kuberevive.cluster.typed('bool') or survey_judgement.evidence | length > 0

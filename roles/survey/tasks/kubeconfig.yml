@@ -9,5 +9,5 @@
 
 - name: Write the kubeconfig
   kuberevive.cluster.kubeconfig_fetch:
-    path: "{{ kuberevive_kubeconfig }}"
+    path: "{{ lookup('kuberevive.cluster.place', 'kuberevive_kubeconfig') }}"
   run_once: true

@@ -1,4 +1,11 @@
 ---
+- name: Check that a run is named
+  ansible.builtin.assert:
+    that: kuberevive_run | default('', true) | string | length > 0
+    fail_msg: "Nothing was done: name the run to undo with -e kuberevive_run=ID. The playbook runs lists the IDs"
+    quiet: true
+  run_once: true
+
 - name: Inspect the nodes
   ansible.builtin.import_tasks: look.yml
   vars:

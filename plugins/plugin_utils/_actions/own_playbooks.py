@@ -1,0 +1,67 @@
+"""Say what a run finds and does where nothing else would: in a site's own playbook, and with Ansible's own output."""
+
+from __future__ import annotations
+
+from collections.abc import Collection, Iterator, Mapping
+from typing import Any
+
+from ansible import constants
+from ansible.utils.display import Display
+
+from .._diagnose.engine import layers_of
+from .._repair.registry import KINDS
+from .._report.progress import event, layer_of
+from .._run.store import RunStore
+from ..model import Judgement
+
+__all__ = ["output_hint", "say_done", "say_found"]
+
+_OPERATOR = "kuberevive.cluster.operator"
+_SAID = "said-without-a-plan"  # the note of the lines that say_found has printed
+
+
+def say_found(store: RunStore, judgement: Judgement, phases: Collection[str], hosts: Collection[str]) -> None:
+    """Print, once in a run, what these phases find on these hosts, could not check, and will not repair."""
+    said = [tuple(each) for each in store.note(_SAID) or ()]
+    new = [each for each in dict.fromkeys(_found(judgement, phases)) if each[1] in hosts and each not in said]
+    store.put_note(_SAID, [*said, *new])
+    for each in new:
+        _say(*each)
+
+
+def _found(judgement: Judgement, phases: Collection[str]) -> Iterator[tuple[str, str, str]]:
+    """Yield the layer, the host and the text of each line."""
+    layers = layers_of()
+    for finding in judgement.findings:
+        phase = KINDS[finding.repair].phase if finding.repair else layers.get(finding.code, "")
+        if finding.severity != "info" and (phase in phases or finding.code == "host.unreachable"):
+            yield phase.partition("_")[0], finding.host, f"found: {finding.summary}"
+    for outcome in judgement.unknown:
+        if (layer := layers.get(outcome.code, "")) in phases:
+            yield layer, outcome.host, f"could not check {outcome.code}: {outcome.why}"
+    for refusal in judgement.refusals:
+        if refusal.kind in KINDS and KINDS[refusal.kind].phase in phases:
+            consent = f". To allow it, add -e kuberevive_allow={refusal.consent}" if refusal.consent else ""
+            yield layer_of(refusal.kind), refusal.host, f"refused: {refusal.reason}{consent}"
+
+
+def say_done(result: Mapping[str, Any]) -> None:
+    """Print what a step has changed, or would change. Ansible's own output only says "changed"."""
+    step = result.get("kuberevive") or {}
+    if constants.DEFAULT_STDOUT_CALLBACK != _OPERATOR and result.get("changed") and not result.get("failed") and step:
+        _say(layer_of(step["kind"]), step["host"], f"done: {step['title']}" if step["state"] == "done" else step["msg"])
+
+
+def output_hint() -> str:
+    """Return how to get the short output, or "" if the operator has chosen an output."""
+    if constants.config.get_config_value_and_origin("DEFAULT_STDOUT_CALLBACK")[1] != "default":
+        return ""
+    return (
+        "To see only the repairs and the report in place of Ansible's tasks, "
+        f"set stdout_callback = {_OPERATOR} under [defaults] in ansible.cfg."
+    )
+
+
+def _say(layer: str, host: str, text: str) -> None:
+    for line in event(layer, host, text):
+        Display().display(line.text)
