@@ -1,5 +1,6 @@
 ---
 # Copy this file, enter your hosts, and use it with -i: ansible-playbook -i inventory/my.yml playbooks/diagnose.yml
+# Or let `kuberevive make-inventory root@ADDRESS -o prod/` write one, with a place for the cluster's settings (docs/settings.md).
 # Log in as root, or as a user with sudo (then ansible_become: true, and -K if sudo asks for a password).
 all:
   vars:

@@ -10,9 +10,10 @@ from ansible.utils.display import Display
 
 from .._diagnose.engine import layers_of
 from .._repair.registry import KINDS
+from .._report.choices import in_one_line
 from .._report.progress import event, layer_of
 from .._run.store import RunStore
-from ..model import Judgement
+from ..model import Cluster, Judgement
 
 __all__ = ["output_hint", "say_done", "say_found"]
 
@@ -20,16 +21,18 @@ _OPERATOR = "kuberevive.cluster.operator"
 _SAID = "said-without-a-plan"  # the note of the lines that say_found has printed
 
 
-def say_found(store: RunStore, judgement: Judgement, phases: Collection[str], hosts: Collection[str]) -> None:
+def say_found(
+    store: RunStore, judgement: Judgement, cluster: Cluster, phases: Collection[str], hosts: Collection[str]
+) -> None:
     """Print, once in a run, what these phases find on these hosts, could not check, and will not repair."""
     said = [tuple(each) for each in store.note(_SAID) or ()]
-    new = [each for each in dict.fromkeys(_found(judgement, phases)) if each[1] in hosts and each not in said]
+    new = [each for each in dict.fromkeys(_found(judgement, cluster, phases)) if each[1] in hosts and each not in said]
     store.put_note(_SAID, [*said, *new])
     for each in new:
         _say(*each)
 
 
-def _found(judgement: Judgement, phases: Collection[str]) -> Iterator[tuple[str, str, str]]:
+def _found(judgement: Judgement, cluster: Cluster, phases: Collection[str]) -> Iterator[tuple[str, str, str]]:
     """Yield the layer, the host and the text of each line."""
     layers = layers_of()
     for finding in judgement.findings:
@@ -41,8 +44,7 @@ def _found(judgement: Judgement, phases: Collection[str]) -> Iterator[tuple[str,
             yield layer, outcome.host, f"could not check {outcome.code}: {outcome.why}"
     for refusal in judgement.refusals:
         if refusal.kind in KINDS and KINDS[refusal.kind].phase in phases:
-            consent = f". To allow it, add -e kuberevive_allow={refusal.consent}" if refusal.consent else ""
-            yield layer_of(refusal.kind), refusal.host, f"refused: {refusal.reason}{consent}"
+            yield layer_of(refusal.kind), refusal.host, f"refused: {in_one_line(refusal, cluster)}"
 
 
 def say_done(result: Mapping[str, Any]) -> None:

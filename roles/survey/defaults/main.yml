@@ -2,19 +2,19 @@
 # kuberevive_* variables are shared by all roles; hence the noqa.
 # Names of the consents that you give; see docs/consents.md.
 kuberevive_allow: [] # noqa: var-naming[no-role-prefix]
-# Directory on the controller for report.json and certificates.json; empty: no files.
+# Directory on the control machine for report.json and certificates.json; empty: no files.
 kuberevive_report_dir: "{{ lookup('ansible.builtin.env', 'PWD') }}" # noqa: var-naming[no-role-prefix]
 # Whether logs are copied to that directory before the first repair of a broken cluster, and if no cause is found.
 kuberevive_evidence: true # noqa: var-naming[no-role-prefix]
 # Whether a diagnosis saves its facts and logs there, for kuberevive diagnose --evidence.
 kuberevive_save_evidence: false # noqa: var-naming[no-role-prefix]
-# Seconds to wait after repairs for the control plane to settle.
+# Seconds to wait after repairs for the control plane to work.
 kuberevive_settle_seconds: 240 # noqa: var-naming[no-role-prefix]
 # All time limits are multiplied by this whole number, for slow disks, links and API servers; see docs/limits.md.
 kuberevive_time_factor: 1 # noqa: var-naming[no-role-prefix]
 # Path of an etcd snapshot of the last ten minutes on a control plane node. A repair that needs one takes it instead of a new one.
 kuberevive_fresh_snapshot: "" # noqa: var-naming[no-role-prefix]
-# Whether canary pods are run at the end, on each repaired node and, in a recovery, on a sample of the others.
+# Whether test pods are run at the end, on each repaired node and, in a recovery, on a sample of the others.
 kuberevive_canary_pods: true # noqa: var-naming[no-role-prefix]
 # Whether the data of the etcd members is compared at any size, although none of them was started within the last day.
 kuberevive_etcd_compare: false # noqa: var-naming[no-role-prefix]
@@ -29,7 +29,7 @@ kuberevive_required_urls: [] # noqa: var-naming[no-role-prefix]
 kuberevive_undo: [] # noqa: var-naming[no-role-prefix]
 # For how many runs a node keeps the saved files.
 kuberevive_keep_runs: 10 # noqa: var-naming[no-role-prefix]
-# Directory of the controller, or s3://BUCKET/PREFIX, with the backups; to read one, also a single archive.
+# Directory of the control machine, or s3://BUCKET/PREFIX, with the backups; to read one, also a single archive.
 kuberevive_backup: "~/kuberevive-backups" # noqa: var-naming[no-role-prefix]
 # URL of storage with the API of S3 that is not that of Amazon.
 kuberevive_backup_endpoint: "" # noqa: var-naming[no-role-prefix]

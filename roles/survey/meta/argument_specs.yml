@@ -10,7 +10,7 @@ argument_specs:
         elements: str
         default: []
       kuberevive_report_dir:
-        description: Directory on the controller for C(report.json) and C(certificates.json). If empty, no files are written.
+        description: Directory on the control machine for C(report.json) and C(certificates.json). If empty, no files are written.
         type: str
         default: "{{ lookup('ansible.builtin.env', 'PWD') }}"
       kuberevive_evidence:
@@ -22,7 +22,7 @@ argument_specs:
         type: bool
         default: false
       kuberevive_settle_seconds:
-        description: Seconds to wait after repairs for the control plane to settle.
+        description: Seconds to wait after repairs for the control plane to work.
         type: raw # a number, with or without a unit
         default: 240
       kuberevive_boot_seconds:
@@ -37,7 +37,7 @@ argument_specs:
         type: str
         default: ""
       kuberevive_canary_pods:
-        description: Whether canary pods are run at the end, on each repaired node and, in a recovery, on a sample of the others.
+        description: Whether test pods are run at the end, on each repaired node and, in a recovery, on a sample of the others.
         type: bool
         default: true
       kuberevive_etcd_compare:
@@ -77,7 +77,7 @@ argument_specs:
         elements: str
         default: []
       kuberevive_backup:
-        description: Directory of the controller, or s3://BUCKET/PREFIX, with the backups; to read one, also a single archive.
+        description: Directory of the control machine, or s3://BUCKET/PREFIX, with the backups; to read one, also a single archive.
         type: str
         default: "~/kuberevive-backups"
       kuberevive_backup_endpoint:
@@ -117,7 +117,7 @@ argument_specs:
         type: str
         default: ""
   inventory:
-    short_description: Validate the inventory and the variables of the run, once and on the controller
+    short_description: Validate the inventory and the variables of the run, once and on the control machine
     author: The Kuberevive engineers
     options: *survey_options
   diagnose:
@@ -137,7 +137,7 @@ argument_specs:
     author: The Kuberevive engineers
     options: *survey_options
   backup_verify:
-    short_description: Read a backup to its end, and repeat its trial
+    short_description: Read a backup to its end, and repeat its test restore
     author: The Kuberevive engineers
     options: *survey_options
   canary:
@@ -163,7 +163,7 @@ argument_specs:
         elements: str
         default: []
       kuberevive_report_dir:
-        description: Directory on the controller for C(certificates.json) and C(certificates.csv). If empty, no files are written.
+        description: Directory on the control machine for C(certificates.json) and C(certificates.csv). If empty, no files are written.
         type: str
         default: "{{ lookup('ansible.builtin.env', 'PWD') }}"
       kuberevive_renew_within:
@@ -190,11 +190,11 @@ argument_specs:
         type: str
         default: "{{ lookup('ansible.builtin.env', 'PWD') }}/inventory/my.yml"
   evidence:
-    short_description: Copy logs and facts of the nodes to one archive on the controller
+    short_description: Copy logs and facts of the nodes to one archive on the control machine
     author: The Kuberevive engineers
     options:
       kuberevive_report_dir:
-        description: Directory on the controller for the archive.
+        description: Directory on the control machine for the archive.
         type: str
         default: "{{ lookup('ansible.builtin.env', 'PWD') }}"
   runs:
@@ -219,7 +219,7 @@ argument_specs:
     author: The Kuberevive engineers
     options: *survey_run
   kubeconfig:
-    short_description: Copy an administrator's kubeconfig to the controller
+    short_description: Copy an administrator's kubeconfig to the control machine
     author: The Kuberevive engineers
     options:
       kuberevive_kubeconfig:
