@@ -35,7 +35,6 @@ _RESTORE = "etcd_quorum_restore"  # no node can undo it alone, so its kind says 
 _RESTORE_LOSES = "all changes since the restore would be lost"
 # The plan of config_revert chooses the phase of the edited component.
 _LATER_PHASES = {"config_revert": ("kubelet", "etcd", "apiserver", "controllers")}
-_ROLLBACK = "kuberevive rollback -i hosts.ini --run RUN"
 
 
 def pages() -> dict[Path, str]:
@@ -116,11 +115,6 @@ def _linked(text: str, root: str) -> str:
     return re.sub(rf"`({'|'.join(registry.KINDS)})`", rf"[`\1`]({root}/plugins/modules/\1.py)", text)
 
 
-def _listed(names: Iterable[str]) -> str:
-    *others, last = (f"`{name}`" for name in names)
-    return f"{', '.join(others)} and {last}" if others else last
-
-
 def _consents() -> str:
     rows = []
     for name, terms in sorted(TERMS.items()):
@@ -140,24 +134,6 @@ def _free() -> str:
             mark = "\\*" if any(needs_consent(kind.kind, case.code) for case in kind.cases) else ""
             rows.setdefault(kind.free, []).append(_linked(f"`{kind.kind}`", "..") + mark)
     return _table(("repair", "why it needs no consent"), [(", ".join(names), why) for why, names in rows.items()])
-
-
-def _undo(*names: str) -> str:
-    """Say which of a runbook's repairs are undone. Give the rollback command, unless it would bring the fault back."""
-    sentences = {
-        "needless": "There is nothing to undo for {}.",
-        "never": "{} cannot be [undone](../undo.md).",
-        "always": "A [rollback](../undo.md) undoes {}.",
-        "if_named": "A [rollback](../undo.md) only undoes {} on request, because the fault would come back.",
-    }
-    others = [name for name in names if name != _RESTORE]
-    groups = {when: [name for name in others if undone_when(registry.KINDS[name]) == when] for when in sentences}
-    lines = [sentences[when].format(_listed(each)) for when, each in groups.items() if each]
-    commands = [_ROLLBACK] if groups["always"] else []
-    if _RESTORE in names:
-        lines.append(f"You can [undo](../undo.md) `{_RESTORE}`, but {_RESTORE_LOSES}.")
-        commands = [f"{_ROLLBACK} -e kuberevive_undo={_RESTORE}"]
-    return "\n\n".join([_linked("\n".join(lines), "../.."), *(f"```sh\n{each}\n```" for each in commands)])
 
 
 def _role(role: str) -> str:
@@ -200,5 +176,4 @@ _PARTS: dict[str, Callable[..., str]] = {
     "findings": _findings,
     "free": _free,
     "role": _role,
-    "undo": _undo,
 }
