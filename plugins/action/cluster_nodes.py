@@ -19,12 +19,13 @@ from ..plugin_utils._diagnose.common.node_gates import briefly
 from ..plugin_utils._diagnose.common.sizes import counted
 from ..plugin_utils._repair.etcd.restore.etcd_source import scanned
 from ..plugin_utils._repair.work import StepRefused
-from ..plugin_utils._run import call, cluster_directory
-from ..plugin_utils._run.host_variables import evaluated
+from ..plugin_utils._run import call
 from ..plugin_utils._run.inventory import Machine, inventory, machines
 from ..plugin_utils._run.options import check_options
-from ..plugin_utils._run.places import PLACES, starting_from
 from ..plugin_utils._run.rerun import mention
+from ..plugin_utils._run.settings import cluster_directory
+from ..plugin_utils._run.settings.host_variables import evaluated
+from ..plugin_utils._run.settings.places import PLACES, starting_from
 from ..plugin_utils.model import Node
 
 _LOGIN = (

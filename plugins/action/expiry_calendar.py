@@ -21,7 +21,7 @@ from ..plugin_utils._run.store import RunStore
 
 
 class ActionModule(ActionBase):
-    """Read-only for the nodes in every mode; writes files on the controller."""
+    """Read-only for the nodes in every mode; writes files on the control machine."""
 
     _supports_check_mode = True
     _supports_async = False
@@ -53,6 +53,8 @@ class ActionModule(ActionBase):
         except OSError as error:
             what = "certificates.json" if quiet else "the calendar above"
             return _wrong(result, f"{what} could not be written into {folder}: {error}", quiet)
+        if files and not quiet:
+            Display().display(f"Report: {' and '.join(files)}")
         return {
             **result,
             "changed": False,

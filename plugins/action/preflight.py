@@ -17,11 +17,11 @@ from ..plugin_utils._report.colours import colour_of
 from ..plugin_utils._report.interrupted import left_behind
 from ..plugin_utils._run.command_line import unknown_tags
 from ..plugin_utils._run.groups import groups_of, hosts_of, misspelt_groups, unknown_groups
-from ..plugin_utils._run.host_variables import evaluated, of_the_play, raw_variables
 from ..plugin_utils._run.loaded_files import loaded_tags, misread
 from ..plugin_utils._run.options import check_options
-from ..plugin_utils._run.places import moved
 from ..plugin_utils._run.preflight import outside, problems, strategy_problems, unreadable
+from ..plugin_utils._run.settings.host_variables import evaluated, of_the_play, raw_variables
+from ..plugin_utils._run.settings.places import moved
 from ..plugin_utils._run.variables import VARIABLES, misspelt, typed
 
 # A path may be a template of what only its own host or a later task knows.

@@ -10,8 +10,8 @@ from ansible.errors import AnsibleLookupError
 from ansible.plugins.lookup import LookupBase
 
 from ..plugin_utils._run.groups import groups_of, hosts_of
-from ..plugin_utils._run.host_variables import evaluated, of_the_play, raw_variables
-from ..plugin_utils._run.places import PLACES, anchored
+from ..plugin_utils._run.settings.host_variables import evaluated, of_the_play, raw_variables
+from ..plugin_utils._run.settings.places import PLACES, anchored
 
 
 class LookupModule(LookupBase):  # type: ignore[misc]  # Ansible has no type information

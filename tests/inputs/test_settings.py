@@ -15,7 +15,7 @@ from builders.ansible_playbook import ansible_playbook
 from builders.replayed import ADDRESSES, replayed
 
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._backup import keys
-from ansible_collections.kuberevive.cluster.plugins.plugin_utils._run import cluster_directory
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._run.settings import cluster_directory
 
 ROOT = Path(__file__).resolve().parents[2]
 COMMAND = (sys.executable, "-m", "kuberevive")
@@ -213,3 +213,25 @@ def test_a_role_in_a_sites_playbook_says_what_it_found_and_did(prod):
 def test_a_rollback_needs_its_run(prod):
     done = ansible_playbook("-i", str(prod / "hosts.yml"), "playbooks/rollback.yml")
     assert (done.returncode, "name the run to undo" in flat(done)) == (2, True)
+
+
+def test_the_certificate_report_says_where_it_is(prod):
+    done = ansible_playbook("-i", str(prod / "hosts.yml"), "playbooks/certificate-report.yml")
+    assert f"Report: {prod}/reports/certificates.json and {prod}/reports/certificates.csv" in flat(done)
+
+
+def test_the_short_output_is_only_advised_to_who_has_chosen_none(prod, elsewhere):
+    argv = [sys.executable, "-m", "ansible", "playbook", "kuberevive.cluster.diagnose", "-i", prod / "hosts.yml"]
+    for cwd, count in ((elsewhere, 1), (prod, 0)):
+        env = environment(prod.parent)
+        done = subprocess.run(
+            argv, cwd=cwd, env=env, stdin=subprocess.DEVNULL, capture_output=True, text=True, check=False
+        )
+        assert ("Verdict" in done.stdout, flat(done).count("set stdout_callback =")) == (True, count)
+
+
+def test_no_run_validates_the_arguments_of_a_role():
+    """The preflight has done that, and ansible-core 2.16.20 warns of its own task for it."""
+    paths = [*ROOT.glob("playbooks/*.yml"), *ROOT.glob("roles/*/tasks/*.yml")]
+    texts = {str(path): path.read_text() for path in paths if "renewal" not in path.name}
+    assert [name for name, text in texts.items() if text.count("_role:") != text.count("rolespec_validate")] == []

@@ -13,7 +13,7 @@ from .._diagnose.site_findings import applies
 from .._inspect.site.definitions import SiteCheck, is_checks_variable, read_checks, too_many
 from .._inspect.site.site import SiteResult, parse, site_probe
 from .._run.groups import groups_of, hosts_of
-from .._run.host_variables import evaluated, of_the_play, raw_variables
+from .._run.settings.host_variables import evaluated, of_the_play, raw_variables
 from .._run.store import RunStore
 from .._run.variables import nearest, setting
 from .._transport.waiting import adopt_factor, scaled

@@ -16,8 +16,8 @@ from .._repair.consents import CONSENTS, names_in
 from .._transport.time_factor import TIME_FACTOR, factor_of
 from .._typed.values import DAYS, SECONDS, amount, listed, truth, whole
 from .acceptances import read_acceptances
-from .places import anchored
 from .requirements import read_urls, read_workloads
+from .settings.places import anchored
 
 __all__ = ["READERS", "VARIABLES", "consents_in", "listed", "misspelt", "nearest", "setting", "typed", "wrong"]
 

@@ -248,7 +248,7 @@ def test_any_wrong_value_gives_a_report_or_an_error(tmp_path, diagnose):
     ("words", "named"),
     [
         (["root@192.0.2.11"], "root@192.0.2.11"),
-        (["-i", "hosts.ini"], "--inventory"),
+        (["-l", "m1"], "--limit"),
         (["--tags", "canary"], "--tags"),
         (["--allow", "config.revert"], "--allow"),
         (["--save-evidence"], "--save-evidence"),
@@ -257,6 +257,10 @@ def test_any_wrong_value_gives_a_report_or_an_error(tmp_path, diagnose):
 )
 def test_an_option_without_an_effect_is_refused(diagnose, words, named):
     assert f"leave out {named}." in diagnose("any.tar.gz", *words)[1]
+
+
+def test_an_inventory_that_cannot_be_read_is_not_passed_over(diagnose):
+    assert "could not read the settings of missing.ini" in diagnose("any.tar.gz", "-i", "missing.ini")[1]
 
 
 @pytest.mark.parametrize(("name", "words"), [("missing.tar.gz", "No such file"), (".", "Is a directory")])

@@ -16,7 +16,7 @@ from ..._diagnose.views.backups import authorities, other_backups, traits_of
 from ..._inspect.backup import Backup
 from ..._report.progress import event
 from ..._report.terminal import plain
-from ..._run.places import inventory_directory
+from ..._run.settings.places import inventory_directory
 from ...model import Cluster
 from .read import ClusterRead, Known, Reader
 

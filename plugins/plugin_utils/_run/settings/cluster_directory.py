@@ -5,7 +5,7 @@ from __future__ import annotations
 import json
 from collections.abc import Mapping
 
-from .._backup.keys import PRIVATE_FILE, PUBLIC_FILE
+from ..._backup.keys import PRIVATE_FILE, PUBLIC_FILE
 
 __all__ = ["CONFIG", "INVENTORY", "NAMES", "SETTINGS", "config_text", "settings_text"]
 

@@ -10,7 +10,7 @@ import os
 from collections.abc import Iterator, Mapping
 from typing import Any
 
-from .._backup import keys
+from ..._backup import keys
 
 __all__ = ["PLACES", "anchored", "inventory_directory", "moved", "starting_from"]
 
