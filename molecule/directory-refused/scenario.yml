@@ -5,7 +5,7 @@ steps: {}
 also: {}
 changes: []
 refuses:
-  host.directory_lost: should come from a backup
+  host.directory_lost: the keys of the cluster are lost
   kubelet.kubeconfig_missing: keeps running
 shows: ["/etc/kubernetes is gone", "still in /var/lib/etcd", "the key of the CA is on no node", "pki.new_keys"]
 ends: refused

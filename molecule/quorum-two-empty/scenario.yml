@@ -16,8 +16,9 @@ also:
   kubelet_backoff_reset: [m1, m2, m3]
   controller_backoff_reset: [m1, m2, m3]
 refuses:
-  etcd.quorum_lost: bytes in use
+  etcd.quorum_lost: etcd has lost its quorum
   etcd.member_data_lost: the other etcd members have no quorum
+shows: ["bytes in use", "Continue with the etcd data of m1 alone"]
 prove:
   - {at: m2, sh: "! pgrep -x etcd && [ ! -e /var/lib/etcd/member ] && [ -e /etc/kubernetes/kuberevive-held/etcd.yaml ]"}
   - {at: m3, sh: "! pgrep -x etcd && [ ! -e /var/lib/etcd/member ] && [ -e /etc/kubernetes/kuberevive-held/etcd.yaml ]"}

@@ -18,7 +18,8 @@ description:
   - "If no member starts with its data, for example because the write-ahead logs are damaged, new data is made from a
     database file or a snapshot on a control plane node, with C(etcdutl) or C(etcdctl) from the image of etcd: from the
     one with the highest revision, or from the snapshot that C(kuberevive_etcd_snapshot) names. A file that turns out to
-    be damaged is not offered again. The cluster's backup comes last, with the consent C(backup.restore=TIME)."
+    be damaged is not offered again. The cluster's backup comes last, with the consent C(backup.restore=TIME). With that
+    consent, C(restore-etcd.yml) prefers the backup to newer data."
   - Refused before anything is stopped if the server certificate of that member is unusable; if the cluster has a
     quorum, also if the peer certificate of any member is.
   - "Of a database that is damaged, or older than its log, a fresh one is made first: of all pages that are whole, and

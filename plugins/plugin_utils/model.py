@@ -450,8 +450,10 @@ class Choice:
     risks: tuple[str, ...] = ()
     # What the operator must have, or make sure of, before.
     needs: tuple[str, ...] = ()
-    # What is not repaired.
+    # What is still broken, or still to do, afterwards.
     leaves: tuple[str, ...] = ()
+    # Of the proposed repair: what stays broken if the operator does nothing, if the plan knows that.
+    stays: str = ""
     # This is the repair that was planned or refused, and no alternative to it.
     is_proposed: bool = False
     # An alternative that is better than the proposed repair, if it is possible, and so is listed before it.
@@ -459,9 +461,10 @@ class Choice:
     # The consents that the choice takes, separated by spaces.
     consent: str = ""
     # The playbook that makes the choice, such as "restore-etcd". If empty, the run's own command does.
+    # A choice without a consent, a playbook or variables has no command: the operator makes it by hand.
     playbook: str = ""
     # The variables to set for that.
-    variables: dict[str, str] = field(default_factory=dict)
+    variables: dict[str, str] = field(default_factory=dict, hash=False)
 
 
 # The TypedDict of a repair's arguments. Only mypy needs the default, which Python supports from 3.13 on.

@@ -3,7 +3,6 @@
 from __future__ import annotations
 
 import os
-import shutil
 import textwrap
 from collections import Counter
 from collections.abc import Collection, Mapping, Sequence
@@ -17,8 +16,14 @@ from ansible_collections.kuberevive.cluster.plugins.plugin_utils._repair.binding
     is_named,
     parsed,
 )
-from ansible_collections.kuberevive.cluster.plugins.plugin_utils._repair.consents import meaning, names_in, removals
-from ansible_collections.kuberevive.cluster.plugins.plugin_utils._report.terminal import plain
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._repair.consents import names_in, removals
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._report.choices import (
+    Listed,
+    as_lines,
+    from_data,
+    merged,
+)
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._report.terminal import plain, width
 from kuberevive import process
 from kuberevive.commands import UsageError
 from kuberevive.playbooks import Result
@@ -41,13 +46,12 @@ class Terminal:
 
     def say(self, text: str = "", indent: str = "") -> None:
         """Print wrapped text without control characters, so that text from a node cannot control the terminal."""
-        width = shutil.get_terminal_size().columns
-        lines = textwrap.wrap(plain(text), width - len(indent), break_long_words=False, break_on_hyphens=False)
+        lines = textwrap.wrap(plain(text), width() - len(indent), break_long_words=False, break_on_hyphens=False)
         process.write(self._screen, "".join(f"{indent}{line}\n" for line in lines or [""]).encode())
 
-    def show(self, line: str) -> None:
-        """Print one line of a diff without wrapping it."""
-        process.write(self._screen, f"    {plain(line)}\n".encode())
+    def show(self, line: str, indent: str = "    ") -> None:
+        """Print one line, such as of a diff, without wrapping it."""
+        process.write(self._screen, f"{indent}{plain(line)}\n".encode())
 
     def ask(self, question: str) -> str:
         """Ask a question. Return the answer in lower case, or an empty string at the end of the input."""
@@ -88,7 +92,7 @@ def repair(
             return result
         for change in () if terminal.shows_report else changes:
             terminal.say(change, "  ")
-        question = "Make these changes now?" if changes else "Start canary pods, and repair what they reveal?"
+        question = "Make these changes now?" if changes else "Start test pods, and repair what they reveal?"
         if terminal.ask(f"{question} [y/N]") not in ("y", "yes"):
             terminal.say("Nothing more was changed." if has_run else "Nothing was changed.")
             return result
@@ -108,8 +112,8 @@ def repair(
 def _has_report(result: Result) -> bool:
     if "judge" in result.actions and not result.report:
         raise UsageError(
-            "nothing was changed, because the questions need report.json, which was not written: "
-            "add -e kuberevive_report_dir=DIRECTORY, or --yes to repair without questions"
+            "nothing was changed, because the prompts need report.json, which was not written: "
+            "add -e kuberevive_report_dir=DIRECTORY, or --yes to repair without prompts"
         )
     return bool(result.report)
 
@@ -136,6 +140,7 @@ class _Request(NamedTuple):
     bound: list[str]
     # Its kind, host and consent.
     repair: tuple[str, str, str]
+    choices: tuple[Listed, ...]
 
 
 @dataclass
@@ -159,7 +164,8 @@ def _wanted(result: Result, asked: _Asked) -> dict[str, list[_Request]]:
         bound = names_in(each.get("bound_consent") or each["consent"])
         if not all(is_named(name, known) or is_covered(name, digests) for name in bound):
             repair = each["kind"], each["host"], each["consent"]
-            request = _Request(f"{each['host']}: {reason}", each.get("diff", ()), bound, repair)
+            listed = from_data(each["choices"])
+            request = _Request(f"{each['host']}: {reason}", each.get("diff", ()), bound, repair, listed)
             same = (other for other in found if set(names_in(other)) == set(names_in(each["consent"])))
             found.setdefault(next(same, each["consent"]), []).append(request)
     return found
@@ -192,18 +198,23 @@ def _consents(result: Result, asked: _Asked, terminal: Terminal) -> list[str]:
 
 
 def _is_granted(names: Collection[str], requests: Collection[_Request], terminal: Terminal) -> bool:
-    """Show what the repairs would do, and ask."""
+    """Show why the repairs need a consent and what the operator can choose, and ask."""
     terminal.say()
     terminal.say(f"This needs your consent: {', '.join(names)}")
     for reason, diff in dict.fromkeys((each.reason, tuple(each.diff)) for each in requests):
         terminal.say(reason, "  ")
         for line in diff:
             terminal.show(line)
-    for kind in sorted(_kinds(names)):
-        terminal.say(f"Yes means: {meaning(kind).replace('`', '')}.", "  ")
+    listed = merged([each.choices for each in requests])
+    # A yes takes the place of the repair's own command, whose consent would cover more than is shown.
+    for row in as_lines([replace(each, command=()) if each.is_proposed else each for each in listed], width(), 2):
+        terminal.show(row.text, "")
+    letter = next(each.letter for each in listed if each.is_proposed)
+    terminal.say()
     if any(is_bound(name) for each in requests for name in each.bound):
-        terminal.say("It covers what is shown here, on these hosts. If the run finds more, you are asked again.", "  ")
-    answer = terminal.ask("Allow it? Type yes or no:")
+        terminal.say("A yes covers what is shown here, on these hosts. If the run finds more, you are asked again.")
+    terminal.say(f"For {letter}, type yes. For any other choice, type no.")
+    answer = terminal.ask(f"Allow {letter}? Type yes or no:")
     while answer not in ("yes", "no", "n", ""):
         answer = terminal.ask("Type the whole word, yes or no:")
     return answer == "yes"

@@ -54,7 +54,7 @@ def with_obstacles(judgement: Judgement, found: Obstacles) -> Judgement:
         """Return the refusal with the node's obstacle in place of the question, or with the affected pods added."""
         obstacle, pods, count, covered = found.get((refusal.host, refusal.consent), Precheck())
         if obstacle:
-            return replace(refusal, reason=obstacle, consent="", bound_consent="", diff=(), repeats=())
+            return replace(refusal, reason=obstacle, consent="", bound_consent="", diff=(), repeats=(), choices=())
         bound = bind_more(refusal.bound_consent, refusal.kind, refusal.host, covered)
         return replace(refusal, reason=added(refusal.reason, [count]), diff=(*refusal.diff, *pods), bound_consent=bound)
 

@@ -12,6 +12,7 @@ from .._diagnose.common.node_gates import expected_down
 from .._inspect.boot.boot import BOOT
 from .._repair.registry import KINDS, StepKind
 from .._repair.volume_gate import unseen_workers
+from .._report.choices import in_one_line
 from .._run.groups import control_plane, groups_of, hosts_of
 from .._run.judgement import settings_of
 from .._run.preflight import problems
@@ -48,8 +49,7 @@ def repair(work: StepBase, task_vars: dict[str, Any]) -> dict[str, Any]:
         findings = [f for f in judgement.findings if (f.host, f.repair) == (host, kind.kind)]
         found = {"findings": [_shown(f) for f in findings]}
         if refusal := next((r for r in judgement.refusals if (r.host, r.kind) == (host, kind.kind)), None):
-            consent = f" (consent: {refusal.consent})" if refusal.consent else ""
-            return {"failed": True, "changed": False, "msg": f"refused: {refusal.reason}{consent}", **found}
+            return {"failed": True, "changed": False, "msg": f"refused: {in_one_line(refusal, cluster)}", **found}
         if step := next((s for s in judgement.steps if (s.host, s.kind) == (host, kind.kind)), None):
             try:
                 return {**_apply(work, step, cluster.node(host), judgement, task_vars), **found}

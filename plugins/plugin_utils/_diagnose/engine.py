@@ -20,6 +20,7 @@ from .common.checklist import (
     Ok,
     Verdict,
 )
+from .common.error_pages import refs_for
 from .common.node_gates import is_gone
 from .common.runbooks import refs_of
 from .complaints.following import with_headlines
@@ -177,7 +178,7 @@ def _finding(each: Check, node: Node, found: Found) -> Finding:
         summary=found.summary,
         evidence=found.evidence,
         cause=found.cause,
-        refs=refs_of(found.code or each.code),
+        refs=refs_for(found.code or each.code, (*found.quoted, *found.evidence)),
         settling=found.settling,
         about=found.about,
         quoted=found.quoted,

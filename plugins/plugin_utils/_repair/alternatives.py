@@ -1,22 +1,94 @@
-"""The choices that the operator has about a refused repair. Pure."""
+"""The choices that the operator has about a refused repair: the repair, its alternatives, and doing nothing. Pure."""
 
 from __future__ import annotations
 
-from collections.abc import Sequence
+from collections.abc import Iterable, Iterator, Sequence
+from dataclasses import replace
 
+from .._diagnose.common.node_gates import is_blank
+from .._diagnose.common.sizes import grouped
 from ..model import Choice, Cluster, Refusal
-from .binding import to_give
-from .consents import meaning, names_in
+from .backup_choices import for_missing
+from .binding import name_of, to_give
+from .consent_terms import LABELS, Terms
+from .consents import names_in, terms_of
 
-__all__ = ["NOTHING", "choices_for"]
-
-NOTHING = "do nothing"
+__all__ = ["choices_for", "of_consent"]
 
 
 def choices_for(refusals: Sequence[Refusal], cluster: Cluster) -> list[Choice]:
-    """Return the choices about refusals that share their consent, or none if the operator has nothing to choose."""
-    names = list(dict.fromkeys(name for each in refusals for name in names_in(to_give(each))))
-    if not names:
+    """Return the choices about refusals that share their consent, or none if the operator has nothing to choose.
+
+    What a plan says about its own repair takes the place of the general terms of that consent.
+    """
+    asked = _distinct(name for each in refusals for name in names_in(to_give(each)))
+    own = [choice for each in refusals for choice in each.choices]
+    terms = list(_terms(map(name_of, asked)))
+    others = [*(each for each in own if not each.is_proposed), *_from_backup(refusals, cluster), *_by_hand(terms)]
+    others = [each for at, each in enumerate(others) if each not in others[:at]]
+    if not asked and not others:
         return []
-    proposed = Choice("; ".join(map(meaning, names)), is_proposed=True, consent=" ".join(names))
-    return [proposed, Choice(NOTHING, leaves=("the problem stays",))]
+    proposed = []
+    if asked:
+        described = [each for each in own if each.is_proposed]
+        told = {name for each in described for name in names_in(each.consent)}
+        general = of_consent(" ".join(name for name in map(name_of, asked) if name not in told))
+        proposed = [replace(_together([*described, general]), is_proposed=True, consent=" ".join(asked))]
+    codes = ", ".join(_distinct(code for each in refusals for code in each.codes))
+    stays = (*(each.stays for each in own), *(each.stays for each, __ in terms), f"the problem stays ({codes})")
+    return [
+        *(each for each in others if each.is_preferred),
+        *proposed,
+        *(each for each in others if not each.is_preferred),
+        Choice("do nothing", leaves=(next(filter(None, stays)),)),
+    ]
+
+
+def of_consent(consent: str) -> Choice:
+    """Return the choice that gives these consents, as their general terms describe it."""
+    choices = [
+        Choice(
+            _said(terms.does, values),
+            **{name: tuple(_said(text, values) for text in getattr(terms, name)) for name in LABELS},  # type: ignore[arg-type]
+        )
+        for terms, values in _terms(names_in(consent))
+    ]
+    return replace(_together(choices), consent=consent)
+
+
+def _terms(names: Iterable[str]) -> Iterator[tuple[Terms, str]]:
+    """Yield the terms of each kind of consent, with all its values."""
+    for kind, values in grouped(name.partition("=")[::2] for name in names).items():
+        if terms := terms_of(kind):
+            yield terms, ", ".join(values)
+
+
+def _said(text: str, values: str) -> str:
+    """Fill in a text of the terms, and remove the manual's marks for code."""
+    return text.replace("`", "").replace("{}", values)
+
+
+def _by_hand(terms: Iterable[tuple[Terms, str]]) -> Iterator[Choice]:
+    """Yield the work by hand. What replaces a further consent is no alternative to the first one."""
+    for number, (each, values) in enumerate(terms):
+        if each.first:
+            yield Choice(_said(each.first, values), is_preferred=True)
+        if each.instead and not number:
+            yield Choice(_said(each.instead, values))
+
+
+def _from_backup(refusals: Sequence[Refusal], cluster: Cluster) -> list[Choice]:
+    """Offer the backup if it would supply what a repair lacks, and this run was not given one."""
+    kinds = [each.kind for each in refusals if each.wants_backup]
+    is_all_lost = bool(cluster.masters) and all(map(is_blank, cluster.masters))
+    return [for_missing(cluster, kinds[0], is_all_lost=is_all_lost)] if kinds and cluster.backup is None else []
+
+
+def _together(choices: Sequence[Choice]) -> Choice:
+    """Return one choice that does all of these."""
+    texts = {name: _distinct(text for each in choices for text in getattr(each, name)) for name in LABELS}
+    return Choice("; and ".join(_distinct(each.does for each in choices if each.does)), **texts)  # type: ignore[arg-type]
+
+
+def _distinct(texts: Iterable[str]) -> tuple[str, ...]:
+    return tuple(dict.fromkeys(texts))

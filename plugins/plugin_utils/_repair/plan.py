@@ -9,7 +9,7 @@ from .._diagnose.common.node_gates import clock_problem, exclusion, is_blank
 from .._diagnose.etcd.etcd_split import wrong_cluster
 from .._diagnose.views.node_names import named_twice
 from .._inspect.distributions import foreign
-from ..model import Cluster, Finding, Node, Refusal, Step, once
+from ..model import Choice, Cluster, Finding, Node, Refusal, Step, once
 from . import edited_objects, pod_counts, registry
 from .binding import bind, for_host, is_covered, name_of
 from .consents import names_in, to_apply
@@ -102,8 +102,10 @@ def _decide_bound(
         except Refuse as first:
             if not (more := _covered(_forms(first, kind.kind, node, cluster), allowed)):
                 no, then = _with_consent(_bound(first, kind.kind, node), kind, node, allowed, findings)
-                no = replace(no, reason=pod_counts.added(no.reason, _effects(no, then, allowed)))
-                return Refusal(kind.kind, node.name, _codes(findings), **{f.name: getattr(no, f.name) for f in fields(no)})
+                no = _with_effects(no, then, allowed)
+                return Refusal(
+                    kind.kind, node.name, _codes(findings), **{f.name: getattr(no, f.name) for f in fields(no)}
+                )
         else:
             # An earlier try of this step may have stopped on the node for a consent that no plan asks for.
             names = sorted(for_host(cluster.bound, node.name))
@@ -135,10 +137,12 @@ def _covered(forms: Iterable[str], cluster: Cluster) -> list[str]:
     ]
 
 
-def _effects(no: Refuse, step: Step | None, cluster: Cluster) -> list[str]:
-    """Return what a question says besides its reason: how many pods restart, and who will undo the edit."""
+def _with_effects(no: Refuse, step: Step | None, cluster: Cluster) -> Refuse:
+    """Add how many pods restart, and who will undo the edit. What restarts on all nodes is a risk of the consent."""
     own = (*pod_counts.of_step(cluster, step), *edited_objects.for_question(cluster, step)) if step else ()
-    return [*pod_counts.followers(cluster, no.consent), *own]
+    everywhere = tuple(filter(None, pod_counts.followers(cluster, no.consent)))
+    choices = (*no.choices, Choice("", risks=everywhere, is_proposed=True)) if everywhere else no.choices
+    return replace(no, reason=pod_counts.added(no.reason, own), choices=choices)
 
 
 def if_allowed(refusal: Refusal, cluster: Cluster, findings: tuple[Finding, ...]) -> Step | None:

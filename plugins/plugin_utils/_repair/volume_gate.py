@@ -101,7 +101,7 @@ def _ask(cluster: Cluster, dangers: Iterable[_Danger]) -> str:
     whys = "; ".join(f"on {danger.node.name}, {danger.why}" for danger in asked.values())
     if all(_awaits_hold(node, cluster) for node in nodes.values()):
         raise Refuse(f"the kubelet of {', '.join(nodes)} must be stopped first ({_HOLD}): {whys}", later=True)
-    raise Refuse(f"this may start a pod without its data, so mount its disk first: {whys}", " ".join(asked))
+    raise Refuse(f"this may start a pod without its data: {whys}", " ".join(asked))
 
 
 def _awaits_hold(node: Node, cluster: Cluster) -> bool:

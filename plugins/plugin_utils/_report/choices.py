@@ -4,11 +4,13 @@ from __future__ import annotations
 
 import textwrap
 from collections.abc import Collection, Iterable, Iterator, Mapping, Sequence
-from dataclasses import dataclass
+from dataclasses import dataclass, replace
+from itertools import count, product
 from string import ascii_uppercase
 from typing import Any
 
-from .._repair.alternatives import NOTHING, choices_for
+from .._repair.alternatives import choices_for
+from .._repair.consent_terms import LABELS
 from .._repair.consents import names_in
 from .._repair.step_report import StepReport
 from .._run import rerun
@@ -16,10 +18,9 @@ from ..codec import from_plain, to_plain
 from ..model import Choice, Cluster, Refusal, Step
 from .terminal import Line, command, filled
 
-__all__ = ["Listed", "as_data", "as_lines", "from_data", "listed"]
+__all__ = ["Listed", "as_data", "as_lines", "from_data", "in_one_line", "listed", "merged"]
 
-_LABELS = {"loses": "Loses", "keeps": "Keeps", "risks": "Risks", "leaves": "Leaves", "needs": "Needs"}
-_MARGIN = max(map(len, _LABELS.values())) + len(": ")
+_MARGIN = max(map(len, LABELS.values())) + len(": ")
 
 
 @dataclass(frozen=True)
@@ -35,7 +36,7 @@ class Listed:
     needs: tuple[str, ...] = ()
     is_proposed: bool = False
     consent: str = ""
-    # The words of the command that makes this choice. Empty for doing nothing, and for a step that is planned anyway.
+    # The words of the command that makes this choice. Empty for work by hand, and for a step that is planned anyway.
     command: tuple[str, ...] = ()
 
     @property
@@ -46,7 +47,7 @@ class Listed:
     @property
     def rows(self) -> list[tuple[str, tuple[str, ...]]]:
         """Return the label and the texts of each field that says something."""
-        return [(label, texts) for name, label in _LABELS.items() if (texts := getattr(self, name))]
+        return [(label, texts) for name, label in LABELS.items() if (texts := getattr(self, name))]
 
 
 def listed(
@@ -60,8 +61,39 @@ def listed(
     choices = planned or choices_for([_as_refusal(each) for each in about if not isinstance(each, Step)], cluster)
     return tuple(
         _listed(letter, each, () if planned and each.is_proposed else _command(each, cluster, again))
-        for letter, each in zip(ascii_uppercase, choices, strict=False)
+        for letter, each in zip(_letters(), choices, strict=False)
     )
+
+
+def merged(lists: Collection[Sequence[Listed]]) -> tuple[Listed, ...]:
+    """Return one list of choices for several repairs that one consent allows. Each list ends with doing nothing."""
+    before: list[Listed] = []
+    proposed: list[Listed] = []
+    after: list[Listed] = []
+    for choices in lists:
+        at = next(number for number, each in enumerate(choices) if each.is_proposed)
+        before += choices[:at]
+        proposed.append(choices[at])
+        after += choices[at + 1 : -1]
+    if not proposed:
+        return ()
+    every = (*before, _united(proposed), *after, _united([choices[-1] for choices in lists]))
+    distinct = dict.fromkeys(replace(each, letter="") for each in every)
+    return tuple(replace(each, letter=letter) for letter, each in zip(_letters(), distinct, strict=False))
+
+
+def _united(same: Sequence[Listed]) -> Listed:
+    """Return a choice that says all that these say."""
+    texts: dict[str, Any] = {
+        name: tuple(dict.fromkeys(text for each in same for text in getattr(each, name))) for name in LABELS
+    }
+    return replace(same[0], does="; and ".join(dict.fromkeys(each.does for each in same)), **texts)
+
+
+def _letters() -> Iterator[str]:
+    """Yield A to Z, then AA, AB and so on, so that no choice is ever left out."""
+    for size in count(1):
+        yield from map("".join, product(ascii_uppercase, repeat=size))
 
 
 def _as_refusal(each: Refusal | StepReport) -> Refusal:
@@ -71,13 +103,13 @@ def _as_refusal(each: Refusal | StepReport) -> Refusal:
 
 
 def _listed(letter: str, each: Choice, words: tuple[str, ...]) -> Listed:
-    texts = {name: getattr(each, name) for name in _LABELS}
+    texts = {name: getattr(each, name) for name in LABELS}
     return Listed(letter, each.does, **texts, is_proposed=each.is_proposed, consent=each.consent, command=words)
 
 
 def _command(choice: Choice, cluster: Cluster, again: Collection[str]) -> tuple[str, ...]:
-    """Return the command for a choice. After work by hand, that is the run's own command."""
-    if choice.does == NOTHING:
+    """Return the command for a choice, or nothing if the operator makes that choice by hand."""
+    if not (choice.consent or choice.playbook or choice.variables):
         return ()
     words = rerun.with_values(rerun.another(again, choice.playbook) if choice.playbook else again, choice.variables)
     if not choice.consent:
@@ -100,6 +132,19 @@ def as_lines(choices: Iterable[Listed], columns: int, indent: int = 3) -> Iterat
         # No label stands beside the command, so that its lines can be copied as they are.
         words = "\n".join(line.text for line in command(each.command, columns - indent))
         yield from (Line(inner + text, "command") for text in textwrap.dedent(words).split("\n") if words)
+
+
+def in_one_line(refusal: Refusal, cluster: Cluster) -> str:
+    """Return the reason and the choices for a task of a site's own playbook, whose command is not known."""
+    said = [refusal.reason]
+    for letter, each in zip(_letters(), choices_for([refusal], cluster), strict=False):
+        shown = _listed(letter, each, ())
+        said += (shown.title.removesuffix("."), *(f"{label}: {'; '.join(texts)}" for label, texts in shown.rows))
+        how = [f"playbook: {each.playbook}"] if each.playbook else []
+        how += [rerun.assignment(name, value) for name, value in each.variables.items()]
+        how += [f"consent: {each.consent}"] if each.consent else []
+        said[-1] += f" ({', '.join(how)})" if how else ""
+    return ". ".join(said)
 
 
 def as_data(choices: Iterable[Listed]) -> list[dict[str, Any]]:

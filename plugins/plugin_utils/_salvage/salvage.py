@@ -8,6 +8,7 @@ from collections import Counter
 from collections.abc import Callable, Iterable, Iterator
 from dataclasses import dataclass, field
 
+from .._diagnose.etcd.salvage_text import applications_first
 from .._inspect.etcd.salvage import Salvage
 from . import log as wal
 from . import tree as trees
@@ -257,8 +258,8 @@ def _revision_key(revision: int) -> bytes:
 
 
 def _names(keys: Iterable[bytes]) -> list[str]:
-    """Return the sorted object names of the keys, without the transient kinds."""
-    return sorted(name_of(key) for key in keys if kind_of(key) not in _TRANSIENT)
+    """Return the object names of the keys, those of applications first, without the transient kinds."""
+    return sorted(sorted(name_of(key) for key in keys if kind_of(key) not in _TRANSIENT), key=applications_first)
 
 
 def _volumes_first(name: str) -> tuple[bool, str]:

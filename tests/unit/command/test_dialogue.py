@@ -3,15 +3,27 @@
 from __future__ import annotations
 
 from collections.abc import Sequence
+from datetime import datetime, timezone
 
 import pytest
 
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._repair.binding import bind, is_covered, parsed
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._report.choices import as_data, listed
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils.codec import to_plain
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils.model import Choice, Refusal
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils.model import Cluster as Facts
 from kuberevive.commands import UsageError
 from kuberevive.dialogue import Terminal, repair
 from kuberevive.playbooks import Result
 
 RESTORE = "etcd.snapshot_restore=m1:/my backups/old copy.db"
+
+
+def refused(consent: str, kind: str = "ours", host: str = "m1", reason: str = "why", **more) -> dict[str, object]:
+    """A refusal as report.json has it."""
+    refusal = Refusal(kind, host, ("a.b",), reason, consent, **more)
+    choices = listed([refusal], Facts((), datetime(2026, 1, 2, tzinfo=timezone.utc)), ("kuberevive recover",))
+    return {**to_plain(refusal), "choices": as_data(choices)}
 
 
 class Operator(Terminal):
@@ -39,7 +51,7 @@ class Cluster:
         lacking = [each for each in self.needs if not (restored and each.startswith("etcd.quorum_restore"))]
         step = {"host": "m1", "title": "repair", "msg": "", "consent": "", "state": "would" if check else "done"}
         report = {
-            "refused": [{"kind": self.kind, "host": "m1", "reason": "why\x1b[2J", "consent": each} for each in lacking],
+            "refused": [refused(each, self.kind, reason="why\x1b[2J") for each in lacking],
             "done": [step] * self.steps,
         }
         return Result(2 if check else 0, report, [], {"preflight": {"localhost": {"allow": allow}}}, ["ours"])
@@ -71,7 +83,7 @@ def test_a_question_says_what_is_lost(capfd: pytest.CaptureFixture[str], monkeyp
     repair(Cluster(RESTORE), [], operator)
     said = " ".join(capfd.readouterr().err.split())
     assert "m1: why?[2J" in said
-    assert "all later changes are lost." in said
+    assert "Loses: all changes to Kubernetes objects since the snapshot" in said
 
 
 def test_a_consent_that_a_repair_uncovers() -> None:
@@ -138,8 +150,7 @@ class Changing:
                 report["done"].append({**entry, "state": "would" if check else "done"})
                 self.repaired += [(host, line)] * (not check)
             else:
-                more = {"consent": "config.revert", "bound_consent": bound, "reason": "why", "diff": [line]}
-                report["refused"].append({**entry, **more})
+                report["refused"].append(refused("config.revert", host=host, bound_consent=bound, diff=(line,)))
         # A run without a step visits no phase. A preview does, if it has a question.
         kinds = ["ours"] if report["done"] or (check and report["refused"]) else []
         return Result(2, report, [], {"preflight": {"localhost": {"allow": list(allow)}}}, kinds)
@@ -194,7 +205,7 @@ def test_an_allowed_step_that_had_no_turn_is_offered_once_more(state: str, runs:
 
 def test_the_word_that_a_node_is_off_is_asked_for_although_its_name_was_given() -> None:
     word = bind("node.is_off=w2", "node_fence", "m1", ["uid"])
-    refusal = {"kind": "ours", "host": "m1", "reason": "silent", "consent": "node.is_off=w2", "bound_consent": word}
+    refusal = refused("node.is_off=w2", reason="silent", bound_consent=word)
     cluster = Cluster()
 
     def run(allow: Sequence[str], *, check: bool = False) -> Result:
@@ -204,3 +215,53 @@ def test_the_word_that_a_node_is_off_is_asked_for_although_its_name_was_given() 
 
     repair(run, ["node.is_off=w2"], Operator("yes", "y"))
     assert cluster.runs == [["node.is_off=w2", word]]
+
+
+def prompted(capfd, monkeypatch, refusals, *answers: str) -> tuple[str, list[str]]:
+    """Answer the prompts of these refusals. Return what was printed, and the consents of the run that follows."""
+    cluster, operator = Cluster(), Operator(*answers, "y")
+    monkeypatch.setattr(operator, "_screen", 2)
+
+    def run(allow: Sequence[str], *, check: bool = False) -> Result:
+        result = cluster(allow, check=check)
+        result.report["refused"] = refusals
+        return result
+
+    repair(run, ["given"], operator)
+    assert operator.answers == []
+    return " ".join(capfd.readouterr().err.split()), cluster.runs[0][1:]
+
+
+BACKUP = Choice("restore the backup", consent="backup.restore=20260102T030405Z", playbook="restore-etcd")
+
+
+@pytest.mark.parametrize(("answers", "is_given"), [(["yes"], True), (["no"], False), (["a", "b", "no"], False)])
+def test_a_yes_gives_no_consent_of_an_alternative(capfd, monkeypatch, answers: list[str], is_given: bool) -> None:
+    refusal = refused("etcd.quorum_restore=m1", choices=(BACKUP,))
+    said, given = prompted(capfd, monkeypatch, [refusal], *answers)
+    assert given == ["etcd.quorum_restore=m1"] * is_given
+    assert "B: Restore the backup. kuberevive restore-etcd --allow backup.restore=20260102T030405Z C: Do" in said
+    assert "For A, type yes." in said
+
+
+def test_the_prompt_names_the_letter_that_a_yes_stands_for(capfd, monkeypatch) -> None:
+    said, _ = prompted(capfd, monkeypatch, [refused("host.gone=m2")], "no")
+    assert "A: Make m2 reachable, then run again. B: Continue without m2" in said
+    assert "For B, type yes." in said
+
+
+def test_the_prompt_prints_no_command_that_would_allow_more_than_a_yes(capfd, monkeypatch) -> None:
+    bound = bind("config.revert", "ours", "w1", ["- a"])
+    said, given = prompted(capfd, monkeypatch, [refused("config.revert", host="w1", bound_consent=bound)], "yes")
+    assert given == [bound]
+    assert "--allow" not in said
+
+
+def test_one_prompt_for_several_hosts_shows_what_each_loses_and_each_choice_once(capfd, monkeypatch) -> None:
+    def on(host: str) -> dict[str, object]:
+        own = Choice("delete", loses=(f"the logs of {host}\x1b[2J",), is_proposed=True, consent="host.delete_files")
+        return refused("host.delete_files", host=host, choices=(own,))
+
+    said, _ = prompted(capfd, monkeypatch, [on("w1"), on("w2")], "no")
+    assert "A: Delete. Loses: - the logs of w1?[2J - the logs of w2?[2J B: Free space" in said
+    assert said.count("Do nothing") == 1

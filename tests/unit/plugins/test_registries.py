@@ -23,8 +23,9 @@ from ansible_collections.kuberevive.cluster.plugins.plugin_utils._diagnose.pki.l
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._diagnose.pods.pod_choice import REPLACE_PODS
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._repair import registry
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._repair.consents import CONSENTS
-from ansible_collections.kuberevive.cluster.plugins.plugin_utils._repair.etcd.restore.etcd_quorum_plan import (
-    _OF_DAMAGED,
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._repair.etcd.restore.restore_choices import (
+    OF_DAMAGED,
+    UNPROTECTED,
 )
 from scenarios.story import all_stories
 
@@ -126,7 +127,7 @@ def test_a_repair_that_the_catalogue_names_answers_that_finding() -> None:
 def test_every_consent_that_a_repair_asks_for_can_be_given_and_every_one_is_asked_for() -> None:
     asked = {case.consent for kind in registry.KINDS.values() for case in kind.cases} - {""}
     asked |= {name for path in (PLUGINS / "plugin_utils").rglob("*.py") for name in _looked_up(path)}
-    asked |= {REPLACE_PODS, TO_NEW, TO_OLD, _OF_DAMAGED}  # constants that other functions ask for
+    asked |= {REPLACE_PODS, TO_NEW, TO_OLD, OF_DAMAGED, UNPROTECTED}  # constants that other functions ask for
     assert asked ^ set(CONSENTS) == set()
 
 

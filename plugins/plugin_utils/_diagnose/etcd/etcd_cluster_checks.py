@@ -8,7 +8,6 @@ from functools import partial
 from ..._inspect.etcd.etcd import EtcdFacts
 from ..._inspect.etcd.etcd_content import NEARLY_FULL
 from ..._inspect.etcd.etcd_unseen import OtherData
-from ..._inspect.text.scalars import boolean
 from ...model import Cluster, Node, facts_of
 from ..common.checklist import CouldNotTell, Found, NotApplicable, Ok, Verdict, check
 from ..common.sizes import human
@@ -20,7 +19,7 @@ from ..views.etcd_unused import runs_elsewhere, unused_data
 from ..views.etcd_volume import unmounted
 from ..views.rbac import started_empty
 from ..views.rbac import view as role_view
-from .etcd_sources import sources
+from .etcd_sources import is_restore_asked, sources
 from .etcd_split import clusters, differences
 from .etcd_stale_members import gone_hosts, stale_entries
 
@@ -213,8 +212,8 @@ def cluster_empty(node: Node, cluster: Cluster) -> Verdict:
     """etcd started without its data: the API server answers, but all objects are gone.
 
     Repair: `etcd_quorum_restore`, with consent that names one of the [copies of the
-    data](runbooks/etcd-lost-its-quorum.md#what-happens). If none is left, `etcd.start_empty` makes the empty cluster
-    usable.
+    data](runbooks/etcd-lost-its-quorum.md#what-the-repair-does). If none is left, `etcd.start_empty` makes the empty
+    cluster usable.
     """
     if isinstance(roles := role_view(cluster), str):
         return NotApplicable(roles)  # reported by the checks of layer rbac
@@ -243,7 +242,7 @@ def restore_asked(node: Node, cluster: Cluster) -> Verdict:
     Repair: `etcd_quorum_restore`, with consent: all later changes are lost. The snapshot of another cluster also needs
     `etcd.snapshot_foreign`.
     """
-    if not boolean(str(cluster.settings.get("kuberevive_etcd_restore")).strip().lower()):
+    if not is_restore_asked(cluster):
         return NotApplicable("it was not requested")
     known = [n.etcd for n in cluster.etcd_hosts if n.etcd is not None]
     is_named = cluster.settings.get("kuberevive_etcd_snapshot") or any(facts.snapshot_named for facts in known)

@@ -15,6 +15,7 @@ from typing import Literal
 
 from ..._inspect.etcd.etcd import EtcdFacts
 from ..._inspect.etcd.salvage import Salvage
+from ..._inspect.text.scalars import boolean
 from ...model import Cluster, Finding, Node, facts_of, once
 from ..common.failure_rules import matching
 from ..common.sizes import age
@@ -23,7 +24,7 @@ from ..views.etcd_log import is_blank
 from ..views.etcd_membership import REVISION_SLACK, condition
 from ..views.rbac import started_empty
 
-__all__ = ["CONSENT", "Source", "file_to_restore", "revision_known", "sources", "to_examine"]
+__all__ = ["CONSENT", "Source", "file_to_restore", "is_restore_asked", "revision_known", "sources", "to_examine"]
 
 CONSENT = "etcd.quorum_restore=HOST"
 _AS_LARGE = 0.9  # of the bytes in use: members with the same data differ a little, one that has lost keys by more
@@ -96,6 +97,11 @@ class Source:
         if self.is_archived:
             return f"backup {self.path}: {revision}, made {self.when}; {self.lacks}"
         return f"{self.node.name}: {self.kind} {self.path}: {revision}, written {self.when}; {self.lacks}"
+
+
+def is_restore_asked(cluster: Cluster) -> bool:
+    """Return whether the run is restore-etcd.yml."""
+    return bool(boolean(str(cluster.settings.get("kuberevive_etcd_restore")).strip().lower()))
 
 
 def revision_known(facts: EtcdFacts) -> bool:
@@ -184,10 +190,11 @@ def _is_older(source: Source, cluster: Cluster) -> bool:
 def _is_chosen(source: Source, best: Source, highest: int, cluster: Cluster) -> bool:
     """Return whether the consent names this source, and it is as good as the best. Equal members rank by chance.
 
-    Between newer data with gaps and older data without, only the operator can choose.
+    Between newer data with gaps and older data without, only the operator can choose. The backup replaces newer
+    data that is whole only if the operator has asked for a restore: the consent may have been given for a rebuild.
     """
     if source.is_archived:
-        return best.has_gaps and restore_consent(cluster) in cluster.allow
+        return (best.has_gaps or is_restore_asked(cluster)) and restore_consent(cluster) in cluster.allow
     if source.kind == "snapshot" or CONSENT.replace("HOST", source.node.name) not in cluster.allow:
         return False
     if source.has_gaps and (best.has_gaps or best.kind == "snapshot"):

@@ -1,15 +1,39 @@
-"""Describes for the operator what a salvage saves and loses. Pure."""
+"""Describes for the operator what a salvage saves and loses, the objects of applications first. Pure."""
 
 from __future__ import annotations
 
 from collections.abc import Iterator, Sequence
 
 from ..._inspect.etcd.salvage import RETAINED, Salvage
+from ..common.sizes import counted
 
-__all__ = ["losses", "saved"]
+__all__ = ["applications_first", "lost", "precautions", "risks", "saved"]
 
-_KINDS = 12
+_KINDS = 6
 _NAMES = 10
+# The resources whose loss an operator feels most, in that order.
+_FIRST = (
+    *("persistentvolumes", "persistentvolumeclaims", "statefulsets", "deployments", "secrets", "configmaps"),
+    *("daemonsets", "cronjobs", "services", "ingress", "namespaces"),
+)
+# The resources that Kubernetes mostly creates for itself.
+_HOUSEKEEPING = frozenset(
+    (
+        *("apiregistration.k8s.io/apiservices", "certificatesigningrequests", "clusterrolebindings", "clusterroles"),
+        *("controllerrevisions", "csinodes", "endpoints", "endpointslices", "events", "flowschemas", "ipaddresses"),
+        *("leases", "masterleases", "peerserverleases", "priorityclasses", "prioritylevelconfigurations", "ranges"),
+        *("replicasets", "rolebindings", "roles", "serviceaccounts", "servicecidrs"),
+    )
+)
+_OWN_NAMESPACES = ("kube-system", "kube-public", "kube-node-lease")
+
+
+def applications_first(name: str) -> tuple[bool, int]:
+    """Return the sort key of a resource, or of an object as RESOURCE/NAMESPACE/NAME. Kubernetes' own come last."""
+    parts = name.split("/")
+    kind = "/".join(parts[:2]) if "." in parts[0] else parts[0]
+    is_own = kind in _HOUSEKEEPING or any(part in _OWN_NAMESPACES for part in parts[1:3])
+    return is_own, _FIRST.index(kind) if kind in _FIRST else len(_FIRST)
 
 
 def _some(names: Sequence[str]) -> str:
@@ -18,48 +42,49 @@ def _some(names: Sequence[str]) -> str:
 
 
 def saved(found: Salvage) -> str:
-    """Describe how many objects are saved of each kind, the most frequent first."""
-    kinds = [f"{count} {kind}" for kind, count in found.kinds.items()]
-    others = f", and {len(kinds) - _KINDS} other kinds" if len(kinds) > _KINDS else ""
-    logged = f"; changes that only the write-ahead log has: {found.from_log}" if found.from_log else ""
-    return f"{found.objects} objects are saved ({', '.join(kinds[:_KINDS])}{others}){logged}"
+    """Say how many objects are saved, with the numbers of the kinds that matter most to applications."""
+    kinds = [kind for kind in sorted(found.kinds, key=applications_first) if kind not in _HOUSEKEEPING][:_KINDS]
+    among = ", ".join(f"{kind}: {found.kinds[kind]}" for kind in kinds)
+    logged = f"; {counted(range(found.from_log), 'change')} from the write-ahead log" if found.from_log else ""
+    return f"{found.objects} objects are saved{among and f' (among them {among})'}{logged}"
 
 
-def losses(found: Salvage) -> Iterator[str]:
-    """Yield sentences on what is or may be lost or outdated, and what is done about it."""
+def lost(found: Salvage) -> Iterator[str]:
+    """Yield sentences on what is lost or outdated. The objects that are known by name come first."""
+    for names, words in (
+        (found.lost, "these objects, unless they had been deleted"),
+        (found.older, "the last changes of these objects, which return to an earlier state"),
+    ):
+        if names:
+            yield f"{words}: {_some(sorted(names, key=applications_first))}"
     if found.gaps:
         known = f", among them {found.lost_changes} recent ones" if found.lost_changes else ""
         yield (
-            f"changes are lost in {found.gaps} place{'s' if found.gaps > 1 else ''} from revision {found.first_gap} "
-            f"on{known}: objects that were last changed then are missing, or in an earlier state"
+            f"changes in {counted(range(found.gaps), 'destroyed place')}, from revision {found.first_gap} on{known}: "
+            "objects that were last changed then are missing or in an earlier state, also some that cannot be named"
         )
-    elif found.is_damaged:
-        yield "it is damaged, but other pages and the write-ahead log have all that was destroyed"
-    for names, words in (
-        (found.lost, "lost, unless they had been deleted"),
-        (found.older, "in an earlier state"),
-        (found.doubtful, "they come back although they may have been deleted"),
-        (found.unverified, "unverified, because no checksum covers these large values"),
-        (found.volumes, "these get the policy Retain, because their claim is lost"),
-    ):
-        if names:
-            yield f"{words}: {_some(names)}"
-    if found.orphans:
-        yield f"{found.orphans} objects no longer name their lost owner, so that they are not deleted"
+    if found.left_out:
+        yield (
+            f"{counted(range(found.left_out), 'request')} in the write-ahead log: not known to be committed, or not "
+            "understood"
+        )
+
+
+def precautions(found: Salvage) -> Iterator[str]:
+    """Yield sentences on what the salvage changes, so that Kubernetes deletes nothing."""
+    if found.volumes:
+        yield f"volumes whose claim is lost get the reclaim policy Retain: {_some(found.volumes)}"
     if found.retained:
         yield (
             f"{found.retained} volumes get the policy Retain as a precaution, and their earlier policy as the label"
             f" {RETAINED}: set it back when you have checked their claims"
         )
-    yield from _risks(found)
-    if found.left_out:
-        yield (
-            f"{found.left_out} requests in the log are left out, because they are not known to be committed, "
-            "or not understood"
-        )
+    if found.orphans:
+        yield f"{found.orphans} objects no longer name their lost owner, so that they are not deleted"
 
 
-def _risks(found: Salvage) -> Iterator[str]:
+def risks(found: Salvage) -> Iterator[str]:
+    """Yield sentences on what Kubernetes may delete afterwards, and on saved objects that may be wrong."""
     if found.unread:
         why = "; ".join(found.key_problems) or "no key on the control plane nodes fits, or their form is unknown"
         risk = (
@@ -74,3 +99,8 @@ def _risks(found: Salvage) -> Iterator[str]:
             "Kubernetes deletes these pods unless their lost Node object is back within a minute, and nothing replaces"
             f" them: {_some(found.stranded)}"
         )
+    if found.doubtful:
+        names = sorted(found.doubtful, key=applications_first)
+        yield f"these objects come back although they may have been deleted: {_some(names)}"
+    if found.unverified:
+        yield f"these large values are unverified, because no checksum covers them: {_some(found.unverified)}"

@@ -16,7 +16,6 @@ __all__ = [
     "RESTORE",
     "Traits",
     "authorities",
-    "backup_hint",
     "describe_backup",
     "last_backup",
     "or_backup",
@@ -58,7 +57,7 @@ def _fingerprint(node: Node) -> str:
 
 
 def other_backups(backup: Backup | None) -> str:
-    """Return the end of a question that names the other plausible backups, and how to choose one."""
+    """Return the end of a sentence that names the other plausible backups, and how to choose one."""
     if backup is None:
         return ""
     text = ""
@@ -109,14 +108,3 @@ def last_backup(cluster: Cluster) -> tuple[datetime, str] | None:
     if cluster.backup is not None and not cluster.backup.index.proof.problems:
         known.append((cluster.backup.index.made, cluster.backup.location))
     return max(known, default=None)
-
-
-def backup_hint(cluster: Cluster) -> str:
-    """Return the suffix for a refusal that says how to supply a backup, or "" if the run has one."""
-    if cluster.backup is not None:
-        return ""
-    last = last_backup(cluster)
-    known = (
-        f"A backup from {age(last[0], cluster.now)} is in {last[1]}:" if last else "If backup.yml has made a backup,"
-    )
-    return f". {known} name it in kuberevive_backup, and its key in kuberevive_backup_key"

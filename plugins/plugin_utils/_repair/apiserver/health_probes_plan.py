@@ -13,7 +13,7 @@ from ..._inspect.etcd.etcd_gateway import coded
 from ..._inspect.rbac.rbac_defaults import minor_of
 from ..._inspect.records import FileFact
 from ..._inspect.text.flags import flag_value
-from ...model import Cluster, Finding, Node, facts_of
+from ...model import Choice, Cluster, Finding, Node, facts_of
 from ..consents import to_apply
 from ..kubelet.manifests import manifest_edit as edit
 from ..registry import Option, Planned, Refuse, Restarts, StepKind, Undoing
@@ -27,6 +27,13 @@ _FILE = "authentication-config.yaml"
 _VOLUME = "authentication-config"
 _FLAGS = ("anonymous-auth",)
 _INSECURE = ("insecure-port", "insecure-bind-address")
+_JOIN = "kubeadm join with a token still fails, because it reads cluster-info anonymously"
+_ANONYMOUS = Choice(
+    "allow all anonymous requests again, as kubeadm does by default",
+    leaves=("the probes, kubeadm join and a load balancer's /readyz work as usual",),
+    risks=("everybody who reaches the API server can do what RBAC grants to system:anonymous",),
+    variables={"kuberevive_anonymous_auth": "true"},
+)
 
 
 @dataclass
@@ -54,6 +61,7 @@ class KubeadmChange(TypedDict):
 
 class ProbesArgs(TypedDict):
     kubeadm: KubeadmChange
+    to_do: list[str]
 
 
 def _plan(node: Node, cluster: Cluster, findings: tuple[Finding, ...]) -> Planned[ProbesArgs]:
@@ -71,7 +79,40 @@ def _plan(node: Node, cluster: Cluster, findings: tuple[Finding, ...]) -> Planne
     # The site has closed its API server to anonymous requests, so even the health endpoints are not opened unasked.
     consent = to_apply("apiserver_probes") if change.authn else ""
     sh = _args(node, cluster, api, manifest, change)
-    return Planned("; ".join(change.says), {"kubeadm": kubeadm}, consent, sh=sh)
+    args: ProbesArgs = {"kubeadm": kubeadm, "to_do": _to_do(change)}
+    return Planned("; ".join(change.says), args, consent, sh=sh, choices=_choices(api, change, consent))
+
+
+def _to_do(change: _Change) -> list[str]:
+    """Return what the operator has to do because anonymous requests stay rejected."""
+    join = "kubeadm join cannot read cluster-info anonymously: join new nodes with --discovery-file"
+    balancer = "a load balancer's anonymous request for /readyz is still rejected: let it test the TCP port instead"
+    return [join, balancer] if change.patched else [join] if change.authn else []
+
+
+def _choices(api: ApiserverFacts, change: _Change, consent: str) -> tuple[Choice, ...]:
+    """Return the planned way to let rejected probes pass, and the other one. A wrong port leaves nothing to choose."""
+    if change.patched:
+        planned = Choice(
+            "let the probes only test that the port is open",
+            keeps=("the API server closed to anonymous requests",),
+            risks=("the kubelet no longer notices an API server that hangs",),
+            leaves=(_JOIN, "a load balancer's anonymous request for /readyz is still rejected"),
+            needs=("--patches at each kubeadm upgrade, which would otherwise undo this change",),
+        )
+    elif change.authn:
+        planned = Choice(
+            "open only the health endpoints to anonymous requests",
+            keeps=("the rest of the API closed to anonymous requests",),
+            risks=("everybody who reaches the API server can read whether it is healthy",),
+            leaves=(_JOIN,),
+        )
+    else:
+        return ()
+    stays = "the kubelet's probes keep failing, so it keeps restarting the API server or never calls it ready"
+    planned = replace(planned, is_proposed=True, consent=consent, stays=stays)
+    # An authentication configuration of the site decides about anonymous requests, and is not overruled.
+    return (planned,) if api.authn_path else (planned, _ANONYMOUS)
 
 
 def _named(kinds: tuple[str, ...]) -> str:

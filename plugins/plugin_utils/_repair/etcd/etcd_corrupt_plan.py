@@ -38,7 +38,7 @@ def plan_disarm(node: Node, cluster: Cluster, findings: tuple[Finding, ...]) -> 
             f"{name} is at revision {status.revision}" for name, status in known if status is not None
         )
         raise Refuse(
-            f"the etcd data of {other} differs from that of {same}, which is the same: replace {other}? {revisions}",
+            f"the etcd data of {other} differs from that of {same}, which is the same: {revisions}",
             _CONSENT,
         )
     if other:

@@ -48,7 +48,7 @@ def _plan(node: Node, cluster: Cluster, findings: tuple[Finding, ...]) -> Planne
                 "free some first"
             )
     if _RAISE not in cluster.allow and not any(finding.severity == "critical" for finding in findings):
-        raise Refuse("the quota of etcd is nearly full: delete objects, or raise the quota?", _RAISE)
+        raise Refuse("the quota of etcd is nearly full", _RAISE)
     known = [(each, each.etcd) for each in cluster.etcd_hosts if each.etcd is not None]
     largest = next((facts.resources[0] for __, facts in known if facts.resources), None)
     args: SpaceArgs = {

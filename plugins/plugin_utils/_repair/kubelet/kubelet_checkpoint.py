@@ -22,8 +22,7 @@ def plan_checkpoint(node: Node, cluster: Cluster, findings: tuple[Finding, ...])
     broken = [c for c in kubelet.checkpoints if c.problem]
     lost = {file.path: why for file in broken if (why := _lost_with(file, node, cluster))}
     if lost and _CONSENT not in cluster.allow:
-        reason = f"{'; '.join(lost.values())}: drain the node and move the file away, or allow this repair"
-        raise Refuse(reason, _CONSENT, covers=lost)
+        raise Refuse("; ".join(lost.values()), _CONSENT, covers=lost)
     return Planned(
         f"move {len(broken)} damaged state files of the kubelet away", {"paths": [each.path for each in broken]}
     )

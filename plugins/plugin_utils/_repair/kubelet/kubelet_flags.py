@@ -68,7 +68,7 @@ def plan_cgroup(node: Node, cluster: Cluster, findings: tuple[Finding, ...]) -> 
             "boot the machine with cgroup v2: the kubelet has no configuration file in which failCgroupV1 could be set"
         )
     if _CONSENT not in cluster.allow:
-        raise Refuse("boot the machine with cgroup v2, or allow the kubelet to use cgroup v1", _CONSENT)
+        raise Refuse("the machine has cgroup v1, which this kubelet rejects by default", _CONSENT)
     args = {"path": kubelet.config.path, "key": "failCgroupV1", "value": "false", "healthz": ""}
     return Planned(f"set failCgroupV1 to false in {kubelet.config.path}", args)
 

@@ -5,12 +5,23 @@ from __future__ import annotations
 import ipaddress
 from dataclasses import replace
 
-from ..._diagnose.network.lost_addresses import holder, home, likely_address, lost, move_begun, move_consent, moves_to
+from ..._diagnose.network.lost_addresses import (
+    MOVE_ALL,
+    former_addresses,
+    holder,
+    home,
+    likely_address,
+    lost,
+    move_begun,
+    move_consent,
+    moves_to,
+)
 from ..._diagnose.views.etcd_servers import hosts_of
 from ..._diagnose.views.node_names import may_be_taken, reported_names
 from ..._inspect.kubelet.kubelet import KubeletFacts
 from ..._inspect.text.flags import initial_members
 from ...model import Cluster, Finding, Node, facts_of
+from ..alternatives import of_consent
 from ..etcd.etcd_start import check_etcd_start, unheld
 from ..registry import Case, Conditions, Planned, Refuse, StepKind, Undoing
 
@@ -47,11 +58,12 @@ def _plan(node: Node, cluster: Cluster, findings: tuple[Finding, ...]) -> Planne
         check_etcd_start(node, cluster)
     title = f"add the old address {old} to {place.interface} until the next boot"
     if _CONSENT not in cluster.allow:
+        is_one_of_many = sum(bool(former_addresses(each, cluster)) for each in cluster.nodes) > 1
         raise Refuse(
-            f"{title}: make sure first that it is reserved for {node.name}, "
-            "because a DHCP server may give it to another machine",
+            f"{title}: make sure first that it is reserved for {node.name}",
             _CONSENT,
             covers=[f"{old} {place.interface}"],
+            choices=(of_consent(MOVE_ALL if is_one_of_many else move_consent(node, place.now)),),
         )
     askers = [n.name for n in cluster.masters if n is not node and n.reachable and not n.outside]
     args: AddressArgs = {"address": old, "interface": place.interface, "askers": askers}

@@ -8,12 +8,12 @@ from typing import TypedDict
 from ..._diagnose.edits.mirror_manifest import manifest_of
 from ..._diagnose.nodes.lost_directory import ca_key_holders, has_lost_directory
 from ..._diagnose.pki.lost_keys import TO_NEW
-from ..._diagnose.views.backups import backup_hint, describe_backup, restore_consent, saved, saved_file
+from ..._diagnose.views.backups import describe_backup, restore_consent, saved, saved_file
 from ..._diagnose.views.leases import kubelet_version
 from ..._diagnose.views.node_names import owns_address
 from ..._inspect.kubelet.kubelet import KubeletFacts
 from ..._inspect.text.manifests import CONTROL_PLANE
-from ...model import Cluster, Finding, Node, facts_of
+from ...model import Choice, Cluster, Finding, Node, facts_of
 from ..phases import PHASES
 from ..predict import uninspected
 from ..registry import Case, Planned, Refuse, StepKind, Undoing, Visits
@@ -42,10 +42,7 @@ def _plan(node: Node, cluster: Cluster, findings: tuple[Finding, ...]) -> Planne
     if _GENERATED not in cluster.allow:
         reason, consents = f"the manifests can come from {source}, and admin.conf is made again", [_GENERATED, _ADMIN]
         if ca_key_holders(cluster) == [] and saved(node, cluster) is None:
-            reason = (
-                f"the keys of the cluster should come from a backup{backup_hint(cluster)}. Without one, the cluster"
-                f" keeps its data and moves to new keys; {reason}"
-            )
+            reason = f"the keys of the cluster are lost, but its data is not; {reason}"
             consents.insert(0, TO_NEW)
         missing = " ".join(each for each in consents if each not in cluster.allow)
         raise Refuse(
@@ -77,22 +74,26 @@ def _archived(node: Node, cluster: Cluster) -> list[str]:
 def _mirrored(node: Node, cluster: Cluster) -> dict[str, str]:
     """Return by path the manifests with which the components were last ready. Refuse if one is not known in full."""
     stored = node.history.stored.pods if node.history is not None and node.history.stored is not None else {}
-    instead = f"restore {node.layout.conf_dir} from a backup{backup_hint(cluster)}"
+    ways = [f"put your own copy of {node.layout.conf_dir} back, then run again"]
     if ca_key_holders(cluster):
-        instead = f"run kubeadm reset on {node.name}, after which it can be rebuilt like another node, or {instead}"
+        ways.append(f"run kubeadm reset on {node.name}, then run again to rebuild it like another node")
+    instead = tuple(Choice(each, is_preferred=True) for each in ways)
     texts = {}
     for name in CONTROL_PLANE:
         if name == "etcd" and node.etcd is not None and node.etcd.unit:
             continue
         if name not in stored:
             raise Refuse(
-                f"no mirror pod of {name} was found in the data of etcd on this node: {instead}", wants_backup=True
+                f"no mirror pod of {name} was found in the data of etcd on this node",
+                wants_backup=True,
+                choices=instead,
             )
         text = manifest_of(stored[name][0], name, "")
         if "blanked" in text or "--force-new-cluster" in text:
             raise Refuse(
-                f"the mirror pod of {name} has a value that may be secret, or starts a new cluster: {instead}",
+                f"the mirror pod of {name} has a value that may be secret, or starts a new cluster",
                 wants_backup=True,
+                choices=instead,
             )
         texts[f"{facts_of(node, KubeletFacts).manifests}/{name}.yaml"] = text
     return texts

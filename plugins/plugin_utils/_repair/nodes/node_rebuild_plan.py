@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+from dataclasses import replace
 from typing import Any, NotRequired, TypedDict
 
 from ..._diagnose.common.node_gates import clock_problem, is_blank
@@ -9,13 +10,14 @@ from ..._diagnose.network.lost_addresses import MOVE_ALL, moves_to
 from ..._diagnose.nodes.backup_lacks import lacks_of
 from ..._diagnose.nodes.machines import unfit
 from ..._diagnose.pki.identity import CAS, ca_of, dispute
-from ..._diagnose.views.backups import backup_hint, describe_backup, other_backups, restore_consent, saved
+from ..._diagnose.views.backups import describe_backup, restore_consent, saved
 from ..._diagnose.views.etcd_membership import reference
 from ..._diagnose.views.leases import heartbeats, kubelet_version
 from ..._diagnose.views.node_names import owns_address
 from ..._diagnose.views.working_apiservers import is_serving
 from ..._inspect.backup import BACKUP, Machine
 from ...model import Cluster, Finding, Node
+from ..backup_choices import other_archives, return_to_backup
 from ..pki.certificate_rows import own_name_problem
 from ..predict import uninspected
 from ..registry import Case, Planned, Refuse, StepKind, Undoing, Visits, with_sh
@@ -76,8 +78,7 @@ def _plan(node: Node, cluster: Cluster, findings: tuple[Finding, ...]) -> Planne
     if peer is None:
         lacks = ", and the backup does not have it" if cluster.backup is not None else ""
         raise Refuse(
-            f"no node of the same role is left to rebuild {node.name} from,"
-            f" or none has the keys of the CAs{lacks}{backup_hint(cluster)}",
+            f"no node of the same role is left to rebuild {node.name} from, or none has the keys of the CAs{lacks}",
             wants_backup=True,
         )
     args = with_sh(_peer_args(node, peer, cluster, keeps_etcd), sh)
@@ -93,15 +94,12 @@ def _consent(node: Node, cluster: Cluster, is_saved: bool = False) -> str:
     is_covered = is_saved and node in cluster.control_plane
     if given := next((name for name in (own, *([whole] if is_covered else [])) if name in cluster.allow), ""):
         return given
-    if is_covered and all(is_blank(each) or not each.reachable for each in cluster.etcd_hosts):
+    is_all_lost = all(is_blank(each) or not each.reachable for each in cluster.etcd_hosts)
+    if is_covered and is_all_lost and (backup := return_to_backup(cluster, "the cluster")):
         lacks = lacks_of(cluster.backup.index.machines) if cluster.backup is not None else []
-        notes = "".join(f". Note: {each}" for each in lacks[:5])
-        raise Refuse(
-            f"no machine of the control plane has its data. The cluster can return to {describe_backup(cluster)}:"
-            " all later changes are lost, and"
-            f" pods that were created since are stopped{notes}{other_backups(cluster.backup)}",
-            whole,
-        )
+        stays = "the cluster stays without its control plane"
+        choices = (replace(backup, risks=tuple(lacks[:5]), stays=stays, is_proposed=True), *other_archives(cluster))
+        raise Refuse("no machine of the control plane has its data", whole, choices=choices)
     member = "; its etcd member is replaced" if cluster.is_etcd_host(node) else ""
     raise Refuse(f"{node.name} may have been taken out of the cluster on purpose. It can join again{member}", own)
 

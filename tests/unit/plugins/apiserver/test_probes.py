@@ -19,6 +19,7 @@ from ansible_collections.kuberevive.cluster.plugins.plugin_utils._inspect.apiser
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._inspect.records import FileFact
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._repair.kubelet.manifests import manifest_edit as edit
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._repair.plan import plan
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._report.choices import listed
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils.model import Cluster, Finding, Node
 
 NOW = datetime(2026, 11, 21, 12, 0, 0, tzinfo=timezone.utc)
@@ -191,6 +192,29 @@ def test_no_path_is_opened_to_anonymous_requests_unasked(version, settings, cons
     cluster = Cluster((master(MANIFEST.replace("v1.36.3", version)),), NOW, settings=settings)
     steps, refusals = plan(cluster, judge(cluster, ["apiserver"])[0])
     assert ([refusal.consent for refusal in refusals], bool(steps)) == (consents, not consents)
+
+
+@pytest.mark.parametrize(("version", "needs"), [("v1.36.3", ""), ("v1.31.4", "--patches")])
+def test_the_plan_names_the_other_way_and_what_its_own_leaves(version: str, needs: str) -> None:
+    cluster = Cluster((master(MANIFEST.replace("v1.36.3", version)),), NOW)
+    steps, refusals = plan(cluster, judge(cluster, ["apiserver"])[0])
+    own, other, *_ = listed(steps or refusals, cluster, ("kuberevive recover",))
+    assert "kubeadm join" in own.leaves[0]
+    assert [text.split()[0] for text in own.needs] == needs.split()
+    assert other.command == ("kuberevive recover", "-e kuberevive_anonymous_auth=true")
+
+
+def test_no_other_way_is_offered_that_the_sites_configuration_would_refuse() -> None:
+    manifest = MANIFEST.replace("--anonymous-auth=false", "--authentication-config=/etc/authn.yaml")
+    cluster = Cluster((master(manifest, CONFIGURATION),), NOW)
+    (refusal,) = plan(cluster, judge(cluster, ["apiserver"])[0])[1]
+    assert [each.is_proposed for each in refusal.choices] == [True]
+
+
+@pytest.mark.parametrize(("version", "left"), [("v1.36.3", ["join"]), ("v1.31.4", ["join", "/readyz"])])
+def test_what_stays_rejected_is_left_for_the_operator_to_do(version: str, left: list[str]) -> None:
+    to_do = planned(master(MANIFEST.replace("v1.36.3", version)))["to_do"]
+    assert all(word in text for word, text in zip(left, to_do, strict=True))
 
 
 def test_since_1_32_only_the_paths_of_health_are_opened() -> None:

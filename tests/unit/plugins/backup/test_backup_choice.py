@@ -15,7 +15,8 @@ from ansible_collections.kuberevive.cluster.plugins.plugin_utils._diagnose.views
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._inspect.backup import Machine, Proof, Receipt
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._inspect.host.host import LastBackup, Unfinished
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._report.backups_text import listing
-from ansible_collections.kuberevive.cluster.plugins.plugin_utils._report.next_steps import next_steps
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._report.choices import in_one_line
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._report.summary.next_steps import next_steps
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._run.judgement import judged
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._run.observe import unreachable
 
@@ -104,9 +105,11 @@ def test_the_question_names_both_backups(what):
         cluster = changed(cluster, name, "etcd", **gone, wal_files=0, db_size=0, db_used=-1, db_revision=0)
     cluster = with_backup(cluster, *map(Machine, MASTERS))
     cluster = replace(cluster, backup=replace(cluster.backup, alternatives={"other.age": "is newer"}))
-    (reason,) = {no.reason for no in judged(cluster).refusals if no.consent.startswith("backup.restore=")}
+    (reason,) = {
+        in_one_line(no, cluster) for no in judged(cluster).refusals if no.consent.startswith("backup.restore=")
+    }
     assert "2026-01-02 03:04 UTC" in reason
-    assert "Another backup is newer: add -e kuberevive_backup=/srv/backups/other.age" in reason
+    assert "B: Look at another backup, which is newer (kuberevive_backup=/srv/backups/other.age)" in reason
 
 
 def half_rebuilt():

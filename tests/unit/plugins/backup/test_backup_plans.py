@@ -14,6 +14,7 @@ from ansible_collections.kuberevive.cluster.plugins.plugin_utils._inspect.backup
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._inspect.etcd.etcd_snapshots import Snapshot
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._inspect.host.host import LastBackup, Unfinished
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._inspect.pki.accounts import AccountKey
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._report.choices import in_one_line
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._report.report_text import as_text
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._run.judgement import judged
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._run.observe import unreachable
@@ -56,8 +57,10 @@ def test_a_blank_machine_is_only_rebuilt_with_a_consent_that_names_it(host, peer
 
 
 def test_one_consent_covers_a_lost_control_plane_and_says_what_is_lost():
-    _, refusals = planned(with_backup(bare(*MASTERS), *SAVED), "node_rebuild")
-    assert {(each.consent, "2026-01-02 03:04 UTC (" in each.reason) for each in refusals} == {(RESTORE, True)}
+    _, refusals = planned(lost := with_backup(bare(*MASTERS), *SAVED), "node_rebuild")
+    assert {(each.consent, "2026-01-02 03:04 UTC (" in in_one_line(each, lost)) for each in refusals} == {
+        (RESTORE, True)
+    }
     steps, refusals = planned(with_backup(bare(*MASTERS, "w1", allow=[RESTORE]), *SAVED), "node_rebuild")
     assert [(each.host, each.args["source"]) for each in steps] == [(name, BACKUP) for name in MASTERS]
     assert [each.consent for each in refusals] == ["node.rebuild=w1"]
@@ -65,8 +68,8 @@ def test_one_consent_covers_a_lost_control_plane_and_says_what_is_lost():
 
 def test_the_question_says_what_the_backup_lacks():
     saved = (replace(each, overrides={"pods": ("e9:2379",)}) for each in SAVED)
-    _, refusals = planned(with_backup(bare(*MASTERS), *saved), "node_rebuild")
-    assert "lacks the pods and their etcd at e9:2379" in refusals[0].reason
+    _, refusals = planned(lost := with_backup(bare(*MASTERS), *saved), "node_rebuild")
+    assert "lacks the pods and their etcd at e9:2379" in in_one_line(refusals[0], lost)
 
 
 def test_the_consent_for_another_backup_allows_nothing():
@@ -89,9 +92,9 @@ def test_an_interrupted_rebuild_is_repeated_and_nothing_else_touches_the_node():
 
 def test_etcd_returns_to_the_backup_only_with_its_consent():
     _, (no,) = planned(without_data(), "etcd_quorum_restore")
-    assert (no.consent, "kuberevive_backup_key" in no.reason) == ("etcd.start_empty", True)
+    assert (no.consent, "kuberevive_backup_key" in in_one_line(no, without_data())) == ("etcd.start_empty", True)
     _, (no,) = planned(with_backup(without_data()), "etcd_quorum_restore")
-    assert (no.consent, "2026-01-02 03:04 UTC (" in no.reason) == (RESTORE, True)
+    assert (no.consent, "2026-01-02 03:04 UTC (" in in_one_line(no, with_backup(without_data()))) == (RESTORE, True)
     (step,), _ = planned(with_backup(without_data(), allow=(RESTORE,)), "etcd_quorum_restore")
     assert (step.host, step.args["archived"]) == ("m1", True)
 

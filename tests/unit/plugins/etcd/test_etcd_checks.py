@@ -37,6 +37,7 @@ from ansible_collections.kuberevive.cluster.plugins.plugin_utils._inspect.record
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._repair import registry
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._repair.plan import plan
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._repair.predict import predict
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._report.choices import in_one_line
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils.model import Node
 
 
@@ -240,13 +241,13 @@ def test_an_empty_log_that_raft_refuses_is_no_data() -> None:
 
 def test_quorum_lost_is_refused_and_no_lost_member_may_start() -> None:
     survivor = facts(1, linearizable=False, ask_error="etcdserver: request timed out")
-    findings, steps, refusals = decide(cluster(survivor, facts(2, **EMPTY), facts(3, **EMPTY)))
+    findings, steps, refusals = decide(seen := cluster(survivor, facts(2, **EMPTY), facts(3, **EMPTY)))
     assert {"etcd.quorum_lost@m1", "etcd.member_data_lost@m2", "etcd.member_data_lost@m3"} <= set(codes(findings))
     assert codes(findings).count("etcd.quorum_lost@m1") == 1
     # Joined members too: whoever is empty is filled by the survivor, and makes a quorum with it.
     assert kinds(steps) == ["etcd_hold@m2", "etcd_hold@m3"]
     restore = next(r for r in refusals if r.kind == "etcd_quorum_restore")
-    assert "revision 6000" in restore.reason
+    assert "revision 6000" in in_one_line(restore, seen)
     assert restore.consent == "etcd.quorum_restore=m1"
     assert {r.kind for r in refusals} == {"etcd_member_replace", "etcd_quorum_restore"}
 
@@ -276,12 +277,13 @@ def test_every_lost_member_is_held_and_only_a_majority_replaces_it(
 
 def test_one_lost_and_one_unreachable_of_three_is_refused() -> None:
     gone = Node("m3", ("masters",), NOW, reachable=False, why="no route to host")
-    findings, steps, refusals = decide(cluster(facts(1, linearizable=False), facts(2, **EMPTY), gone))
+    findings, steps, refusals = decide(seen := cluster(facts(1, linearizable=False), facts(2, **EMPTY), gone))
     assert "etcd.quorum_lost@m1" in codes(findings)
     assert kinds(steps) == ["etcd_hold@m2"]
     assert any("no quorum" in r.reason for r in refusals)
-    restore = next(r.reason for r in refusals if r.kind == "etcd_quorum_restore")
-    assert restore.startswith("m3 could not be inspected and may still have its data: make it reachable first")
+    restore = next(in_one_line(r, seen) for r in refusals if r.kind == "etcd_quorum_restore")
+    assert restore.startswith("m3 could not be inspected and may still have its data")
+    assert "A: Make m3 reachable, then run again. B: Continue without m3" in restore
 
 
 def test_a_master_that_was_inspected_is_not_called_unreachable() -> None:

@@ -23,6 +23,7 @@ from ansible_collections.kuberevive.cluster.plugins.plugin_utils._repair.plan im
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._repair.predict import predict
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._repair.undo import run_undo
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._repair.work import StepRefused
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._report.choices import in_one_line
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._run.preflight import problems
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils.model import Cluster, Finding, Refusal, Step, facts_of
 
@@ -87,7 +88,8 @@ def test_of_several_interfaces_that_with_an_address_of_the_network_is_named() ->
 
 def test_with_consent_the_old_address_is_added_and_nothing_is_wrong_any_more() -> None:
     _, steps, (refusal,) = decided(moved())
-    assert (steps, refusal.consent, "DHCP" in refusal.reason) == ((), CODE, True)
+    assert (steps, refusal.consent, "DHCP" in in_one_line(refusal, moved())) == ((), CODE, True)
+    assert [each.consent.partition("=")[0] for each in refusal.choices] == ["host.address_move"]
     subject = moved(allow=CODE)
     _, (step,), _ = decided(subject)
     assert (step.kind, step.consent) == ("host_address", CODE)

@@ -43,7 +43,7 @@ def test_one_root_cause_one_question_and_no_step():
     assert result.steps == ()
     (asking,) = (each for each in result.refusals if each.consent)
     assert asking.consent == "pki.new_keys kubelet.manifest_generated pki.admin_conf_missing"
-    assert "kuberevive_backup" in asking.reason
+    assert asking.wants_backup
 
 
 def test_the_manifests_are_made_of_the_mirror_pods():

@@ -161,7 +161,7 @@ def test_damaged_keys_come_from_a_peer(state: str) -> None:
     step = steps["keys_restore@m2"]
     assert (paths(step), [f["readers"] for f in step.args["files"]]) == (["ca.key", "sa.pub", "sa.key"], [[], [], []])
     assert repaired(M1, m2) == (["keys_restore@m2"], [])
-    assert "do not restart the control plane" in decided(m2)[2]["keys_restore@m2"].reason
+    assert "Do not restart the control plane" in decided(m2)[2]["keys_restore@m2"].reason
 
 
 @pytest.mark.parametrize(("serves", "readers"), [(True, []), (False, ["etcd"])])

@@ -32,7 +32,7 @@ from ansible_collections.kuberevive.cluster.plugins.plugin_utils._report import 
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._run.judgement import judged, with_consents
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._run.preflight import problems
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._run.variables import typed
-from ansible_collections.kuberevive.cluster.plugins.plugin_utils.model import Finding
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils.model import Choice, Finding
 
 HEALTHY = captured("current", "healthy")
 GROUPS = {"masters": ["m1", "m2", "m3"], "workers": ["w1"]}
@@ -248,3 +248,27 @@ def test_a_yes_covers_the_pods_that_were_listed_and_counted(then, is_covered):
     judgement, __ = without_unshown_pods(listing(*then), judged(cluster), cluster)
     assert [each.consent for each in judgement.refusals] == ["addon.replace_pods"] * (not is_covered)
     assert len(judgement.steps) == is_covered
+
+
+def offering(loses, backup="of 14:42", needs=()):
+    """A question without a diff, whose losses stand in its proposed choice, beside an alternative."""
+    own = Choice("mend", loses=(loses,), needs=needs, is_proposed=True, consent=REVERT)
+    return Refuse("why", REVERT, choices=(own, Choice(f"restore the backup {backup}", consent="host.delete_files")))
+
+
+@pytest.mark.parametrize(
+    ("then", "is_covered"),
+    [
+        (offering("one file"), True),
+        (offering("one file", backup="of 15:42"), True),
+        (offering("all files"), False),
+        (offering("one file", needs=("a machine that is off",)), False),
+        (Refuse("why", REVERT), False),
+        (Refuse("why", "host.delete_files"), False),
+    ],
+)
+def test_a_yes_covers_what_the_proposed_choice_said_and_no_alternative(decide, then, is_covered):
+    asked = decide(offering("one file"))
+    assert asked.bound_consent.startswith(f"{REVERT}@w1:")
+    assert " " not in asked.bound_consent
+    assert is_step(decide(then, given=[asked.bound_consent])) is is_covered

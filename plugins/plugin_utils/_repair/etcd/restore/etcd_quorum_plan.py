@@ -6,15 +6,14 @@ from dataclasses import replace
 from typing import Any
 
 from ...._diagnose.common.node_gates import gone_consent
-from ...._diagnose.etcd.etcd_sources import CONSENT, Source, revision_known, sources
+from ...._diagnose.etcd.etcd_sources import Source, revision_known, sources
 from ...._diagnose.etcd.etcd_split import clusters
 from ...._diagnose.etcd.etcd_stale_members import gone_hosts
-from ...._diagnose.etcd.salvage_text import losses, saved
 from ...._diagnose.etcd.since_snapshot import Changes, changes_since, lines_of
 from ...._diagnose.network.lost_addresses import moves
 from ...._diagnose.pki.certificate_names import ca_keys
 from ...._diagnose.views import etcd_membership as view
-from ...._diagnose.views.backups import backup_hint, describe_backup, other_backups, restore_consent
+from ...._diagnose.views.backups import describe_backup
 from ...._diagnose.views.etcd_corruption import agreement
 from ...._diagnose.views.etcd_servers import hosts_of, users_of
 from ...._diagnose.views.etcd_unused import below_mounts, runs_elsewhere, unsearched, unused_data
@@ -25,54 +24,18 @@ from ...._inspect.etcd.etcd import EtcdFacts
 from ...._inspect.etcd.etcd_gateway import Member
 from ...._inspect.text.flags import initial_members
 from ....codec import to_plain
-from ....model import Cluster, Finding, Node, facts_of
+from ....model import Choice, Cluster, Finding, Node, facts_of
 from ...registry import Case, Planned, Refuse, Restarts, StepKind, Undoing, Visits
 from ..etcd_args import PeerArgs, api_args, peer_args
 from ..etcd_plan import HoldArgs, plan_hold, unusable_certificate, with_new_data
 from .moved_pods import Rivals, dangers, rivals_of
+from .restore_choices import UNPROTECTED, Occasion, choices_about, consent_for, further_consents, reason_for
 
 __all__ = ["RestoreArgs"]
 
 
-_OF_SNAPSHOT = "etcd.snapshot_restore=HOST:PATH"  # much more may be lost, with another file again
-_OF_DAMAGED = "etcd.snapshot_damaged"  # a consent
-_UNPROTECTED = "etcd.objects_unprotected"  # a consent
 _BUMP = 1_000_000_000  # revisions, as etcd.io recommends
 _BUSY = 1000  # revisions in a second: more than a cluster writes on average
-_OFFERS = {
-    "member": (
-        "etcd has lost its quorum. If no other member can be repaired, for example by mounting its disk, "
-        "the cluster can continue with the data of {host} alone: changes that only the others had stored are lost"
-    ),
-    "database": (
-        "no etcd member starts with its data. The cluster can continue with the database file of {host}, "
-        "which may lack the last changes before the failure"
-    ),
-    "newer": (
-        "etcd has lost its quorum, and the members that start lack many changes. "
-        "The cluster can continue with the database file of {host}, which has the highest revision"
-    ),
-    "has_quorum": (
-        "etcd can be restored from the snapshot {path} on {host} from {when}: the whole cluster returns to that time, "
-        "and all later changes are lost"
-    ),
-    "salvaged": (
-        "no etcd member starts with its data. The cluster can continue with what is left of the database and the log "
-        "of {host}"
-    ),
-    "split": (
-        "the cluster can continue with the data of {host}, or of any other host that the consent names. "
-        "What only the others have is lost, and so is what is written during the repair; their data is kept"
-    ),
-    "archived": (
-        "no node has newer data of etcd. The cluster can return to the backup {path} from {when}: "
-        "all later changes are lost"
-    ),
-    "snapshot": (
-        "the data of etcd is lost. The cluster can continue with the snapshot {path} on {host} from {when}: all "
-        "later changes are lost"
-    ),
-}
 
 
 class RestoreArgs(HoldArgs, PeerArgs):
@@ -153,7 +116,7 @@ def _plan(node: Node, cluster: Cluster, findings: tuple[Finding, ...]) -> Planne
         "archived": best.is_archived,
         "running": is_split,
         "salvaged": to_plain(best.salvage) if best.is_salvaged else None,
-        "unprotected": _UNPROTECTED in cluster.allow,
+        "unprotected": UNPROTECTED in cluster.allow,
         "empty": not best.path,
         "source_revision": best.revision if is_earlier and not is_foreign else 0,
         "authorities": sorted({key for each in cluster.masters for key in ca_keys(each, "ca")}),
@@ -197,18 +160,18 @@ def _unusable(source: Node, must_join: list[Node], cluster: Cluster) -> str:
 
 def _undecided(nodes: list[Node], cluster: Cluster) -> Refuse:
     """Build the refusal for members in an unknown state, which may have data that no other member has."""
-    risk = "because what only its etcd member has stored would be lost"
     if node := next((each for each in nodes if each.reachable), None):
         return Refuse(
             f"it is unknown whether {node.name} has usable etcd data "
-            f"({'; '.join(view.condition(node, cluster).evidence)}): resolve that first, {risk}. "
-            f"If its data is lost for good, shut it down and allow {gone_consent(node.name)}"
+            f"({'; '.join(view.condition(node, cluster).evidence)}): resolve that first, because what only its etcd "
+            f"member has stored would be lost. If its data is lost for good, shut it down and allow "
+            f"{gone_consent(node.name)}"
         )
     if late := [node.name for node in nodes if is_late(node, cluster)]:
         return Refuse(f"the last shutdown has switched {', '.join(late)} off, with data of etcd: switch that on first")
     return Refuse(
-        f"{', '.join(each.name for each in nodes)} could not be inspected and may still have its data: "
-        f"make it reachable first, {risk}. Allow it if the machine will not come back",
+        f"{', '.join(each.name for each in nodes)} could not be inspected and may still have its data, "
+        "with changes that no other etcd member has stored",
         " ".join(gone_consent(each.name) for each in nodes),
     )
 
@@ -240,14 +203,8 @@ def _consent_with(changes: Changes, best: Source, cluster: Cluster, findings: tu
 def _consent(best: Source, cluster: Cluster, findings: tuple[Finding, ...], lacking: list[str]) -> str:
     """Return the consent that names this source. Without it or with others lacking, refuse and say what is lost."""
     node = best.node
-    consent = CONSENT.replace("HOST", node.name)
-    if not best.path:
-        consent = START_EMPTY
-    elif best.is_archived:
-        consent = restore_consent(cluster)
-    elif best.kind == "snapshot":
-        consent = _OF_SNAPSHOT.replace("HOST", node.name).replace("PATH", "?".join(best.path.split()))
-    further = [each for each in _further_consents(best) if each not in cluster.allow] + lacking
+    consent = consent_for(best, cluster) if best.path else START_EMPTY
+    further = [each for each in further_consents(best) if each not in cluster.allow] + lacking
     if consent not in cluster.allow or further:
         consent = " ".join((consent, *further))
         if best.kind == "member" and facts_of(node, EtcdFacts).manifest_held and best.revision < best.newest:
@@ -256,52 +213,18 @@ def _consent(best: Source, cluster: Cluster, findings: tuple[Finding, ...], lack
                 "which must start before it is known whose data is the newest",
                 later=True,
             )
-        known = "; ".join(line for f in findings for line in f.evidence)
-        kind: str = "newer" if best.kind == "database" and view.quorum(cluster).good else best.kind
-        kind = (
-            "has_quorum" if view.reference(cluster) and any(f.code == "etcd.restore_asked" for f in findings) else kind
-        )
-        kind = "archived" if best.is_archived and kind != "has_quorum" else kind
-        if any(f.code == "etcd.members_disagree" for f in findings):
-            raise Refuse(f"{_OFFERS['split'].format(host=node.name)}. What is known: {known}", consent)
-        kind = "salvaged" if best.is_salvaged and best.kind == "database" and kind != "newer" else kind
-        offer = _OFFERS[kind].format(host=node.name, path=best.path, when=best.when)
-        content = _content(best)
-        others = other_backups(cluster.backup)
-        raise Refuse(f"{_rolled_back(cluster)}{offer} ({best.lacks}){others}.{content} What is known: {known}", consent)
+        occasion = _occasion(cluster, {finding.code for finding in findings})
+        choices = choices_about(best, cluster, occasion) if best.path else ()
+        raise Refuse(reason_for(best, cluster, occasion), consent, choices=choices)
     return consent
 
 
-def _further_consents(best: Source) -> list[str]:
-    """Return the additional consents that a damaged source needs: an operator who names it may not know the damage."""
-    is_unprotected = bool(best.unchecked) or (best.salvage is not None and best.salvage.is_unprotected)
-    return ([_OF_DAMAGED] if best.kind == "snapshot" and best.has_gaps else []) + (
-        [_UNPROTECTED] if is_unprotected else []
-    )
-
-
-def _content(best: Source) -> str:
-    """Return a sentence on what the file has and lacks, or nothing if the file is whole."""
-    if best.unchecked:
-        return (
-            f" The file has no checksum and could not be read ({best.unchecked}). If a part of it is missing,"
-            " Kubernetes deletes the objects and volumes whose owner or claim is lost."
-        )
-    if best.salvage is None or not best.is_salvaged:
-        return ""
-    return f" Of it, {'; '.join((saved(best.salvage), *losses(best.salvage)))}."
-
-
-def _rolled_back(cluster: Cluster) -> str:
-    """Return a warning that names the rolled-back members, or "". It comes first, because this is no ordinary loss."""
-    names = [n.name for n in cluster.etcd_hosts if view.condition(n, cluster).is_rolled_back]
-    newest = max(sources(cluster), key=lambda each: each.revision, default=None)
-    if not names or newest is None:
-        return ""
-    return (
-        f"the etcd data of {' and '.join(names)} was rolled back, for example to a snapshot of the virtual machine: "
-        f"no quorum with it can be trusted. The highest revision is {newest.revision}, on {newest.node.name}. "
-    )
+def _occasion(cluster: Cluster, codes: set[str]) -> Occasion:
+    if "etcd.members_disagree" in codes:
+        return "split"
+    if "etcd.cluster_empty" in codes:
+        return "empty"
+    return "asked" if "etcd.restore_asked" in codes and view.reference(cluster) else "no_quorum"
 
 
 def _best(node: Node, cluster: Cluster, snapshot_only: bool) -> Source:
@@ -320,22 +243,18 @@ def _best(node: Node, cluster: Cluster, snapshot_only: bool) -> Source:
     is_empty = snapshot_only and started_empty(cluster) is not None
     unread = "".join(f"; {path} of {host}: {each.why}" for (host, path), each in cluster.salvages.items() if each.why)
     if snapshot_only and not is_empty:
-        why = "no snapshot was named: set kuberevive_etcd_snapshot to the path of a snapshot on a control plane node"
-        raise Refuse(f"{why}{backup_hint(cluster)}", wants_backup=True)
+        does = "set kuberevive_etcd_snapshot to the path of a snapshot on a control plane node, then run again"
+        raise Refuse("no snapshot was named", wants_backup=True, choices=(Choice(does, is_preferred=True),))
     if unused := unused_data(cluster):
-        raise Refuse(f"the data of etcd may not be lost: {'; '.join(unused)}", wants_backup=True)
+        back = Choice("put that data back in its place, then run again", is_preferred=True)
+        raise Refuse(f"the data of etcd may not be lost: {'; '.join(unused)}", wants_backup=True, choices=(back,))
     if START_EMPTY not in cluster.allow:
         places = "; ".join(unsearched(cluster))
         why = (
             f"no etcd member has {'the earlier data' if is_empty else 'data with which it starts'}, and no snapshot "
-            f"was found{unread}: copy one to a control plane node, and set kuberevive_etcd_snapshot to its path"
-            f"{backup_hint(cluster)}{places and f'. Not searched: {places}'}"
+            f"was found{unread}{places and f'. Not searched: {places}'}"
         )
-        raise Refuse(
-            f"{why}. If nothing is left anywhere, the cluster can begin anew, without any object",
-            START_EMPTY,
-            wants_backup=True,
-        )
+        raise Refuse(why, START_EMPTY, wants_backup=True)
     return Source(node, "database", "", 0, 0)
 
 
@@ -378,7 +297,8 @@ other members to another control plane node if not.
 If no member starts with its data, for example because the write-ahead logs are damaged, new data is made from a
 database file or a snapshot on a control plane node, with C(etcdutl) or C(etcdctl) from the image of etcd: from the one
 with the highest revision, or from the snapshot that C(kuberevive_etcd_snapshot) names. A file that turns out to be
-damaged is not offered again. The cluster's backup comes last, with the consent C(backup.restore=TIME).
+damaged is not offered again. The cluster's backup comes last, with the consent C(backup.restore=TIME). With that
+consent, C(restore-etcd.yml) prefers the backup to newer data.
 
 Refused before anything is stopped if the server certificate of that member is unusable; if the cluster has a quorum,
 also if the peer certificate of any member is.

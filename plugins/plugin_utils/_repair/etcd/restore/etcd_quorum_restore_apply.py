@@ -10,7 +10,7 @@ from typing import Any, cast
 from ansible.errors import AnsibleError
 
 from ...._diagnose.etcd.etcd_replacement import heard
-from ...._diagnose.etcd.salvage_text import losses, saved
+from ...._diagnose.etcd.salvage_text import lost, precautions, risks, saved
 from ...._inspect.etcd import etcd_gateway as gateway
 from ...._salvage.salvage import blank, examine
 from ...._salvage.stream import Unsalvageable
@@ -92,7 +92,10 @@ def _salvaged(work: Work, step: Step[RestoreArgs], place: str) -> _Made:
         remains.write(found.revision + step.args["bump"], sender(work, path))
     except Unsalvageable as error:
         raise StepRefused("changed", f"{origin} could not be salvaged, because {error}: run again") from None
-    return {"database": path, "origin": origin}, [f"of {origin}, {saved(found)}", *losses(found)]
+    lines = [f"of {origin}, {saved(found)}", *(f"lost: {each}" for each in lost(found))]
+    if found.is_damaged and not found.gaps:
+        lines.append("it is damaged, but other pages and the write-ahead log have all that was destroyed")
+    return {"database": path, "origin": origin}, [*lines, *precautions(found), *risks(found)]
 
 
 def _of_nothing(work: Work, step: Step[RestoreArgs], place: str) -> _Made:

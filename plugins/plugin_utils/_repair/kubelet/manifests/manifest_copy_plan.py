@@ -121,7 +121,7 @@ def _plan_undo(node: Node, cluster: Cluster, findings: tuple[Finding, ...]) -> P
     title = f"restore the manifest of {' and '.join(found)} {min(found.values())[0]} from the backup of kubeadm"
     if "kubelet.upgrade_undo" not in cluster.allow:
         raise Refuse(
-            f"get the new images and finish the upgrade, or allow this repair to {title}",
+            f"the images of the upgrade are missing, so this would {title}",
             "kubelet.upgrade_undo",
             covers=rows,
         )

@@ -66,8 +66,7 @@ def _plan(node: Node, cluster: Cluster, findings: tuple[Finding, ...]) -> Planne
         if not lost:
             names = briefly([path.rpartition("/")[2] for path in moved])
             raise Refuse(
-                f"{names} may have been moved away on purpose, to stop the component: put it back,"
-                " or allow this repair",
+                f"{names} may have been moved away on purpose, to stop the component",
                 _CONSENT,
                 covers=moved,
             )

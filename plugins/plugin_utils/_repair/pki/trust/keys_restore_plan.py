@@ -13,13 +13,14 @@ from ...._diagnose.pki.certificates import authority_of, managed, unusable_cas
 from ...._diagnose.pki.identity import ACCOUNTS, CAS, KEYS_FROM, ca_of, dispute, has_other, keys_of, takes_several
 from ...._diagnose.pki.lost_keys import TO_NEW, TO_OLD, copy_of, replaced_account_key, trusted_cas, wanted_key
 from ...._diagnose.pki.shared_keys import SharedFile, damaged, files_of
-from ...._diagnose.views.backups import backup_hint, saved_file
+from ...._diagnose.views.backups import saved_file
 from ...._inspect.backup import BACKUP
 from ...._inspect.pki.certificates import Cert, cert_of_pem, embedded_cas, is_signed_by
 from ...._inspect.pki.pki import PkiFacts
 from ...._inspect.records import FileFact
 from ....codec import from_plain, to_plain
-from ....model import Cluster, Finding, Node, facts_of
+from ....model import Choice, Cluster, Finding, Node, facts_of
+from ...alternatives import of_consent
 from ...etcd.etcd_start import unheld, unheld_of_etcd
 from ...phases import AFTER_KEYS
 from ...registry import Case, Conditions, Planned, Refuse, StepKind, Undoing, Visits
@@ -62,11 +63,14 @@ def _plan(node: Node, cluster: Cluster, findings: tuple[Finding, ...]) -> Planne
         except Refuse as no:
             refusals.append(no)
     reasons = "; ".join(dict.fromkeys(no.reason for no in refusals))
+    if any(no.wants_backup for no in refusals):
+        reasons += ". Do not restart the control plane before the keys are back or replaced"
     if not files:
         raise Refuse(
             reasons or "nothing is left to restore",
             next((no.consent for no in refusals if no.consent), ""),
             wants_backup=any(no.wants_backup for no in refusals),
+            choices=tuple(choice for no in refusals for choice in no.choices),
         )
     names = ", ".join(each["path"].removeprefix(f"{facts_of(node, PkiFacts).directory}/") for each in files)
     hosts = briefly(list(dict.fromkeys(each["host"] for each in files)))
@@ -82,8 +86,9 @@ def _plan(node: Node, cluster: Cluster, findings: tuple[Finding, ...]) -> Planne
         raise Refuse(
             f"{briefly(replaced)} may have been replaced on purpose. "
             "The keys that the cluster still relies on can be put back: they are"
-            f" in {sources}. To move all nodes to the new keys instead, allow {TO_NEW}",
+            f" in {sources}",
             TO_OLD,
+            choices=(of_consent(TO_NEW),),
         )
     return Planned(title, {**args, "mark": OLD_KEYS}, TO_OLD) if replaced else Planned(title, args)
 
@@ -216,12 +221,11 @@ def _source(node: Node, cluster: Cluster, file: SharedFile, key: str) -> _Source
     if kept := _from_copy(node, cluster, file, key):
         return kept
     is_certain = all(m.pki is not None for m in cluster.masters) and not any(n.is_master for n in cluster.unseen)
-    anew = ". If no copy is left anywhere, the whole cluster can move to new keys"
     raise Refuse(
-        f"no control plane node has a {file.path} that is known to be right: restore it from a backup, and do not"
-        f" restart the control plane before{backup_hint(cluster)}{anew if is_certain else ''}",
+        f"no control plane node has a {file.path} that is known to be right",
         TO_NEW if is_certain else "",
         wants_backup=True,
+        choices=(Choice("put your own copy of the lost file back, then run again", is_preferred=True),),
     )
 
 

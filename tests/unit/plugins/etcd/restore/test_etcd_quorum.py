@@ -34,7 +34,8 @@ from ansible_collections.kuberevive.cluster.plugins.plugin_utils._inspect.fencin
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._repair.plan import plan
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._repair.predict import predict
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._repair.visits import order
-from ansible_collections.kuberevive.cluster.plugins.plugin_utils._report.next_steps import next_steps
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._report.choices import in_one_line
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._report.summary.next_steps import next_steps
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._run.judgement import with_consents
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._run.preflight import problems
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils.model import Judgement, Node
@@ -252,8 +253,10 @@ OLDER = Snapshot("/root/etcd.db", 4_096_032, 1_766_000_000)
 def test_where_all_data_is_lost_the_newest_snapshot_is_offered() -> None:
     lost = (facts(1, **EMPTY), facts(2, **EMPTY, snapshots=(OLDER,)), facts(3, **EMPTY, snapshots=(NIGHTLY, OLDER)))
     _, _, refusals = decide(cluster(*lost))
-    reason = next(r.reason for r in refusals if r.consent == f"etcd.snapshot_restore=m3:{NIGHTLY.path}")
-    assert "the snapshot /var/backups/etcd/nightly.db on m3 from 2025-12-29 09:20 UTC" in reason
+    reason = next(
+        in_one_line(r, cluster(*lost)) for r in refusals if r.consent == f"etcd.snapshot_restore=m3:{NIGHTLY.path}"
+    )
+    assert "the snapshot /var/backups/etcd/nightly.db on m3: revision unknown, written 2025-12-29 09:20 UTC" in reason
     before = cluster(*lost, allow=(f"etcd.snapshot_restore=m3:{NIGHTLY.path}",))
     _, steps, _ = decide(before)
     restore = next(s for s in steps if s.kind == "etcd_quorum_restore")
@@ -343,22 +346,21 @@ def test_who_is_asked_sees_revision_age_and_loss_of_each_source() -> None:
     """The highest revision is known of a database that is damaged itself."""
     backup = replace(NIGHTLY, revision=6900)
     torn = facts(1, **DAMAGED, db_revision=7200, db_damaged=True, snapshots=(backup, OLDER))
-    _, _, refusals = decide(
-        cluster(torn, facts(2, **{**SILENT, "wal_files": 0, "db_revision": 7000}), facts(3, **EMPTY))
-    )
-    reason = next(r.reason for r in refusals if r.consent == "etcd.quorum_restore=m2")
-    assert "the log of m2 (it lacks all changes after that, up to revision 7200)" in reason
+    seen = cluster(torn, facts(2, **{**SILENT, "wal_files": 0, "db_revision": 7000}), facts(3, **EMPTY))
+    findings, _, refusals = decide(seen)
+    (proposed,) = (each for r in refusals if r.consent == "etcd.quorum_restore=m2" for each in r.choices)
+    assert "log of m2: revision 7000" in proposed.does
+    assert "all changes after revision 7000, up to revision 7200" in proposed.loses
+    evidence = "\n".join(line for each in findings if each.code == "etcd.quorum_lost" for line in each.evidence)
     for told in (
         "m2: database /var/lib/etcd/member/snap/db: revision 7000, 0 objects, written ",
         "revision 6900, written 2025-12-29 09:20 UTC (4 days ago); it lacks all changes after that, "
         "up to revision 7200",
         "revision unknown, written 2025-12-17 19:33 UTC (15 days ago); it is unknown what it lacks",
     ):
-        assert told in reason
-    assert (
-        "revision 6000, written"
-        in decide(cluster(facts(1, **ALONE), facts(2, **EMPTY), facts(3, **EMPTY)))[2][-1].reason
-    )
+        assert told in evidence
+    alone = cluster(facts(1, **ALONE), facts(2, **EMPTY), facts(3, **EMPTY))
+    assert "revision 6000, written" in in_one_line(decide(alone)[2][-1], alone)
 
 
 def test_a_snapshot_that_the_operator_names_is_preferred_to_any_database() -> None:
@@ -412,7 +414,7 @@ def test_a_living_cluster_is_restored_where_the_operator_asks_for_it_once() -> N
     done = facts(2, **named, restored=f"run7 {NIGHTLY.size} {NIGHTLY.mtime} {NIGHTLY.path}")
     assert decide(replace(cluster(facts(1), done, facts(3)), settings=asked, allow=allowed.allow))[0] == ()
     nothing = replace(cluster(facts(1), facts(2), facts(3)), settings=asked, allow=allowed.allow)
-    assert "set kuberevive_etcd_snapshot" in decide(nothing)[2][0].reason
+    assert "Set kuberevive_etcd_snapshot" in in_one_line(decide(nothing)[2][0], nothing)
 
 
 @pytest.mark.parametrize("replaced", [True, False])

@@ -17,6 +17,7 @@ from ansible_collections.kuberevive.cluster.plugins.plugin_utils._inspect.etcd.e
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._inspect.etcd.etcd_snapshots import Snapshot
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._inspect.etcd.salvage import Salvage
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._repair.predict import predict
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._report.choices import in_one_line
 
 TORN: dict[str, Any] = {
     **SILENT,
@@ -182,7 +183,11 @@ def test_the_consent_for_a_snapshot_does_not_cover_half_of_it(gaps: int, more: s
     named = {"kuberevive_etcd_snapshot": "/x.db"}
     _, steps, refusals = decide(replace(seen, settings=named, salvages={("m1", "/x.db"): found}))
     assert ("etcd_quorum_restore" in [step.kind for step in steps]) == is_planned
-    asked = [(no.consent, "7 objects are saved" in no.reason) for no in refusals if no.kind == "etcd_quorum_restore"]
+    asked = [
+        (no.consent, "7 objects are saved" in in_one_line(no, seen))
+        for no in refusals
+        if no.kind == "etcd_quorum_restore"
+    ]
     assert asked == [("etcd.snapshot_restore=m1:/x.db etcd.snapshot_damaged", True)] * (not is_planned)
 
 
@@ -208,7 +213,11 @@ def test_what_kubernetes_may_delete_needs_a_consent_of_its_own(found: Salvage, s
         _, steps, refusals = decide(replace(seen, salvages={("m1", "/x.db"): found} if found else {}))
         return (
             [step.args["unprotected"] for step in steps if step.kind == "etcd_quorum_restore"],
-            [(no.consent.split()[-1], words in no.reason) for no in refusals if no.kind == "etcd_quorum_restore"],
+            [
+                (no.consent.split()[-1], words in in_one_line(no, seen))
+                for no in refusals
+                if no.kind == "etcd_quorum_restore"
+            ],
         )
 
     assert decided() == (([], [("etcd.objects_unprotected", True)]) if words else ([False], []))

@@ -19,6 +19,7 @@ from ansible_collections.kuberevive.cluster.plugins.plugin_utils._inspect.kubele
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._inspect.rbac.rbac import RbacFacts
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._repair.plan import plan
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._repair.predict import predict
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._report.choices import in_one_line
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils.model import Cluster, Finding, facts_of
 
 CODE = "etcd.cluster_empty"
@@ -33,7 +34,7 @@ def test_it_is_found_and_restored_from_the_snapshot_that_is_named() -> None:
     (finding,) = found(emptied())
     assert "new and empty since" in finding.summary
     _, (refusal,) = plan(emptied(), found(emptied()))
-    assert "set kuberevive_etcd_snapshot" in refusal.reason
+    assert "its path in kuberevive_etcd_snapshot" in in_one_line(refusal, emptied())
     subject = emptied(backup=True)
     _, (refusal,) = plan(subject, found(subject))
     assert refusal.consent == "etcd.snapshot_restore=m1:/s.db"

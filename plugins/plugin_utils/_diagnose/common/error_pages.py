@@ -1,0 +1,51 @@
+"""The runbooks of a finding, by the error that was seen. One code can stand for several errors."""
+
+from __future__ import annotations
+
+import re
+from collections.abc import Collection
+from typing import NamedTuple
+
+from .failure_rules import search
+from .runbooks import refs_of
+
+__all__ = ["ERRORS", "refs_for"]
+
+
+class _Error(NamedTuple):
+    """How to recognize the error that a runbook is named after."""
+
+    # Rows of failure_rules.yml.
+    rules: tuple[str, ...] = ()
+    # A pattern, for an error that has no row of its own.
+    pattern: str = ""
+    # The start of the codes for which the page is meant. The container runtime has the same errors as etcd's database.
+    codes: str = ""
+
+    def is_in(self, line: str) -> bool:
+        """Tell whether the line has the error."""
+        return bool(search(line, *self.rules) or (self.pattern and re.search(self.pattern, line)))
+
+
+# A page of docs/runbooks -> its error.
+ERRORS = {
+    "cannot-assign-requested-address": _Error(("address_absent",)),
+    "certificate-has-expired": _Error(pattern=r"x509: certificate has expired.*current time \S+ is after"),
+    "certificate-is-not-yet-valid": _Error(pattern=r"is not yet valid: current time \S+ is before"),
+    "certificate-signed-by-unknown-authority": _Error(pattern="certificate signed by unknown authority"),
+    "etcd-database-is-damaged": _Error(("etcd_database_damaged",), codes="etcd."),
+    "exec-format-error": _Error(("program_damaged",)),
+    "no-space-left-on-device": _Error(pattern=r"(?:write|open|mkdir) /\S*: no space left on device"),
+    "read-only-file-system": _Error(pattern=r"(?i)(?:write|open|mkdir) /\S*: read-only file system", codes="etcd."),
+    "running-with-swap-on-is-not-supported": _Error(("swap_on",)),
+    "tocommit-is-out-of-range": _Error(("etcd_leader_ahead", "etcd_wal_behind", "etcd_conflict"), codes="etcd."),
+    "unable-to-load-bootstrap-kubeconfig": _Error(("bootstrap_missing",)),
+    "unable-to-transform-key": _Error(pattern="unable to transform key"),
+}
+
+
+def refs_for(code: str, observed: Collection[str]) -> tuple[str, ...]:
+    """Return the runbooks of the errors in these lines, then those of the code that are not about another error."""
+    pages = {f"docs/runbooks/{page}.md": error for page, error in ERRORS.items()}
+    seen = [path for path, error in pages.items() if code.startswith(error.codes) and any(map(error.is_in, observed))]
+    return (*seen, *(path for path in refs_of(code) if not (seen and path in pages)))
