@@ -129,7 +129,7 @@ def _report(name: str, cluster: Cluster) -> dict[Path, str]:
     judgement = before_run(judged(cluster), cluster)
     path = ROOT / "tests" / "fixtures" / "report" / name
     if path.suffix == ".txt":
-        return {path: as_text(judgement, cluster, show="plan", full=name.endswith(".verbose.txt"))}
+        return {path: as_text(judgement, cluster, show="diagnosis", full=name.endswith(".verbose.txt"))}
     if path.suffix == ".md":
         return {path: as_markdown(page_of(judgement, cluster, run_id="run1"))}
     with tempfile.TemporaryDirectory() as folder:

@@ -11,7 +11,7 @@ breaks:
 settle: 60
 shows:
   - 'Verdict: healthy[^.]*\. 9 of 16 workloads run'
-  - 'Deployment team/crashes, 0 of 1 pods: \w+ on w1, since [^;]*;\s+its\s+own\s+matter'
-  - 'DaemonSet team/unready, 0 of 1 pods: runs, but is not ready on w1, since [^;]*;\s+its\s+own\s+matter'
+  - 'Deployment team/crashes, 0 of 1 pods: \w+ on w1, since [^;]*;\s+not\s+the\s+cluster.s\s+fault'
+  - 'DaemonSet team/unready, 0 of 1 pods: runs, but is not ready on w1, since [^;]*;\s+not\s+the\s+cluster.s\s+fault'
 prove:
   - {at: m1, sh: "kubectl --kubeconfig /etc/kubernetes/admin.conf -n team get pod/gave-up pod/done"}

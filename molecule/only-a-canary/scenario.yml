@@ -13,6 +13,6 @@ finds:
   kubelet.cluster_dns_wrong: [w1]
 also: # a preview starts no canary
   connection_setting: [w1]
-shows: ['No problems found.*Repairs in this run']
+shows: ['no repair is planned.*Repairs in this run']
 prove:
   - {at: w1, sh: "grep -qF 10.96.0.10 /var/lib/kubelet/config.yaml"}

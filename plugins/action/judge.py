@@ -5,6 +5,7 @@ from __future__ import annotations
 
 import os
 import time
+from collections.abc import Iterable
 from dataclasses import replace
 from datetime import datetime, timezone
 from pathlib import Path
@@ -20,24 +21,29 @@ from ..plugin_utils._actions.evaluate import evaluate
 from ..plugin_utils._actions.judge_result import result_of
 from ..plugin_utils._actions.late_machines import await_machines
 from ..plugin_utils._actions.motion import note_stillness
+from ..plugin_utils._actions.own_playbooks import output_hint, say_found
 from ..plugin_utils._actions.reads.read import Scope
 from ..plugin_utils._actions.reporting import Report, completed
 from ..plugin_utils._actions.step_base import StepBase
+from ..plugin_utils._repair.registry import KINDS
 from ..plugin_utils._repair.step_report import Wait
 from ..plugin_utils._report.colours import colour_of
 from ..plugin_utils._report.own_kubeconfig import expired_kubeconfigs
-from ..plugin_utils._report.printed_plan import PrintedPlan
 from ..plugin_utils._report.progress import event
-from ..plugin_utils._run import proving, rerun
+from ..plugin_utils._report.terminal import Line
+from ..plugin_utils._report.told import Told
+from ..plugin_utils._run import call, proving, rerun
 from ..plugin_utils._run.evidence_archive import archive_path
 from ..plugin_utils._run.judgement import judge_and_plan
 from ..plugin_utils._run.options import check_options
 from ..plugin_utils._run.preload import preload
+from ..plugin_utils._run.store import RunStore
 from ..plugin_utils._transport.waiting import scaled
 from ..plugin_utils.model import Cluster, Judgement
 
-_TOLD = "told"  # the note of what the plan has printed
-_PAUSE = 2  # seconds between two tests of the functions
+_TOLD = "told"  # the note of what the run has printed; none before its plan
+_PHASES = "phases"  # the note of the phases that have had their turn
+_PAUSE = 2  # seconds between two health tests
 
 preload()
 
@@ -66,13 +72,17 @@ class ActionModule(StepBase):
             report = self._report(judgement, cluster, scope)
         finally:
             self.leave()
+        if phases:
+            self.store.put_note(_PHASES, {*(self.store.note(_PHASES) or ()), *phases})
         saved = report.save(Path(str(args["report_dir"])).expanduser()) if args.get("report_dir") else ""
         if scope.is_shown:
             self._show(report, scope, keep(report, Path(saved).parent) if saved and scope.is_verdict else "")
+        elif phases and self.store.note(_TOLD) is None:  # a role in a site's own playbook
+            say_found(self.store, judgement, cluster, phases, self.batch)
         return {**result, "changed": False, **result_of(judgement, report, phases), "report": saved}
 
     def _settled(self, scope: Scope) -> tuple[Judgement, Cluster]:
-        """Evaluate, and with the option `wait` evaluate again while a failed function may come back."""
+        """Evaluate, and with the option `wait` evaluate again while a failed health test may still pass."""
         began, start, awaited = datetime.now(timezone.utc), time.monotonic(), ""
         judgement, cluster = evaluate(self, scope)
         seconds = 0 if scope.check_mode or self._task.delegate_to else int(self._task.args.get("wait") or 0)
@@ -105,10 +115,22 @@ class ActionModule(StepBase):
             done=done,
             would=len(done) if scope.check_mode else 0,
             waits=list(self.store.waits()),
-            told=self.store.note(_TOLD),
+            told=self._told() if scope.purpose == "plan" else self.store.note(_TOLD) if is_end else None,
             observed=observed,
             evidence=self._evidence(),
+            is_check=scope.check_mode and scope.purpose != "diagnosis",
+            prompted=self._prompted() if is_end else None,
         )
+
+    def _told(self) -> Told:
+        """Return what was printed before this run: the previews of the same command."""
+        store = _store_of_command()
+        return (store.note(_TOLD) if store else None) or Told()
+
+    def _prompted(self) -> list[str] | None:
+        """Return the kinds of repair about which the command asks after this run, or None if it is no preview."""
+        called, phases = call.current(), self.store.note(_PHASES) or ()
+        return [name for name, kind in KINDS.items() if kind.phase in phases] if called and called.is_preview else None
 
     def _evidence(self) -> str:
         """Return the archive that the playbook saves after a verdict without a cause, or ""."""
@@ -116,8 +138,25 @@ class ActionModule(StepBase):
         return str(archive_path(Path(str(directory)).expanduser(), self.store.run_id)) if directory else ""
 
     def _show(self, report: Report, scope: Scope, files: str) -> None:
-        report.display(files)
-        self.store.put_note(_TOLD, None if scope.is_verdict else PrintedPlan.of(report.judgement))
+        if not report.is_needless:
+            report.display(files)
+        elif not report.is_check:
+            _say(event("plan", "", "no repair is planned"))
+        self.store.put_note(_TOLD, None if scope.is_verdict else report.told_afterwards)
+        if scope.purpose == "end" and (store := _store_of_command()):
+            store.put_note(_TOLD, report.told_afterwards)
         for sentence in expired_kubeconfigs(report.cluster, os.environ) if scope.is_verdict else ():
-            for line in event("", "", sentence, tone="warning"):
-                Display().display(line.text, color=colour_of(line.tone))
+            _say(event("", "", sentence, tone="warning"))
+        if scope.is_verdict and (hint := output_hint()):
+            _say(event("", "", hint))
+
+
+def _store_of_command() -> RunStore | None:
+    """Return the store that the runs of one call of `kuberevive` share, or None if there is no such call."""
+    called = call.current()
+    return RunStore(Path(called.results).with_name("printed")) if called and called.results else None
+
+
+def _say(lines: Iterable[Line]) -> None:
+    for line in lines:
+        Display().display(line.text, color=colour_of(line.tone))

@@ -153,7 +153,7 @@ class CallbackModule(AnsiblesOwn):  # type: ignore[misc]  # Ansible has no type 
             "",
             "",
             "The nodes end the running script by themselves. Run the same command again to continue: it first "
-            "inspects every node, and it tests a change that was on trial.",
+            "inspects every node, and it tests a change that was to be taken back unless it helps.",
         )
 
     def _end(self, host: str, task: Any) -> float:

@@ -76,7 +76,7 @@ class Playbooks:
         """Run the requested playbook with these consents and further variables."""
         options = {**self._options, "check": True} if check else self._options
         values = {**self._values(), **more}
-        return self._run(self._request.command.playbook, options, values, allow)
+        return self._run(self._request.command.playbook, options, values, allow, is_preview=check)
 
     def _values(self) -> dict[str, Any]:
         own = self._request.own
@@ -88,7 +88,14 @@ class Playbooks:
             found["kuberevive_shutdown_force"] = "true" if own.force else None
         return {name: value for name, value in found.items() if value is not None}
 
-    def _run(self, playbook: str, options: dict[str, Any], values: dict[str, Any], allow: Sequence[str]) -> Result:
+    def _run(
+        self,
+        playbook: str,
+        options: dict[str, Any],
+        values: dict[str, Any],
+        allow: Sequence[str],
+        is_preview: bool = False,
+    ) -> Result:
         request = self._request
         self._runs += 1
         results = self._directory / f"{self._runs}.json"
@@ -101,7 +108,8 @@ class Playbooks:
             extra_vars.append(f"@{consents}")
         typed = {**request.options, "args": [request.command.playbook], "allow": repeated}
         given = environment(os.environ, constants.CONFIG_FILE, request.own.accept_host_keys)
-        given[call.VARIABLE] = call.Call("kuberevive", request.addresses, typed, str(results), self._began).encoded()
+        called = call.Call("kuberevive", request.addresses, typed, str(results), self._began, is_preview)
+        given[call.VARIABLE] = called.encoded()
         argv = [
             # pipx and uv keep ansible-playbook off the PATH. -P prevents imports from the current directory.
             *(sys.executable, "-P", "-m", "ansible", "playbook", f"kuberevive.cluster.{playbook.replace('-', '_')}"),

@@ -30,7 +30,7 @@ if __name__ == "__main__":
         start = time.process_time()
         judgement, cluster = judge_and_plan(spool, groups, {}, check_mode=False)
         judged = time.process_time()
-        as_text(judgement, cluster, show="plan")
+        as_text(judgement, cluster, show="diagnosis")
         report.save(Path(folder), judgement, cluster, would=0, done=(), run_id="run1")
         shown = page_of(judgement, cluster, run_id="run1")
         report.put(Path(folder), "report.html", as_html(shown))

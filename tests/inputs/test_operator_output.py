@@ -83,11 +83,11 @@ def test_a_diagnosis_is_its_report(tmp_path: Path) -> None:
     report = (FIXTURES.parent / "report" / "current-power-loss.txt").read_text(encoding="utf-8").splitlines()
     assert rc == 2
     assert lines[0] == "inspect      inspecting the nodes"
-    verdict = lines.index(report[-1])
-    assert next(line for line in lines[1:] if line) == report[1]
-    assert lines[verdict + 1] == "To repair it:"
-    assert lines[-1].strip().endswith("playbooks/recover-power-loss.yml"), "not a failed task"
-    wide = [line for line in lines[: verdict + 2] if len(line) > 80]
+    first = lines[2 : lines.index("", 2)]
+    assert first[:9] == report[1:10], "the state, and a line for each problem"
+    assert first[-1].endswith("playbooks/recover-power-loss.yml")
+    assert lines[-1] == report[-1], "the verdict, and not a failed task"
+    wide = [line for line in lines[len(first) + 2 : -1] if len(line) > 80]
     assert [line for line in wide if line.split() != [f"{tmp_path}/report.html,"]] == [], "only a path may be wider"
 
 
@@ -135,8 +135,8 @@ def test_an_interrupted_run_says_what_was_half_done_and_how_to_go_on(tmp_path: P
     assert lines[-4:] == [
         "Interrupted during a repair of m2 (Run step disk_space).",
         "The nodes end the running script by themselves. Run the same command again to",
-        "  continue: it first inspects every node, and it tests a change that was on",
-        "  trial.",
+        "  continue: it first inspects every node, and it tests a change that was to be",
+        "  taken back unless it helps.",
     ]
 
 
@@ -180,7 +180,9 @@ def test_diff_shows_what_check_mode_predicts(tmp_path: Path) -> None:
         "-e",
         "kuberevive_allow=repair.apply=swap_off",
     )
-    assert lines[lines.index("A run would make these repairs:") + 1] == "   steps 1, 2, 3 of the plan above"
+    repairs = "\n".join(lines).partition("A run would make these repairs:\n")[2].partition("\n\n")[0]
+    assert re.findall(r"^ - (\w+: \w+)", repairs, re.MULTILINE) == ["m2: free", "m3: disable", "w1: enable"]
+    assert sum("is 100 % full" in line for line in lines if not line.startswith("-")) == 1
     assert lines[-1].startswith("Verdict: predicted: ")
     assert "-swap is on (/swap.img), and the kubelet does not start with it" in lines
     assert [line for line in lines if line.startswith("+") and not line.startswith("+++")] == []

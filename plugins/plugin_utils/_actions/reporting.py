@@ -18,10 +18,10 @@ from .._repair.step_report import StepReport, Wait
 from .._report import no_cause, report
 from .._report.colours import colour_of
 from .._report.node_ranges import NodeNames
-from .._report.page.page import as_html, as_markdown, page_of
-from .._report.printed_plan import PrintedPlan
-from .._report.report_text import as_text
+from .._report.page.page import Page, as_html, as_markdown, page_of, summary_of
+from .._report.report_text import as_text, items_of
 from .._report.terminal import Paint, Tone, plain, width
+from .._report.told import Told
 from .._run.forecast import after_check, before_run
 from .._run.rerun import DEFAULT
 from ..model import Cluster, Judgement
@@ -77,12 +77,15 @@ class Report:
     # The number of steps that --check has predicted.
     would: int = 0
     waits: Sequence[Wait] = ()
-    # The plan that was printed before.
-    told: PrintedPlan | None = None
+    # What the command has printed before; None if no run has begun.
+    told: Told | None = None
     # At the end of --check: the judgement and the cluster without the predicted steps.
     observed: tuple[Judgement, Cluster] | None = None
     # The archive that the run saves if it finds no cause.
     evidence: str = ""
+    is_check: bool = False
+    # The kinds of repair about which a prompt follows this report; None unless it is the command's preview.
+    prompted: Collection[str] | None = None
 
     @cached_property
     def inquiry(self) -> Inquiry | None:
@@ -99,6 +102,21 @@ class Report:
         """Return the cluster's state, and why the exit code is 2, or "" if it is 0."""
         return report.end(self.judgement, self.would, self.done, repairs=self.show == "end")
 
+    @property
+    def is_needless(self) -> bool:
+        """Tell whether this is a plan that no change follows. The report at the end of the run then says it all."""
+        has_steps = any(not self.inside or step.host in self.inside for step in self.judgement.steps)
+        return self.show == "plan" and (self.is_check or not has_steps)
+
+    @property
+    def told_afterwards(self) -> Told:
+        """Return what the command will have printed after this report."""
+        told = self.told or Told()
+        if self.is_needless:
+            return told
+        present = observed[0].findings if (observed := self._observed()) else ()
+        return told.with_items((*items_of(self.judgement, self.show, self.done), *present))
+
     def text(self, paint: Paint | None, *, full: bool, files: str = "") -> str:
         """Return the report for a terminal. `files` says where it is saved."""
         return as_text(
@@ -108,7 +126,9 @@ class Report:
             full=full,
             paint=paint,
             columns=width(),
-            is_last=self.show != "plan",
+            observed=self._observed(),
+            is_check=self.is_check,
+            prompted=self.prompted,
             inside=self.inside,
             done=self.done,
             again=self.again,
@@ -126,8 +146,9 @@ class Report:
 
     def save(self, directory: Path) -> str:
         """Write report.json and, if the report is shown, its pages. Return the path of the first, or "" if none."""
-        saved, is_end, logs = "", self.show == "end", f"evidence-{self.run_id}.tar.gz"
+        saved = ""
         try:
+            page = None if self.show == "nothing" else self._page(directory)
             saved = report.save(
                 directory,
                 self.judgement,
@@ -135,29 +156,33 @@ class Report:
                 would=self.would,
                 done=self.done,
                 run_id=self.run_id,
-                repairs=is_end,
+                repairs=self.show == "end",
                 no_cause=no_cause.as_data(self.inquiry, self.evidence),
                 again=self.again,
+                summary=summary_of(page) if page else None,
             )
-            if self.show != "nothing":
-                page = page_of(
-                    self.judgement,
-                    self.cluster,
-                    run_id=self.run_id,
-                    would=self.would,
-                    done=self.done if is_end else None,
-                    waits=self.waits,
-                    inside=self.inside,
-                    again=self.again,
-                    observed=self._observed(),
-                    no_cause=self._no_cause,
-                    logs=logs if (directory / logs).exists() else "",
-                )
+            if page:
                 report.put(directory, "report.html", as_html(page))
                 report.put(directory, "report.md", as_markdown(page))
         except OSError as error:  # no reason not to repair the cluster
             Display().warning(f"no report could be written into {directory}: {error}")
         return saved
+
+    def _page(self, directory: Path) -> Page:
+        logs = f"evidence-{self.run_id}.tar.gz"
+        return page_of(
+            self.judgement,
+            self.cluster,
+            run_id=self.run_id,
+            is_check=self.is_check,
+            done=self.done if self.show == "end" else None,
+            waits=self.waits,
+            inside=self.inside,
+            again=self.again,
+            observed=self._observed(),
+            no_cause=self._no_cause,
+            logs=logs if (directory / logs).exists() else "",
+        )
 
     def _observed(self) -> tuple[Judgement, Cluster] | None:
         if self.observed is None or not self.cluster.site_results:

@@ -414,8 +414,8 @@ class StepBase(ActionBase):
         if not why and (not answer.done or answer.rc != 0):
             why = " / ".join((answer.rest or answer.lines)[-3:]) or f"exit code {answer.rc}"
         failed = f"{title}: {why}" if why else ""
-        lines, passing = tuple(answer.lines), tuple(answer.passing)
-        return Part(answer.changed, lines, answer.backup, failed, tuple(answer.diff), passing=passing)
+        lines, passing, to_do = tuple(answer.lines), tuple(answer.passing), tuple(answer.to_do)
+        return Part(answer.changed, lines, answer.backup, failed, tuple(answer.diff), passing=passing, to_do=to_do)
 
     def _assignments(self, script: str, args: Mapping[str, object]) -> list[str]:
         """Return the sh assignments that precede the script. Raise AnsibleError if an argument is missing."""

@@ -104,10 +104,16 @@ def _cold_start(cluster: Cluster, own: Answer, nodes: Sequence[Answer]) -> Answe
         for answer in nodes
     }
     present = [node for node in cluster.nodes if node.name in by_name and not is_gone(node, cluster)]
-    masters, workers = ([by_name[node.name] for node in present if node.is_master == role] for role in (True, False))
+    masters = [by_name[node.name] for node in present if node.is_master]
+    # A node whose control plane returns, but not its pods' data, is of no use to the applications.
+    whole = {answer.name: answer for answer in nodes}
+    workers = [whole[node.name] for node in present if not node.is_master]
     quorum = after_cold_start(cluster, by_name)
     plane = _best(masters, "cold.control_plane", "control plane node", "its control plane depends")
-    work = _best(workers, "cold.workers", "worker", "its applications depend") if workers else Answer("")
+    if workers:
+        work = _best(workers, "cold.workers", "worker", "its applications depend")
+    else:
+        work = Answer("", _best([whole[each.name] for each in masters], "cold.workers", "node", "").failures)
     return replace(
         own,
         name="cluster",

@@ -34,14 +34,20 @@ class Part:
     bound_consent: str = ""
     # Those of the lines that tell of a change which the next boot may take back.
     passing: tuple[str, ...] = ()
+    # Those of the lines that tell of work which is left for the operator.
+    to_do: tuple[str, ...] = ()
 
     def then(self, part: Part) -> Part:
         """Combine this result with that of the next part."""
         changed, lines = self.changed or part.changed, (*self.lines, *part.lines)
         backup, failed, diff = part.backup or self.backup, part.failed or self.failed, (*self.diff, *part.diff)
-        return Part(
-            changed, lines, backup, failed, diff, part.consent, part.bound_consent, (*self.passing, *part.passing)
-        )
+        passing, to_do = (*self.passing, *part.passing), (*self.to_do, *part.to_do)
+        return Part(changed, lines, backup, failed, diff, part.consent, part.bound_consent, passing, to_do)
+
+    @classmethod
+    def leaving(cls, *work: str) -> Part:
+        """Return a result that only says what is left for the operator to do."""
+        return cls(lines=work, to_do=work)
 
 
 @dataclass(frozen=True)
@@ -71,6 +77,8 @@ class StepReport:
     bound_consent: str = ""
     # As in Part, if the step is done.
     passing: tuple[str, ...] = ()
+    # As in Part, and the step's warnings.
+    to_do: tuple[str, ...] = ()
 
     @classmethod
     def of(cls, step: Step, state: StepState, done: Part) -> StepReport:
@@ -85,7 +93,13 @@ class StepReport:
             whole, consent=done.consent, bound_consent=bound, passing=done.passing if state == "done" else ()
         )
         warnings = step.warnings if state == "done" and done.changed else ()
-        return replace(whole, lines=(*done.lines, *warnings), diff=done.diff, undoable=undoable)
+        lines, to_do = (*done.lines, *warnings), (*done.to_do, *warnings)
+        return replace(whole, lines=lines, to_do=to_do, diff=done.diff, undoable=undoable)
+
+    @property
+    def changes(self) -> tuple[str, ...]:
+        """Return the lines that the report does not list as left to do, or as lasting only until a boot."""
+        return tuple(line for line in self.lines if line not in (*self.to_do, *self.passing))
 
     @property
     def why(self) -> str:

@@ -9,8 +9,8 @@ from itertools import count, product
 from string import ascii_uppercase
 from typing import Any
 
-from .._repair.alternatives import choices_for
-from .._repair.consent_terms import LABELS
+from .._repair.choices.alternatives import choices_for
+from .._repair.choices.consent_terms import LABELS
 from .._repair.consents import names_in
 from .._repair.step_report import StepReport
 from .._run import rerun

@@ -3,26 +3,26 @@
 from __future__ import annotations
 
 import re
-from collections.abc import Collection, Iterable
+from collections.abc import Callable, Collection, Iterable
 from typing import NamedTuple
 
-from .._diagnose.cold.answers import RebootJudgement
 from .._diagnose.common.log_lines import tidy
 from .._diagnose.common.sizes import counted, grouped
-from .._repair.binding import to_give
-from .._repair.consents import meaning, names_in
+from .._diagnose.site_findings import SiteFinding
 from .._repair.step_report import StepReport
 from .._run import rerun
 from ..model import Cluster, Finding, Forecast, Judgement, Outcome, Refusal, Step
 from .alike import NodeMessage, Wording
-from .consequences import with_consequences
+from .choices import Listed, listed
 from .node_ranges import NodeNames
-from .report import packages
+from .numbering import Numbering, Problem, numbered
+from .report import COULD_NOT_TELL, REFUSED, UNDECIDED, packages
 from .terminal import Tone, has_command
 
-__all__ = ["PLAN", "Entry", "Section", "Writer", "by_kind"]
+__all__ = ["PLAN", "PROBLEMS", "Entry", "Section", "Writer"]
 
 PLAN = "Plan (each node is inspected again first):"
+PROBLEMS = "Problems, root causes first:"
 _FEW = 3  # the threshold above which nodes are only counted, and similar lines are cut to two
 _MOST = 40  # the same threshold for similar lines where full detail is wanted
 _SEVERITIES = ("critical", "warning", "info")
@@ -45,6 +45,7 @@ class Entry(NamedTuple):
     refs: tuple[str, ...] = ()
     # Shown verbatim, because indentation may be all that differs.
     diff: tuple[str, ...] = ()
+    choices: tuple[Listed, ...] = ()
 
 
 class Section(NamedTuple):
@@ -54,20 +55,14 @@ class Section(NamedTuple):
     entries: list[Entry]
 
 
-def by_kind(steps: Iterable[Step]) -> list[list[Step]]:
-    """Group steps by kind: one group for each numbered entry of a plan."""
-    kinds = grouped((step.kind, step) for step in steps)
-    return list(kinds.values())
-
-
 class Writer:
     """Builds the sections of a report, merging what is the same on several nodes."""
 
-    def __init__(self, cluster: Cluster, is_brief: bool = False) -> None:
-        """Prepare for one cluster. Set is_brief for a terminal, which cannot fold details away."""
+    def __init__(self, cluster: Cluster, numbering: Numbering, again: Collection[str], is_brief: bool = False) -> None:
+        """Prepare for one report. `again`: see rerun. Set is_brief for a terminal, which cannot fold details away."""
+        self.cluster, self.numbering, self.again = cluster, numbering, again
         self.names = NodeNames(node.name for node in (*cluster.hosts, *cluster.unseen))
         self.wording = Wording(cluster)
-        self.allowed = cluster.allow
         self.is_brief = is_brief
 
     def _sentences(self, said: Iterable[tuple[str, str]]) -> list[str]:
@@ -97,21 +92,17 @@ class Writer:
         """List the findings' codes with their nodes, the most severe first."""
         return self.listed((f.code, f.place) for f in sorted(findings, key=lambda f: _SEVERITIES.index(f.severity)))
 
-    def problems(self, judgement: Judgement) -> Section:
-        """Return the section of problems, with one entry per root cause however many nodes have it."""
-        if not judgement.findings:
-            if judgement.forecast:
-                return Section("No problem is expected to be left.", [])
-            if isinstance(judgement, RebootJudgement) and judgement.outlook.state != "would_come_back":
-                return Section("No finding, but not all is proven to come back: see the answers.", [])
-            but = ", but vital checks had no result" if judgement.unproven else ""
-            return Section(f"No {'other ' if judgement.accepted else ''}problems found{but}.", [])
-        roots: dict[tuple[str, str], list[tuple[Finding, tuple[Finding, ...]]]] = {}
-        for root, consequences in with_consequences(judgement.findings):
-            roots.setdefault((root.code, root.severity), []).append((root, consequences))
-        stuck = {(code, refusal.host) for refusal in judgement.refusals for code in refusal.codes}
-        entries = [self._problem(number, each, stuck) for number, each in enumerate(roots.values(), 1)]
-        return Section(f"Problems{' that would be left' if judgement.forecast else ''}, root causes first:", entries)
+    def problems(
+        self,
+        title: str,
+        problems: Iterable[Problem],
+        refusals: Iterable[Refusal],
+        is_quoted: Callable[[Finding], bool] = lambda finding: False,
+    ) -> Section | None:
+        """Return the section of these problems, or None. is_quoted: the report has a finding's summary already."""
+        stuck = {(code, refusal.host) for refusal in refusals for code in refusal.codes}
+        entries = [self._problem(each, stuck, is_quoted) for each in problems]
+        return Section(title, entries) if entries else None
 
     def accepted(self, judgement: Judgement) -> Section | None:
         """Return the section of accepted findings, with one entry for each code and reason, or None."""
@@ -120,16 +111,13 @@ class Writer:
         return Section("Accepted, and not repaired:", entries) if entries else None
 
     def _problem(
-        self, number: int, roots: list[tuple[Finding, tuple[Finding, ...]]], stuck: Collection[tuple[str, str]]
+        self, problem: Problem, stuck: Collection[tuple[str, str]], is_quoted: Callable[[Finding], bool]
     ) -> Entry:
         """Return the numbered entry for a group of root causes and the findings that they explain."""
-        findings = [root for root, __ in roots]
-        one = findings[0]
-        severity = "" if one.severity == "critical" else f" ({one.severity})"
-        explained = self.codes(each for __, consequences in roots for each in consequences)
+        findings, one, explained = problem.roots, problem.roots[0], self.codes(problem.consequences)
         is_by_hand = any(not f.repair or (f.code, f.host) in stuck for f in findings) and one.severity != "info"
-        said = ((finding.place, finding.summary) for finding in findings)
-        return self._entry(f"{one.code}{severity} on ", said, f"{number:2}", one.severity)._replace(
+        said = ((each.place, "see the answers above" if is_quoted(each) else each.summary) for each in findings)
+        return self._entry(_labelled(one), said, f"{problem.number:2}", one.severity)._replace(
             details=self._evidence(findings, is_by_hand),
             follows=f"explains: {explained}" if explained else "",
             refs=one.refs if is_by_hand or not self.is_brief else (),
@@ -140,7 +128,7 @@ class Writer:
 
         With is_by_hand the operator has to decide from the evidence, so less of it is cut.
         """
-        said = [(each.host, dict.fromkeys(map(tidy, each.evidence))) for each in findings]
+        said = [(each.host, dict.fromkeys(map(tidy, _without_advice(each)))) for each in findings]
         hosts = grouped((line, host) for host, lines in said for line in lines)
         known: set[str] = set()
         shown: dict[str, list[str]] = {}
@@ -191,9 +179,11 @@ class Writer:
             if not entries:
                 return Section(_because(explained), [])
             entries.append(Entry(_because(explained).rstrip(".")))
-        return Section(f"Could not tell{what}:", entries) if entries else None
+        return Section(f"{COULD_NOT_TELL}{what}:", entries) if entries else None
 
-    def plan(self, title: str, steps: Iterable[Step], inside: Collection[str]) -> Section | None:
+    def plan(
+        self, title: str, steps: Iterable[Step], inside: Collection[str], has_choices: bool = True
+    ) -> Section | None:
         """Return a section with one entry per kind of repair, in run order, or None if there are no steps."""
 
         def words(step: Step) -> str:
@@ -201,18 +191,33 @@ class Writer:
             return f"{step.title}{consent}{' (excluded by --limit)' if inside and step.host not in inside else ''}"
 
         entries = [
-            self._entry("", ((step.host, words(step)) for step in same), f"{number:2}" if title == PLAN else "")
-            for number, same in enumerate(by_kind(steps), 1)
+            self._entry("", ((step.host, words(step)) for step in same), " -")._replace(
+                choices=listed(same, self.cluster, self.again) if has_choices else ()
+            )
+            for same in grouped((step.kind, step) for step in steps).values()
         ]
         return Section(title, entries) if entries else None
 
-    def refused(self, refusals: Collection[Refusal], again: Collection[str]) -> Section | None:
-        """Return the section of refused repairs, each with the meaning of its consent and the command to give it."""
-        entries = []
+    def refused(
+        self, refusals: Collection[Refusal], elsewhere: Callable[[Refusal], str] = lambda refusal: ""
+    ) -> Section | None:
+        """Return the section of refused repairs, each with the operator's choices.
+
+        `elsewhere` returns the words that stand for a refusal which is explained in another place, or "".
+        """
+        entries, of_host = [], grouped((each.host, each) for each in refusals)
         for same in _by_repair(refusals):
-            entry = self._entry(_codes(same), ((each.host, each.reason) for each in same), tone="warning")
-            entries.append(self._asking(entry._replace(diff=self._diffs(same)), names_in(to_give(same[0])), again))
-        return Section("Refused:", entries) if entries else None
+            # The entry also stands for the refusals that only pass its reason on.
+            every = (r for each in same for r in of_host[each.host] if r is each or each.reason.startswith(r.repeats))
+            numbers = sorted({self.numbering.number(code, each.host) for each in every for code in each.codes} - {0})
+            before = f"{numbered(numbers).capitalize()}, {_codes(same)}" if numbers else _codes(same)
+            is_elsewhere = all(map(elsewhere, same))
+            said = ((each.host, elsewhere(each) if is_elsewhere else each.reason) for each in same)
+            entry = self._entry(before, said, tone="warning")
+            if not is_elsewhere:
+                entry = entry._replace(diff=self._diffs(same), choices=listed(same, self.cluster, self.again))
+            entries.append(entry)
+        return Section(f"{REFUSED}:", entries) if entries else None
 
     def _diffs(self, refusals: Collection[Refusal]) -> tuple[str, ...]:
         """Return the refusals' distinct diffs, each headed by its nodes if there are several."""
@@ -222,20 +227,12 @@ class Writer:
         lines = [line for diff, on in list(hosts.items())[:_FEW] for line in (f"on {self.names.short(on)}:", *diff)]
         return (*lines, "those of the other nodes are in report.json") if len(hosts) > _FEW else tuple(lines)
 
-    def _asking(self, entry: Entry, consents: Collection[str], again: Collection[str]) -> Entry:
-        """Add to the entry what the consents mean and the command that gives them."""
-        if not consents:
-            return entry
-        means = " ".join(f"The consent {name} means: {what}." for name in consents if (what := meaning(name)))
-        words = rerun.allowing(again, {*self.allowed, *consents})
-        return entry._replace(follows=f"{means} To allow it:".lstrip(), command=words)
-
     def undecided(self, refusals: Collection[Refusal]) -> Section | None:
         """Return the section of repairs that are not possible now, but may be after earlier steps."""
         entries = [
             self._entry(_codes(same), ((each.host, each.reason) for each in same)) for same in _by_repair(refusals)
         ]
-        return Section("Not possible yet; the run decides after the steps before them:", entries) if entries else None
+        return Section(f"{UNDECIDED}; the run decides after the steps before them:", entries) if entries else None
 
     def forecast(self, expected: Forecast) -> list[Section]:
         """Return the sections on what --check expects the steps to clear, and on what only a run can show."""
@@ -247,7 +244,19 @@ class Writer:
             entries.append(Entry(f"the result of {counted(expected.unknown, 'check')} of what is not running now"))
         return [*found, Section("Only the run can show:", entries)] if entries else found
 
-    def done(self, done: Collection[StepReport], again: Collection[str]) -> list[Entry]:
+    def would_be_left(self, judgement: Judgement) -> Section | None:
+        """Return the section of problems that the steps of --check would not repair, or None."""
+        title = "Would be left:"
+        left = {self.numbering.number(each.code, each.host) for each in judgement.findings}
+        known = [each.number for each in self.numbering.present if each.number in left]
+        entries = [Entry(numbered(known))] if known else []
+        shown = {tidy(line) for each in self.numbering.present for root in each.roots for line in root.evidence}
+        later = self.problems(title, self.numbering.later, judgement.refusals)
+        for entry in later.entries if later else ():
+            entries.append(entry._replace(details=tuple(line for line in entry.details if line not in shown)))
+        return Section(title, entries) if entries else None
+
+    def done(self, done: Collection[StepReport]) -> list[Entry]:
         """Return an entry per kind of repair and result, with the reason and any consent if it did not succeed."""
         kinds = grouped(((each.kind, each.state), each) for each in done)
         entries = []
@@ -255,19 +264,19 @@ class Writer:
             said = ((each.host, f"{each.title}: {each.why}" if each.undone else each.title) for each in same)
             before = "on " if state == "would" else f"{state} on "
             entry = self._entry(before, said, tone="critical" if same[0].undone else "")
-            consents = dict.fromkeys(name for each in same for name in names_in(each.consent))
-            entries.append(self._asking(entry._replace(details=self.changes(same)), consents, again))
+            choices = listed(same, self.cluster, self.again) if same[0].undone else ()
+            entries.append(entry._replace(details=self.changes(same), choices=choices))
         return entries
 
     def changes(self, done: Iterable[StepReport]) -> tuple[str, ...]:
-        """Return the lines in which these steps report their changes."""
+        """Return the lines in which these steps report their changes. What they leave to do is a next step."""
         lines: dict[str, list[str]] = {}
         for each in done:
-            for line in (*each.lines, *(() if self.is_brief else each.diff)):
+            for line in (*each.changes, *(() if self.is_brief else each.diff)):
                 lines.setdefault(tidy(line), []).append(each.host)
         return self._details(lines)
 
-    def backups(self, done: Collection[StepReport], again: Collection[str]) -> list[Entry]:
+    def backups(self, done: Collection[StepReport]) -> list[Entry]:
         """Return entries for the run directories and, if anything can be undone, the rollback command."""
         backups = grouped((each.backup, each.host) for each in done if each.backup)
         entries = [Entry(f"saved files on {self.names.short(hosts)}: {path}") for path, hosts in backups.items()]
@@ -277,9 +286,21 @@ class Writer:
             which = (
                 "this" if whole else f"the renewal of certificates on {self.names.short([s.host for s in undoable])}"
             )
-            words = rerun.another(again, "rollback", kuberevive_run=undoable[0].backup.rpartition("/")[2])
+            words = rerun.another(self.again, "rollback", kuberevive_run=undoable[0].backup.rpartition("/")[2])
             entries.append(Entry(f"to undo {which}:", command=words))
         return entries
+
+
+def _labelled(finding: Finding) -> str:
+    """Return the start of a problem's entry: its code, its severity unless that is critical, then " on "."""
+    return f"{finding.code}{'' if finding.severity == 'critical' else f' ({finding.severity})'} on "
+
+
+def _without_advice(finding: Finding) -> tuple[str, ...]:
+    """Return the finding's evidence. The advice of a site's check is left out if it is a next step."""
+    if isinstance(finding, SiteFinding) and finding.severity != "info":
+        return tuple(line for line in finding.evidence if line != f"advice: {finding.advice}")
+    return finding.evidence
 
 
 def _because(unknown: Collection[Outcome]) -> str:
@@ -294,7 +315,7 @@ def _by_repair(refusals: Collection[Refusal]) -> list[list[Refusal]]:
     first: dict[tuple[str, str], str] = {}  # the kind under which a reason is listed
     repairs: dict[tuple[str, str], list[Refusal]] = {}
     for each in refusals:
-        # The reason of a question goes on with what its repair restarts.
+        # The reason for a consent goes on with what its repair restarts.
         if not any(
             reason.startswith(each.repeats) for reason in reasons[each.host, each.consent] if reason != each.reason
         ):

@@ -42,7 +42,8 @@ def described(found: Inquiry, names: NodeNames, evidence: str) -> NoCause:
     """Put the inquiry into words, without a limit on their length."""
     clues = found.clues
     fails = (
-        f"{code} on {names.short([finding.place for finding in same])}: {same[0].own_summary or same[0].summary}"
+        # The list of problems has the summary of a root cause.
+        f"{code} on {names.short([finding.place for finding in same])}{same[0].cause and f': {same[0].summary}'}"
         for code, same in grouped((finding.code, finding) for finding in found.symptoms).items()
     )
     rows = (

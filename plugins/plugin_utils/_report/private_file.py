@@ -1,4 +1,4 @@
-"""Write a file on the controller that only its owner can read: what it quotes of nodes may hold a secret."""
+"""Write a file on the control machine that only its owner can read: what it quotes of nodes may hold a secret."""
 
 from __future__ import annotations
 

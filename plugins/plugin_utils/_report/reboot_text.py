@@ -104,18 +104,26 @@ def summary(outlook: Outlook) -> str:
         subject = briefly(names["would_come_back"]) if outlook.quorum and names else counted(outlook.nodes, "node")
         parts = [f"{subject} would come back"]
     else:
-        forms = {"would_not_come_back": "{} would not come back", "could_not_tell": "could not tell of {}"}
+        forms = {
+            "would_not_come_back": "{} would not come back",
+            "could_not_tell": "it is unknown whether {} would come back",
+        }
         forms["at_risk"] = "{} would be at risk"
         parts = [form.format(briefly(names[state])) for state, form in forms.items() if state in names]
     if outlook.cluster is not None:
         state = outlook.cluster.state
-        forms = {"could_not_tell": "could not tell of the cluster", "at_risk": "the cluster would be at risk"}
+        forms = {
+            "could_not_tell": "it is unknown whether the cluster would come back",
+            "at_risk": "the cluster would be at risk",
+        }
         if lost := names.get("would_not_come_back"):
             forms["would_come_back"] = f"the cluster would come back, except for {briefly(lost)}"
         parts.append(f"after a power cut, {forms.get(state, f'the cluster {_words(state)}')}")
     if outlook.quorum is not None:
         is_unknown = outlook.quorum.state == "could_not_tell"
-        parts.append("could not tell of the quorum" if is_unknown else f"the quorum {_words(outlook.quorum.state)}")
+        parts.append(
+            "it is unknown whether the quorum survives" if is_unknown else f"the quorum {_words(outlook.quorum.state)}"
+        )
     return "; ".join(parts)
 
 

@@ -29,8 +29,12 @@ from .terminal import Tone, plain
 from .what_changed import what_changed
 
 __all__ = [
+    "COULD_NOT_TELL",
     "NOT_ATTEMPTED",
+    "REFUSED",
+    "REPAIRS",
     "SKIPPED",
+    "UNDECIDED",
     "cannot_settle",
     "end",
     "nodes",
@@ -44,6 +48,11 @@ __all__ = [
     "verdict",
 ]
 
+# The headings to which next steps refer.
+COULD_NOT_TELL = "Could not tell"
+REFUSED = "Refused repairs"
+REPAIRS = "Repairs in this run"
+UNDECIDED = "Not possible yet"
 NOT_ATTEMPTED = "Not attempted, and left for another run:"
 SKIPPED = "Skipped, because another repair of their node did not succeed:"
 _NOT_PROVEN = "not proven healthy"
@@ -157,6 +166,7 @@ def save(
     repairs: bool = False,
     no_cause: dict[str, Any] | None = None,
     again: Collection[str] = DEFAULT,
+    summary: dict[str, Any] | None = None,
 ) -> str:
     """Write report.json (docs/report.md) into the directory (atomically) and return its path."""
 
@@ -171,6 +181,7 @@ def save(
         "verdict": verdict(judgement, cluster),
         "state": state,
         "ending": ending,
+        "summary": summary,
         "nodes": nodes(cluster.hosts),
         "not_in_inventory": list(coverage(cluster).unlisted if coverage(cluster).more else ()),
         "last_backup": {"made": last[0].isoformat(), "location": last[1]} if (last := last_backup(cluster)) else None,
@@ -260,7 +271,7 @@ def repairs_title(done: Collection[StepReport]) -> str:
     """Return the heading for the list of a run's repairs."""
     if not done:
         return "No repair was made."
-    return "A run would make these repairs:" if all(step.state == "would" for step in done) else "Repairs in this run:"
+    return "A run would make these repairs:" if all(step.state == "would" for step in done) else f"{REPAIRS}:"
 
 
 def tone(judgement: Judgement) -> Tone:

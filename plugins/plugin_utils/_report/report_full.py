@@ -7,15 +7,15 @@ from dataclasses import replace
 from pathlib import Path
 
 from .._diagnose.common.sizes import counted, grouped
-from .._repair.binding import to_give
-from .._repair.consents import meaning, names_in
 from .._repair.step_report import StepReport
 from .._run import rerun
-from ..model import Cluster, Finding, Judgement, Outcome, Refusal, Step
+from ..model import Finding, Judgement, Outcome, Refusal, Step
+from .choices import as_lines, listed
 from .consequences import walk
+from .entries import Writer
 from .manual import see
-from .report import NOT_ATTEMPTED, not_attempted, packages, repairs_title
-from .terminal import Line, command
+from .report import NOT_ATTEMPTED, REFUSED, not_attempted, packages, repairs_title
+from .terminal import WIDTH, Line
 
 __all__ = ["in_full"]
 
@@ -25,26 +25,27 @@ _OF_THE_RUN = "Checks that only the run can answer:"
 
 def in_full(
     judgement: Judgement,
-    cluster: Cluster,
+    writer: Writer,
     done: Collection[StepReport] | None,
     inside: Collection[str],
-    again: Collection[str],
+    observed: Judgement | None,
 ) -> Iterator[Line]:
     """Yield the lines of the full report.
 
     `done` holds the step reports at the end of a run, and is None when the plan is shown. For the rest, see as_text.
     """
-    yield Line("")
+    if observed is not None:
+        yield from _findings("Problems (root cause first):", observed, writer)
     if done is not None:
-        yield from _done(done, cluster, again)
-    yield from _findings(judgement, again)
+        yield from _done(done, writer)
+    yield from _findings("Would be left:" if observed else "Problems (root cause first):", judgement, writer)
     yield from _unproven(judgement.unproven)
     yield from _unknown_lines(judgement.unknown)
     if done is None:
         yield from _plan(_PLAN, judgement.steps, inside)
     else:
         yield from _plan(NOT_ATTEMPTED, not_attempted(judgement, done), inside)
-    yield from _refused(judgement.refusals, cluster, again)
+    yield from _refused(judgement.refusals, writer)
     if judgement.undecided:
         yield from (Line(""), Line("Not possible yet:"))
         yield from (Line(f"  {r.host}: {r.reason} ({', '.join(r.codes)})") for r in judgement.undecided)
@@ -61,20 +62,17 @@ def _expected(title: str, findings: Collection[Finding]) -> Iterator[Line]:
     yield from (Line(f"  {each.host}  {each.code}: {each.summary}") for each in findings)
 
 
-def _findings(judgement: Judgement, again: Collection[str]) -> Iterator[Line]:
+def _findings(title: str, judgement: Judgement, writer: Writer) -> Iterator[Line]:
     if judgement.findings:
-        yield Line("Problems (root cause first):")
-    elif not judgement.forecast:
-        but = ", but vital checks had no result" if judgement.unproven else ""
-        yield Line(f"No {'other ' if judgement.accepted else ''}problems found{but}.")
+        yield from (Line(""), Line(title))
     for depth, finding in walk(judgement.findings):
         indent = "  " + "    " * depth
-        arrow = "-> " if depth else ""
-        title = f"{indent}{arrow}{finding.severity.upper():8} {finding.place}  {finding.code}: {finding.summary}"
-        yield Line(title, finding.severity)
+        arrow = "-> " if depth else f"{writer.numbering.number(finding.code, finding.host)} "
+        text = f"{indent}{arrow}{finding.severity.upper():8} {finding.place}  {finding.code}: {finding.summary}"
+        yield Line(text, finding.severity)
         yield from (Line(f"{indent}         {line}") for line in finding.evidence)
         if playbook := rerun.playbook_for(finding.repair):
-            yield Line(f"{indent}         repaired by {rerun.mention(Path(playbook).stem, again)}")
+            yield Line(f"{indent}         repaired by {rerun.mention(Path(playbook).stem, writer.again)}")
         if finding.refs and not depth:
             yield Line(f"{indent}         {see(finding.refs)}")
 
@@ -93,7 +91,7 @@ def _unproven(unproven: Collection[Outcome]) -> Iterator[Line]:
             yield Line(f"      {same[0].code} of {hosts}: {same[0].vital}")
         lacks = group[0].lacks
         to_do = f"install {packages(lacks)} there" if lacks else "fix the reason given above"
-        yield Line(f"      to do: {to_do}, then run the playbook again")
+        yield Line(f"      to do: {to_do}, then run Kuberevive again")
 
 
 def _reason(group: list[Outcome]) -> str:
@@ -127,41 +125,31 @@ def _plan(title: str, steps: Collection[Step], inside: Collection[str]) -> Itera
         yield Line(f"  {number:2}. {step.host}: {step.title}{consent}{outside}")
 
 
-def _refused(refusals: Collection[Refusal], cluster: Cluster, again: Collection[str]) -> Iterator[Line]:
-    """Yield the section of refused repairs, with their diffs and how to give consent."""
+def _refused(refusals: Collection[Refusal], writer: Writer) -> Iterator[Line]:
+    """Yield the section of refused repairs, with their diffs and the choices."""
     if refusals:
-        yield from (Line(""), Line("Refused:"))
+        yield from (Line(""), Line(f"{REFUSED}:"))
     for refusal in refusals:
         yield Line(f"  {refusal.host}: {refusal.reason} ({', '.join(refusal.codes)})", "warning")
         yield from (Line(f"      {line}") for line in refusal.diff)
-        yield from _allowing(to_give(refusal), cluster, again)
+        yield from as_lines(listed([refusal], writer.cluster, writer.again), WIDTH, 6)
 
 
-def _allowing(consent: str, cluster: Cluster, again: Collection[str]) -> Iterator[Line]:
-    """Yield what a consent means, and the command that gives it."""
-    if consent:
-        yield from (Line(f"      {name} means: {meaning(name)}") for name in names_in(consent) if meaning(name))
-        yield Line("      to allow it:")
-        yield from command(rerun.allowing(again, {*cluster.allow, *names_in(consent)}))
-
-
-def _done(done: Collection[StepReport], cluster: Cluster, again: Collection[str]) -> Iterator[Line]:
+def _done(done: Collection[StepReport], writer: Writer) -> Iterator[Line]:
     """Yield the section of attempted repairs, with their results and saved files."""
-    yield Line(repairs_title(done))
-    if not done:
-        return
+    if done:
+        yield from (Line(""), Line(repairs_title(done)))
     before: tuple[str, str, str] | None = None
     for step in done:
         mark = (step.host, step.title, step.state)
         if mark != before:  # the parts of one step share one heading
             yield Line(f"  {step.host}  {step.state:7} {step.title}")
         before = mark
-        for line in step.lines:
+        for line in step.changes:
             yield Line(f"            {line}")
         if step.undone:
             yield Line(f"            {step.why}", "critical")
-            yield from _allowing(step.consent, cluster, again)
+            yield from as_lines(listed([step], writer.cluster, writer.again), WIDTH, 12)
     kept = dict.fromkeys(f"{step.host}:{step.backup}" for step in done if step.backup)
     if kept:
         yield from (Line(""), Line("Saved files: " + ", ".join(kept)))
-    yield Line("")

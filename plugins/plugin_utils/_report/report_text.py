@@ -1,8 +1,8 @@
-"""The report for a terminal: whole sentences, each of them once. Pure."""
+"""The report for a terminal: what matters most comes first, and each sentence comes once. Pure."""
 
 from __future__ import annotations
 
-from collections.abc import Collection, Iterator
+from collections.abc import Collection, Iterable, Iterator
 from dataclasses import replace
 
 from .._diagnose.applications.census import Census, census
@@ -11,24 +11,27 @@ from .._diagnose.common.log_lines import tidy
 from .._diagnose.functions.table import Row, table
 from .._repair.step_report import StepReport
 from .._run import rerun
-from ..model import Cluster, Judgement
-from . import reboot_text
-from .backups_text import last_line
+from ..model import Cluster, Judgement, Refusal, Step
+from . import choices, reboot_text
 from .changes_text import as_section
-from .consequences import with_consequences
-from .entries import PLAN, Entry, Section, Writer
-from .manual import see
-from .next_steps import first_of, next_steps
+from .entries import PLAN, PROBLEMS, Entry, Section, Writer
+from .manual import see, where_is_manual
 from .no_cause import NoCause, as_screen
-from .printed_plan import PrintedPlan
-from .report import NOT_ATTEMPTED, SKIPPED, end, not_attempted, repairs_title, skipped, tone, verdict
+from .numbering import Numbering, Problem
+from .report import NOT_ATTEMPTED, SKIPPED, not_attempted, repairs_title, skipped, tone, verdict
 from .report_full import in_full
-from .terminal import WIDTH, Line, Paint, command, filled, plain, printed, wrapped
-from .what_changed import NodeChanges, what_changed
+from .summary.glance import glance, own_checks
+from .summary.next_steps import chores, next_steps
+from .summary.opening import Opening, opening
+from .summary.to_do import LEFT, NEXT, ToDo, to_do
+from .terminal import WIDTH, Line, Paint, Tone, command, filled, plain, printed, wrapped
+from .told import Item, Told
+from .what_changed import what_changed
 
-__all__ = ["as_text"]
+__all__ = ["as_text", "items_of"]
 
 _WORKLOADS = 10  # listed without -v
+_TONES: dict[str, Tone] = {"critical": "critical", "warning": "warning"}
 
 
 def as_text(
@@ -42,69 +45,240 @@ def as_text(
     full: bool = False,
     paint: Paint | None = None,
     columns: int = WIDTH,
-    told: PrintedPlan | None = None,
-    is_last: bool = True,
+    told: Told | None = None,
+    observed: tuple[Judgement, Cluster] | None = None,
+    is_check: bool = False,
+    prompted: Collection[str] | None = None,
     no_cause: NoCause | None = None,
     files: str = "",
 ) -> str:
     """Render the report for a terminal.
 
-    show: "plan" (findings and steps), "diagnosis" (also the repair command) or "end" (what was done and what is left).
+    show: "diagnosis", "end" (what a run has done and what is left), or "plan" (what precedes a run's repairs).
     inside: the hosts of --limit.
-    again: the command that repairs this cluster (see rerun), shown with the consent that a refused repair needs.
+    again: the command that repairs this cluster (see rerun).
     full: every finding of every node, with all its evidence.
-    told: what the plan of this run has printed. is_last: no report follows, so this one has the verdict.
+    told: what the command has printed before; None if no run has begun.
+    observed: at the end of --check, the judgement and the cluster without the predicted steps.
+    prompted: the kinds of repair about which a prompt follows this report; None unless it is the command's preview.
     files: the sentence that says where the report is saved.
     """
-    writer = Writer(cluster, is_brief=True)
+    is_end, now = show == "end", observed or (judgement, cluster)
+    numbering = Numbering(judgement.findings, observed[0].findings if observed else None)
+    writer = Writer(cluster, numbering, again, is_brief=True)
+    first = opening(judgement, cluster, numbering, done=done if is_end else None, observed=observed, is_check=is_check)
+    body = _Body(writer, judgement, now, inside, told or Told(), prompted or ())
+    is_again = prompted is not None and body.has_only_old_problems  # the same preview, with more consents
+    parts = body.again(done) if is_again else body.at_the_end(done) if is_end else body.before(show == "plan")
+    sections = [each for each in parts if each]
     if full:
-        every = in_full(judgement, cluster, done if show == "end" else None, inside, again)
-        lines = [line if line.tone == "command" else Line(tidy(line.text), line.tone) for line in every]
-        if changes := as_section(what_changed(judgement, cluster), writer.names, is_brief=False):
-            lines += _lines(changes, columns)
+        every = in_full(judgement, writer, done if is_end else None, inside, observed[0] if observed else None)
+        middle = [line if line.tone == "command" else Line(tidy(line.text), line.tone) for line in every]
+        middle += _all_lines([as_section(what_changed(*now), writer.names, is_brief=False)], columns)
     else:
-        sections = (
-            _at_the_end(writer, judgement, done, inside, again, told)
-            if show == "end"
-            else _before(writer, judgement, what_changed(judgement, cluster), inside, again)
-        )
-        lines = [line for each in sections if each for line in _lines(each, columns)]
-    if is_last and (accepted := writer.accepted(judgement)):
-        lines = [*_lines(accepted, columns), *lines]
-    if show != "plan" and not cluster.predicted and not cluster.asks_next_boot:
-        lines += _functions(table(cluster, judgement.findings), columns, full=full)
-    if show != "plan" and (workloads := census(judgement, cluster)) and (workloads.not_ready or workloads.unread):
-        lines += _lines(_of_workloads(workloads, None if full else _WORKLOADS), columns)
-    has_plan = show == "diagnosis" and any(not inside or step.host in inside for step in judgement.steps)
-    would = sum(step.state == "would" for step in done)
+        middle = list(_all_lines(sections, columns))
+    if show == "plan":
+        state = f"{first.state} This run now makes its repairs, and then reports what is left."
+        return printed([Line(""), *map(Line, filled(state, columns, rest="")), *middle, Line(""), Line("")], paint)
+
+    steps = next_steps(
+        judgement, cluster, done, inside, again, is_after_run=is_end and told is not None, numbering=numbering
+    )
+    offered = () if prompted is None else {*prompted, *(step.kind for step in done)}
+    work = to_do(steps, chores(done, writer.names), sections, offered)
+    lines = list(_opening(Opening(first.state, (), "") if is_again else first, work, tone(now[0]), columns))
     if isinstance(judgement, RebootJudgement):
         lines += [Line(""), *reboot_text.as_lines(judgement.outlook)]
-    elif show == "diagnosis":
-        lines += [Line(""), *map(Line, filled(plain(last_line(cluster)), columns))]
+    lines += [*middle, *_all_lines([writer.accepted(judgement)], columns)]
     lines += as_screen(no_cause, columns, full=full) if no_cause else ()
-    has_next = show != "plan" and not has_plan and end(judgement, would, done, repairs=show == "end")[1]
-    if has_next:
-        is_after_run = show == "end" and told is not None
-        first = first_of(next_steps(judgement, cluster, done, inside, again, is_after_run=is_after_run))
-        lines += _lines(Section("Next step:", [Entry(each.text, command=each.command) for each in first]), columns)
-    if is_last:
-        if show != "diagnosis" or has_next or cluster.asks_next_boot:
-            lines.append(Line(""))
-        lines += map(Line, filled(plain(files), columns) if files else ())
-        lines.append(Line(verdict(judgement, cluster), tone(judgement)))
-    if has_plan:
-        return printed([*lines, Line("To repair it:"), *command(again, columns)], paint)
-    return printed([*lines, Line("")], paint)
+    if not cluster.asks_next_boot and not is_again:
+        lines += _of_cluster(writer, *now, columns, full=full, is_end=is_end)
+    lines += [*_all_lines([_left(work)], columns), Line("")]
+    has_refs = any(entry.refs for each in sections for entry in each.entries) or (full and bool(judgement.findings))
+    for text in (files, where_is_manual() if has_refs else ""):
+        lines += map(Line, filled(text, columns))
+    return printed([*lines, Line(verdict(judgement, cluster), tone(judgement)), Line("")], paint)
 
 
-def _functions(rows: Collection[Row], columns: int, *, full: bool) -> Iterator[Line]:
-    """Yield the table of functions. Those with the same result share a row, and only -v says how one was proven."""
+def items_of(judgement: Judgement, show: str, done: Collection[StepReport] = ()) -> Iterator[Item]:
+    """Yield what a report of this kind describes, or leaves to the prompt that follows it."""
+    yield from judgement.findings
+    yield from judgement.unknown
+    yield from (each for each in judgement.refusals if show != "plan" or not _is_decision(each))
+    yield from judgement.steps
+    yield from done
+
+
+def _is_decision(refusal: Refusal) -> bool:
+    """Tell whether the operator has to choose. That stands at the end of a run, where no progress pushes it away."""
+    return bool(refusal.consent or refusal.wants_backup)
+
+
+class _Body:
+    """Builds the sections between a report's first lines and its health tests."""
+
+    def __init__(
+        self,
+        writer: Writer,
+        judgement: Judgement,
+        now: tuple[Judgement, Cluster],
+        inside: Collection[str],
+        told: Told,
+        prompted: Collection[str],
+    ) -> None:
+        self._writer, self._judgement, self._now = writer, judgement, now
+        self._inside, self._told, self._prompted = inside, told, prompted
+
+    def before(self, is_plan: bool) -> Iterator[Section | None]:
+        """Yield the sections of a diagnosis, or of the plan of a run."""
+        writer, judgement = self._writer, self._judgement
+        yield self._new_problems()
+        yield self._changes()
+        steps = [step for step in judgement.steps if not self._told.has(step)]
+        title = PLAN if len(steps) == len(judgement.steps) else "Plan, besides the repairs of the preview:"
+        yield writer.plan(title, steps, self._inside, has_choices=not is_plan)
+        yield writer.undecided(judgement.undecided)
+        yield writer.refused(
+            [r for r in judgement.refusals if not (is_plan and (_is_decision(r) or self._told.has(r)))]
+        )
+        yield self._unknown()
+
+    def at_the_end(self, done: Collection[StepReport]) -> Iterator[Section | None]:
+        """Yield the sections of a run's final report. A preview has the problems first, and a run its repairs."""
+        writer, judgement = self._writer, self._judgement
+        problems = (self._new_problems(), self._old_problems(), self._changes())
+        if all(step.state == "would" for step in done):
+            yield from (*problems, self._predicted(done))
+        else:
+            yield from (self._repairs(done), *problems)
+        if judgement.forecast:
+            yield from writer.forecast(judgement.forecast)
+            yield writer.would_be_left(judgement)
+        yield self._untried(NOT_ATTEMPTED, not_attempted(judgement, done))
+        yield self._untried(SKIPPED, skipped(judgement, done))
+        yield writer.refused(judgement.refusals, self._elsewhere)
+        yield self._unknown()
+
+    def again(self, done: Collection[StepReport]) -> Iterator[Section | None]:
+        """Yield the sections of a preview that follows another report of the same problems."""
+        yield self._predicted(done)
+        yield self._writer.would_be_left(self._judgement) if self._judgement.forecast else None
+        yield self._writer.refused(self._judgement.refusals, self._elsewhere)
+
+    @property
+    def has_only_old_problems(self) -> bool:
+        """Tell whether there are problems, and an earlier report has described all of them."""
+        present = self._writer.numbering.present
+        return bool(present) and all(map(self._is_told, present))
+
+    def _is_told(self, problem: Problem) -> bool:
+        return all(map(self._told.has, problem.roots))
+
+    def _new_problems(self) -> Section | None:
+        judgement, new = self._judgement, [p for p in self._writer.numbering.present if not self._is_told(p)]
+        answers = reboot_text.as_lines(judgement.outlook) if isinstance(judgement, RebootJudgement) else ()
+        quoted = "\n".join(line.text for line in answers)
+        return self._writer.problems(PROBLEMS, new, judgement.refusals, lambda each: tidy(each.summary) in quoted)
+
+    def _old_problems(self) -> Section | None:
+        """Return the problems that an earlier report has described, by their number and code."""
+        old = [f"problem {p.number} ({p.roots[0].code})" for p in self._writer.numbering.present if self._is_told(p)]
+        return Section("Still there, as described above:", [Entry("; ".join(old))]) if old else None
+
+    def _changes(self) -> Section | None:
+        """Return what changed on the nodes, unless an earlier report has shown that with its problems."""
+        if any(map(self._told.has, self._now[0].findings)):
+            return None
+        return as_section(what_changed(*self._now), self._writer.names)
+
+    def _unknown(self) -> Section | None:
+        """Return the checks without a result. Vital ones are repeated if they decide the verdict."""
+        judgement, told = self._judgement, self._told
+        due = tuple(each for each in judgement.unknown if not told.has(each) or (each.vital and not judgement.critical))
+        return self._writer.could_not_tell(replace(judgement, unknown=due))
+
+    def _predicted(self, done: Collection[StepReport]) -> Section | None:
+        """Return the repairs of a preview. All are listed, because the operator may confirm them next."""
+        planned = {(step.kind, step.host): step for step in self._now[0].steps}
+        steps = [
+            replace(planned[each.kind, each.host], title=each.title)
+            if (each.kind, each.host) in planned
+            else Step(each.kind, "", each.host, each.title, each.codes)
+            for each in done
+        ]
+        return self._writer.plan(repairs_title(done), steps, ())
+
+    def _repairs(self, done: Collection[StepReport]) -> Section:
+        """Return the run's repairs. A planned step that succeeded shows its changes, not its title."""
+        writer = self._writer
+        well = [step for step in done if not step.undone and step.changes and self._told.has(step)]
+        others = writer.done([step for step in done if step not in well])
+        return Section(repairs_title(done), [*map(Entry, writer.changes(well)), *others, *writer.backups(done)])
+
+    def _untried(self, title: str, steps: Collection[Step]) -> Section | None:
+        """Return a section of steps that were not made. Those of the plan are only named by their findings."""
+        new = self._writer.plan(title, [step for step in steps if not self._told.has(step)], self._inside)
+        old = self._writer.listed((code, step.host) for step in steps if self._told.has(step) for code in step.codes)
+        entries = [*([Entry(f"the planned repairs of {old}", " -")] if old else ()), *(new.entries if new else ())]
+        return Section(title, entries) if entries else None
+
+    def _elsewhere(self, refusal: Refusal) -> str:
+        """Say where a refusal is explained, or return "" if that is here."""
+        if self._told.has(refusal):
+            return "as described above"
+        is_prompted = refusal.consent and refusal.kind in self._prompted
+        return "needs your consent, for which the prompt below asks" if is_prompted else ""
+
+
+def _opening(first: Opening, work: ToDo, colour: Tone, columns: int) -> Iterator[Line]:
+    """Yield the first lines of a report."""
+    yield Line("")
+    yield from (Line(text, colour) for text in filled(first.state, columns, rest=""))
+    for each in first.problems:
+        mark = f"{each.number:2}" if each.number else ""
+        yield from wrapped(each.text, _TONES.get(each.severity, ""), first=mark, columns=columns)
+    if first.applications:
+        yield from map(Line, filled(f"Applications: {first.applications}", columns))
+    if work.first:
+        yield from map(Line, filled(f"{NEXT}: {work.first.text}", columns))
+        yield from command(work.first.command, columns)
+
+
+def _left(work: ToDo) -> Section | None:
+    """Return the list with which a report ends."""
+    first = [Entry("The next step, at the top of this report.", " -")] if work.first and work.first.command else []
+    return Section(f"{LEFT}:", [*first, *work.rest]) if first or work.rest else None
+
+
+def _of_cluster(
+    writer: Writer, judgement: Judgement, cluster: Cluster, columns: int, *, full: bool, is_end: bool
+) -> Iterator[Line]:
+    """Yield the lines on workloads and health tests, and the facts that are worth knowing."""
+    if (workloads := census(judgement, cluster)) and (workloads.not_ready or workloads.unread):
+        yield from _lines(_of_workloads(workloads, None if full else _WORKLOADS), columns)
+    if not cluster.predicted:
+        rows = table(cluster, judgement.findings)
+        yield from _health_tests(rows if full else [_by_number(row, writer) for row in rows], columns, full=full)
+    if facts := list((own_checks if is_end else glance)(judgement, cluster, writer.names)):
+        yield Line("")
+        yield from (Line(text) for fact in facts for text in filled(fact, columns))
+
+
+def _by_number(row: Row, writer: Writer) -> Row:
+    """Refer to the problem by its number if the row only quotes its summary."""
+    quoted = (p.number for p in writer.numbering.present if any(row.why.startswith(f.summary) for f in p.roots))
+    number = next(quoted, 0) if row.state == "fails" else 0
+    return replace(row, why=f"see problem {number}") if number else row
+
+
+def _health_tests(rows: Collection[Row], columns: int, *, full: bool) -> Iterator[Line]:
+    """Yield the table of health tests. Those with the same result share a row, and only -v says how one was proven."""
     alike: dict[tuple[str, str], list[str]] = {}
     for row in sorted(rows, key=lambda row: row.state):
         alike.setdefault((row.state, row.why if full or row.state != "works" else ""), []).append(row.title)
     for row in (each for each in rows if each.gaps):
         alike.setdefault(("not_proven", row.gaps), []).append(row.title)
-    yield from (Line(""), Line("Functions of the cluster:"))
+    yield from (Line(""), Line("Health tests:"))
     for (state, why), titles in alike.items():
         margin = f"   {state.replace('_', ' '):12}"
         for text in filled(", ".join(titles) + (why and f": {why}"), columns, margin, " " * len(margin)):
@@ -117,78 +291,20 @@ def _of_workloads(workloads: Census, most: int | None) -> Section:
     entries = [Entry(workload.line) for workload in shown]
     if more := workloads.total - workloads.ready - len(shown):
         entries.append(Entry(f"and {more:,} more: kubectl get deployments,statefulsets,daemonsets -A"))
-    return Section("Workloads that do not run:" if entries else f"{plain(workloads.sentence)}.", entries)
+    unread = f"The state of the workloads could not be read: {plain(workloads.unread).rstrip('.')}."
+    return Section("Workloads that do not run:" if entries else unread, entries)
 
 
-def _before(
-    writer: Writer, judgement: Judgement, changes: list[NodeChanges], inside: Collection[str], again: Collection[str]
-) -> Iterator[Section | None]:
-    """Yield the sections of a plan or a diagnosis."""
-    yield writer.problems(judgement)
-    yield as_section(changes, writer.names)
-    yield writer.could_not_tell(judgement)
-    yield writer.plan(PLAN, judgement.steps, inside)
-    yield writer.undecided(judgement.undecided)
-    yield writer.refused(judgement.refusals, again)
-
-
-def _at_the_end(
-    writer: Writer,
-    judgement: Judgement,
-    done: Collection[StepReport],
-    inside: Collection[str],
-    again: Collection[str],
-    told: PrintedPlan | None,
-) -> Iterator[Section | None]:
-    """Yield the sections of a run's final report, only referring to what its plan has already printed."""
-    earlier = told or PrintedPlan()
-    yield from _repairs(writer, done, again, earlier)
-    if judgement.forecast:
-        yield from writer.forecast(judgement.forecast)
-    trees = with_consequences(judgement.findings)
-    old = [(root, *more) for root, more in trees if earlier.has(root) and all(f.id in earlier.ids for f in more)]
-    known = {id(finding) for each in old for finding in each}
-    new = replace(judgement, findings=tuple(f for f in judgement.findings if id(f) not in known))
-    if new.findings or not (old or judgement.forecast or (told and not done)):
-        yield writer.problems(new)
-    if old:
-        title = "Would be left" if judgement.forecast else "Still there"
-        yield Section(f"{title}, as described above:", [Entry(writer.codes(each[0] for each in old))])
-    yield writer.could_not_tell(replace(judgement, unknown=tuple(o for o in judgement.unknown if not earlier.has(o))))
-    left = not_attempted(judgement, done)
-    steps = writer.plan(NOT_ATTEMPTED, [step for step in left if not earlier.has(step)], inside)
-    if numbers := earlier.numbers(left, writer.names):
-        steps = Section(NOT_ATTEMPTED, [Entry(numbers), *(steps.entries if steps else ())])
-    yield steps
-    yield writer.plan(SKIPPED, skipped(judgement, done), inside)
-    # After repairs, the plan has left the screen, and a decision needs its reason beside its command.
-    has_repaired = any(step.state != "would" for step in done)
-    refusals = [each for each in judgement.refusals if not earlier.has(each) or (each.consent and has_repaired)]
-    yield writer.refused(refusals, again)
-
-
-def _repairs(
-    writer: Writer, done: Collection[StepReport], again: Collection[str], told: PrintedPlan
-) -> Iterator[Section]:
-    """Yield the section on the run's repairs. A planned step that succeeded shows its changes, not its title."""
-    title = repairs_title(done)
-    if not done:
-        yield Section(title, [])
-    elif all(step.state == "would" for step in done):
-        numbers = told.numbers(done, writer.names)
-        more = writer.done([step for step in done if not told.has(step)], again)
-        yield Section(title, [Entry(f"{numbers}{', and also' if more else ''}"), *more] if numbers else more)
-    else:
-        well = [step for step in done if not step.undone and step.lines and told.plan]
-        changes = [Entry(line) for line in writer.changes(well)]
-        others = writer.done([step for step in done if step.undone or not (step.lines and told.plan)], again)
-        yield Section(title, [*changes, *others, *writer.backups(done, again)])
+def _all_lines(sections: Iterable[Section | None], columns: int) -> Iterator[Line]:
+    return (line for each in sections if each for line in _lines(each, columns))
 
 
 def _lines(section: Section, columns: int) -> Iterator[Line]:
     yield Line("")
     yield from map(Line, filled(section.title, columns))
-    for entry in section.entries:
+    for before, entry in zip((None, *section.entries), section.entries, strict=False):
+        if before and before.choices:
+            yield Line("")
         yield from wrapped(entry.text, entry.tone, first=entry.mark, columns=columns)
         for text in entry.also:
             yield from wrapped(text, entry.tone, columns=columns)
@@ -199,3 +315,4 @@ def _lines(section: Section, columns: int) -> Iterator[Line]:
         if entry.refs:
             yield from wrapped(see(entry.refs), "detail", columns=columns)
         yield from command(entry.command, columns)
+        yield from choices.as_lines(entry.choices, columns)

@@ -25,6 +25,8 @@ class Call:
     results: str
     # When the command was started, in epoch seconds. A deadline counts from there.
     began: float = 0
+    # This is a run with --check, after which the command asks for consents and whether to make the changes.
+    is_preview: bool = False
 
     def encoded(self) -> str:
         """Return the call as JSON, for the environment variable."""

@@ -1,7 +1,7 @@
 # shellcheck shell=sh
 # Helpers for every repair. The action prepends: KR_RUN (run id), KR_STEP (kind@host) and KR_ARG_<NAME> values.
-# Lines for the action: @changed | @did TEXT | @passing TEXT | @backup PATH | @refused CODE TEXT | @value KEY VALUE |
-# @done
+# Lines for the action: @changed | @did TEXT | @passing TEXT | @to_do TEXT | @backup PATH | @refused CODE TEXT |
+# @value KEY VALUE | @done
 # Optional: may_reset precheck
 umask 077
 # Backup locations, the best first. One per line, because some scripts split words only at newlines.
@@ -17,6 +17,7 @@ KR_FORMAT=1
 kr_did() { kr_ignore_changes; printf '@changed\n@did %s\n' "$1"; }
 kr_note() { printf '@did %s\n' "$1"; }
 kr_passing() { printf '@passing %s\n' "$1"; } # a note about a change that the next boot may take back
+kr_to_do() { printf '@to_do %s\n' "$1"; }     # work that the repair leaves to the operator; the report ends with it
 kr_value() { printf '@value %s %s\n' "$1" "$2"; }
 
 # kr_safe TEXT: print a message without the secrets that a tool's error in it may repeat.
@@ -410,7 +411,7 @@ kr_unstage() {
   fi
   # A renamed file keeps the SELinux label that it got under its temporary name.
   ! kr_have restorecon || restorecon "$KR_STAGED_FOR" >/dev/null 2>&1 </dev/null ||
-    kr_note "the SELinux label of $KR_STAGED_FOR could not be restored: run restorecon"
+    kr_to_do "the SELinux label of $KR_STAGED_FOR could not be restored: run restorecon"
   kr_wrote "$KR_STAGED_FOR"
 }
 

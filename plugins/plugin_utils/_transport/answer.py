@@ -13,6 +13,8 @@ class Answer:
         self.lines: list[str] = []
         # Those of the lines that tell of a change which the next boot may take back.
         self.passing: list[str] = []
+        # Those that tell of work which is left for the operator.
+        self.to_do: list[str] = []
         self.values: dict[str, str] = {}
         self.changed = False
         self.done = False
@@ -40,9 +42,9 @@ class Answer:
             self.changed = True
         elif word == "@did":
             self.lines.append(text)
-        elif word == "@passing":
+        elif word in ("@passing", "@to_do"):
             self.lines.append(text)
-            self.passing.append(text)
+            (self.passing if word == "@passing" else self.to_do).append(text)
         elif word == "@backup":
             self.backup = text
         elif word == "@diff":

@@ -52,7 +52,7 @@ class Unready:
         """Say whose fault it is."""
         if self.cause:
             return f"because of {self.cause.replace('@', ' on ')}"
-        return {"cluster": "its node's fault", "unknown": "cause unknown", "own": "its own matter"}[self.fault]
+        return {"cluster": "its node's fault", "unknown": "cause unknown", "own": "not the cluster's fault"}[self.fault]
 
 
 @dataclass(frozen=True)

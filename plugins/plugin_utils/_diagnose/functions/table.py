@@ -18,14 +18,14 @@ from .ring import lacking
 __all__ = ["Row", "proofs", "table"]
 
 _OF_CANARY = {
-    "start_pod": "a canary pod was scheduled and ran",
-    "pod_address": "a canary pod got one",
-    "volumes": "a canary pod got an emptyDir and a projected volume",
+    "start_pod": "a test pod was scheduled and ran",
+    "pod_address": "a test pod got one",
+    "volumes": "a test pod got an emptyDir and a projected volume",
 }
 _NO_POD = {
-    **dict.fromkeys(("pod_to_pod", LARGE), "no two nodes have a pod to ask"),
-    **dict.fromkeys(("service", "dns", "logs"), "no running pod could be asked"),
-    NODE_PORT: "none was found to try",
+    **dict.fromkeys(("pod_to_pod", LARGE), "no two nodes have a running pod to test from"),
+    **dict.fromkeys(("service", "dns", "logs"), "no pod runs from which to test"),
+    NODE_PORT: "no NodePort was found to test",
     OUTSIDE: "no forwarder of CoreDNS was found",
 }
 
@@ -94,9 +94,9 @@ def _of_canaries(cluster: Cluster) -> Iterator[Proof]:
     for host, canary in cluster.pod_canaries.items():
         for name, why in _OF_CANARY.items():
             if canary.untried or canary.not_started:
-                yield Proof(name, host, "not_tested", canary.untried or "the canary pod did not start")
+                yield Proof(name, host, "not_tested", canary.untried or "the test pod did not start")
             elif name == "start_pod" and canary.unscheduled:
-                yield Proof(name, host, "works", "a canary pod ran without the scheduler")
+                yield Proof(name, host, "works", "a test pod ran without the scheduler")
             else:
                 yield Proof(name, host, "works", why)
         if canary.garbage == "collected":
@@ -147,7 +147,7 @@ def _why_not(name: str, cluster: Cluster) -> str:
     if name == "write":
         return "no lease was seen to be renewed"
     if name not in _NO_POD:
-        return "no canary was run"
+        return "no test pod was started (a recovery starts one, and so does diagnose with --tags canary)"
     if name == LARGE and any(q.function == "pod_to_pod" for each in cluster.asked.values() for q in each.questions):
         return "no pod has reached another, or its node lacks the program ip"
     return cluster.services.unread or lacking(cluster, cluster.services).get(name, _NO_POD[name])

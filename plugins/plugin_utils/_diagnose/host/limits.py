@@ -166,7 +166,7 @@ def _tasks(seen: Symptoms) -> Iterator[Testimony]:
                 frozenset(said),
                 is_general=True,
                 settings=((key, raised),) if raised > limit else (),
-                advice=("end the processes that are named above", "ps -eo nlwp,pid,comm --sort=-nlwp | head"),
+                advice=("end the processes that the problem names", "ps -eo nlwp,pid,comm --sort=-nlwp | head"),
             )
 
 

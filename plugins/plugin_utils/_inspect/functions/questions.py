@@ -85,4 +85,4 @@ class Services:
     api: str = ""
     dns: tuple[str, ...] = ()
     # Why no pod was asked anything; empty if the Services were read.
-    unread: str = "no pod was asked"
+    unread: str = "no test request was sent"

@@ -58,7 +58,7 @@ else
   printf %s "$KR_ARG_CONTENT" | base64 -d | kr_swap || exit 4
   kr_did "changed $KR_ARG_FILE; the kubelet starts a new kube-apiserver"
   [ -z "$KR_ARG_PATCH_FILE" ] ||
-    kr_note "kubeadm-config cannot contain probes: use --patches ${KR_ARG_PATCH_FILE%/*} for the next kubeadm upgrade"
+    kr_to_do "kubeadm-config cannot contain probes: use --patches ${KR_ARG_PATCH_FILE%/*} for the next kubeadm upgrade"
   kr_urge_kubelet 60 replace kube-apiserver kr_newer kube-apiserver "$kr_before"
   kr_wait 180 "a new kube-apiserver to be ready at $KR_ARG_ADDRESS:$KR_ARG_PORT" kr_ready ||
     kr_manifest_back "the new kube-apiserver is not ready within $((180 * KR_FACTOR)) s"

@@ -20,3 +20,4 @@ def apply(work: Work, step: Step[ProbesArgs]) -> Iterator[Part]:
     if kubeadm["remove"] or kubeadm["add"]:
         volume = ("authentication-config", kubeadm["mount"])
         yield keep_apiserver_flags(work, args, step.title, tuple(kubeadm["remove"]), dict(kubeadm["add"]), volume)
+    yield Part.leaving(*args["to_do"])

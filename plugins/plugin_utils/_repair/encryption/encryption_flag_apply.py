@@ -30,4 +30,4 @@ def apply(work: Work, step: Step[FlagArgs]) -> Iterator[Part]:
         volume = (FLAG, path) if args["is_mounted_anew"] else ("", "")
         yield keep_apiserver_flags(work, args, step.title, (), {FLAG: path}, volume)
     else:
-        yield Part(lines=(f"add --{FLAG} to kubeadm-config, or the next kubeadm upgrade drops that flag again",))
+        yield Part.leaving(f"add --{FLAG} to kubeadm-config, or the next kubeadm upgrade drops that flag again")

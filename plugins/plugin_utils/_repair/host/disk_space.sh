@@ -219,7 +219,7 @@ kr_name_rest() {
       kr_size=$(stat -L -c '%b' "/proc/$kr_p/fd/$kr_fd" 2>/dev/null) || continue
       [ "$kr_size" -gt 204800 ] || continue
       kr_size=$(kr_human $((kr_size * 512)))
-      kr_note "deleted, but still open: $kr_size by $(cat "/proc/$kr_p/comm") (pid $kr_p); restart it to free the space"
+      kr_to_do "deleted, but still open: $kr_size by $(cat "/proc/$kr_p/comm") (pid $kr_p); restart it to free that"
     done
 }
 

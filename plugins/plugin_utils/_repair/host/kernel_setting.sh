@@ -50,7 +50,7 @@ kr_set() {
   kr_lasting "/etc/sysctl.d/$kr_last" "$kr_key = $kr_to"
   printf '%s\n' "$kr_others" | while read -r kr_other; do
     case $kr_other in '' | *'kuberevive.conf '*) continue ;; esac
-    kr_note "${kr_other% *} sets $kr_key to ${kr_other##* }: change it there, or 'sysctl -p' may set that again"
+    kr_to_do "${kr_other% *} sets $kr_key to ${kr_other##* }: change it there, or 'sysctl -p' may set that again"
   done
 }
 

@@ -60,7 +60,7 @@ kr_move_file() {
   printf '%s\n' "$kr_text" | "$kr_how" "$1" "${kr_meta% *}" "${kr_meta#* }" || exit 4
   kr_did "replaced the old address in $1"
   [ "$1" = "$KR_HOSTS" ] || ! grep -qswF -e "$KR_ARG_OLD" "$1" ||
-    kr_note "$1 still has an old address in other settings: check them"
+    kr_to_do "$1 still has an old address in other settings: check them"
 }
 
 kr_move_pids() { kr_own_pids "$kr_component" static; }

@@ -78,6 +78,6 @@ elif ! kr_has_it; then
 fi
 if [ "$KR_ARG_DO" = add ]; then
   for kr_m in $KR_ARG_MEMBERS; do kr_from_old "$kr_m"; done
-  kr_note "to keep $KR_ARG_ADDRESS after the next boot, reserve it on the DHCP server, or configure $KR_ARG_INTERFACE\
+  kr_to_do "to keep $KR_ARG_ADDRESS after the next boot, reserve it on the DHCP server, or configure $KR_ARG_INTERFACE\
 ${KR_ARG_TOOL:+ ($KR_ARG_TOOL)} with it instead of $KR_ARG_NOW"
 fi

@@ -22,5 +22,5 @@ fi
 kr_lookup "$(cat /etc/cloud/cloud.cfg /etc/cloud/cloud.cfg.d/*.cfg 2>/dev/null | awk "$KR_YAML")" manage_etc_hosts
 case $KR_PICK in localhost | template) KR_PICK=true ;; *) kr_boolean ;; esac
 if [ "$KR_PICK" = true ]; then
-  kr_note "cloud-init writes $KR_HOSTS again at every boot (manage_etc_hosts): add the line to its template, too"
+  kr_to_do "cloud-init writes $KR_HOSTS again at every boot (manage_etc_hosts): add the line to its template, too"
 fi

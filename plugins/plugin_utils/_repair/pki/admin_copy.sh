@@ -7,5 +7,5 @@ if [ "$(grep -cE '^ *(server|client-certificate-data):' "$KR_ARG_COPY")" = 2 ]; 
   kr_put "$KR_ARG_COPY" 600 0:0 <"$KR_ARG_ADMIN" || exit 4
   kr_did "replaced $KR_ARG_COPY with $KR_ARG_ADMIN"
 else
-  kr_note "$KR_ARG_COPY has several clusters or users, and keeps the earlier keys: update it from $KR_ARG_ADMIN"
+  kr_to_do "$KR_ARG_COPY has several clusters or users, and keeps the earlier keys: update it from $KR_ARG_ADMIN"
 fi

@@ -30,4 +30,4 @@ def apply(work: Work, step: Step[RevertArgs]) -> Iterator[Part]:
     if "replaces" in step.args:
         yield from Replacer(work, step.args, step.args["master"]).replace_all(step.args["replaces"])
     elif pods := step.args["pods"]:
-        yield Part(lines=(f"delete these pods, which keep the network of that file: {briefly(pods)}",))
+        yield Part.leaving(f"delete these pods, which keep the network of that file: {briefly(pods)}")

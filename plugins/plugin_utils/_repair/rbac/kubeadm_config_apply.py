@@ -44,7 +44,7 @@ def apply(work: Work, step: Step[KubeadmArgs]) -> Iterator[Part]:
         "settings that need patches (kubeadm --patches)": lost,
         "kube-apiserver flags that differ on other nodes": args["unlike"],
     }
-    yield done.then(Part(lines=tuple(f"{note}: {'; '.join(items)}" for note, items in notes.items() if items)))
+    yield done.then(Part.leaving(*(f"{note}: {'; '.join(items)}" for note, items in notes.items() if items)))
 
 
 def _proven(work: Work, seen: MasterSettings, args: KubeadmArgs) -> tuple[dict[str, Any], tuple[str, ...]]:

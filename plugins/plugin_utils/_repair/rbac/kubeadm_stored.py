@@ -35,7 +35,7 @@ def keep_apiserver_flags(
     try:
         return edit_stored(work, {**args, "why": why}, title, "ClusterConfiguration", edit)
     except ManifestError as error:
-        return Part(lines=(f"the ClusterConfiguration in kubeadm-config was not changed: {error}",))
+        return Part.leaving(f"the ClusterConfiguration in kubeadm-config was not changed: {error}")
 
 
 def edit_stored(
@@ -55,7 +55,7 @@ def edit_stored(
         if refusal.code != "no_openssl":
             raise
         # The step has already changed the cluster, and must go on.
-        return Part(lines=(f"check the {key} in kubeadm-config manually: it cannot be transferred without openssl",))
+        return Part.leaving(f"check the {key} in kubeadm-config manually: it cannot be transferred without openssl")
     text = answer.values.pop("config", "")
     if not text:
         return work.outcome(answer, title)

@@ -87,7 +87,8 @@ for kr_d; do
   { mkdir -p "${kr_to%/*}" && mv "$kr_d" "$kr_to"; } || kr_fail "could not move $kr_d to $kr_old_data"
 done
 kr_journal "aside $KR_ARG_ROOT $kr_old_data"
-kr_did "moved $KR_ARG_ROOT/${KR_ARG_PART:-io.containerd.*} to $kr_old_data: delete it when everything is running"
+kr_did "moved $KR_ARG_ROOT/${KR_ARG_PART:-io.containerd.*} to $kr_old_data"
+kr_to_do "delete $kr_old_data when everything is running"
 kr_free_addresses
 kr_began=$(date +%s)
 (kr_runtime_up start) </dev/null || {

@@ -4,6 +4,7 @@ from __future__ import annotations
 
 import base64
 import hashlib
+import re
 import textwrap
 from collections.abc import Collection, Iterable
 from dataclasses import dataclass, field
@@ -21,13 +22,16 @@ from ..._diagnose.functions.table import Row, table
 from ..._repair.step_report import StepReport, Wait
 from ..._run import rerun
 from ...model import Cluster, Finding, Judgement
-from ..calendar.calendar import calendar
 from ..consequences import walk
-from ..entries import PLAN, Section, Writer
-from ..next_steps import next_steps
+from ..entries import PLAN, PROBLEMS, Entry, Section, Writer
 from ..no_cause import NoCause
+from ..numbering import Numbering
 from ..reboot_text import RebootRow, as_rows
-from ..report import end, not_attempted, repairs_title, tone, verdict
+from ..report import not_attempted, repairs_title, tone, verdict
+from ..summary.glance import certificates, glance
+from ..summary.next_steps import chores, next_steps
+from ..summary.opening import Opening, opening
+from ..summary.to_do import to_do
 from ..terminal import command, plain
 from ..what_changed import what_changed
 from .changes import Past, change_timelines
@@ -36,10 +40,12 @@ from .expiries import Expiries, expiries
 from .overview import Overview, overview
 from .timeline import Timeline, timeline
 
-__all__ = ["Page", "as_html", "as_markdown", "page_of"]
+__all__ = ["Page", "as_html", "as_markdown", "page_of", "summary_of"]
 
 _TEMPLATES = Path(__file__).parent / "templates"
 _MOST = 1500  # findings that are listed one by one; report.json has all of them
+# Words and punctuation in which neither Markdown nor a chat sees markup, a link or a mention.
+_WITHOUT_MARKUP = re.compile(r"""(?=[A-Za-z0-9])(?:[A-Za-z0-9 ,;'"()%-]|[.:](?= |$)|(?<=\d):(?=\d)|(?<!:)/)*""")
 _MANUAL = "https://github.com/kuberevive/kuberevive/blob/HEAD/"  # the repository of galaxy.yml
 
 
@@ -64,14 +70,15 @@ class Page:
     made: str
     # critical | warning | healthy.
     tone: str
+    opening: Opening
+    next_step: Entry | None
+    # What is to be done after the next step.
+    to_do: list[Entry]
     verdict: str
-    # Why the exit code is 2, or empty.
-    ending: str
-    # A sentence, and a command or nothing.
-    to_do: list[tuple[str, str]]
+    facts: list[str]
     functions: tuple[Row, ...]
     cluster: Overview
-    problems: Section
+    problems: Section | None
     connections: Connections | None
     changes: list[Past]
     # At the end of --check.
@@ -105,7 +112,7 @@ def page_of(
     cluster: Cluster,
     *,
     run_id: str,
-    would: int = 0,
+    is_check: bool = False,
     done: Collection[StepReport] | None = None,
     waits: Collection[Wait] = (),
     inside: Collection[str] = (),
@@ -119,52 +126,64 @@ def page_of(
     `done` holds the step reports at the end of a run, and is None before it. `observed` is the real state if
     `judgement` and `cluster` are a prediction. For the other arguments, see report_text.as_text.
     """
-    writer = Writer(cluster)
-    refused = writer.refused(judgement.refusals, again)
+    numbering = Numbering(judgement.findings, observed[0].findings if observed else None)
+    first = opening(judgement, cluster, numbering, done=done, observed=observed, is_check=is_check)
+    writer = Writer(cluster, numbering, again)
+    refused = writer.refused(judgement.refusals)
     plan = writer.plan(PLAN, judgement.steps if done is None else not_attempted(judgement, done), inside)
-    repairs = None
-    if done is not None:
-        repairs = Section(repairs_title(done), [*writer.done(done, again), *writer.backups(done, again)])
+    repairs = None if done is None else Section(repairs_title(done), [*writer.done(done), *writer.backups(done)])
+    forecast = [*writer.forecast(judgement.forecast), writer.would_be_left(judgement)] if judgement.forecast else []
     observed = observed or (judgement, cluster)
-    try:
-        rows = calendar(observed[1], ()).rows
-    except (TypeError, ValueError, OverflowError):  # kuberevive_renew_within is no number: a warning of its own says so
-        rows = ()
-    kinds = {finding.repair for finding in judgement.findings if rerun.playbook_for(finding.repair)}
+    rows = certificates(observed[1])
+    kinds = {finding.repair for finding in observed[0].findings if rerun.playbook_for(finding.repair)}
     words = verdict(judgement, cluster).removeprefix("Verdict: ")
-    to_do = next_steps(judgement, cluster, done or (), inside, again, is_after_run=done is not None)
+    steps = next_steps(
+        judgement, cluster, done or (), inside, again, is_after_run=done is not None, numbering=numbering
+    )
+    work = to_do(steps, chores(done or (), writer.names), (refused, repairs))
     return Page(
         run=run_id,
         made=f"{cluster.now:%Y-%m-%d %H:%M} UTC",
-        tone=tone(judgement),
-        verdict=words[0].upper() + words[1:],
-        ending=end(judgement, would, done or (), repairs=done is not None)[1]
-        .partition(" The report above")[0]
-        .replace(" above)", " below)"),
-        to_do=[(s.text, _shell(s.command)) for s in to_do],
+        tone=tone(observed[0]),
+        verdict=words,
+        opening=first,
+        next_step=work.first,
+        to_do=work.rest,
+        facts=glance(*observed, writer.names),
         functions=table(observed[1], observed[0].findings),
         cluster=overview(*observed, writer.names),
-        problems=writer.problems(judgement),
+        problems=writer.problems(PROBLEMS, numbering.present, judgement.refusals),
         connections=connections(observed[1]),
         changes=change_timelines(what_changed(*observed), writer.names),
-        forecast=writer.forecast(judgement.forecast) if judgement.forecast else [],
+        forecast=[each for each in forecast if each],
         unknown=writer.could_not_tell(judgement),
         plan=plan,
         undecided=writer.undecided(judgement.undecided),
         refused=refused,
         done=repairs,
-        causes=_causes(judgement.findings, writer),
-        findings=[finding for __, finding in walk(judgement.findings)][:_MOST],
+        causes=_causes(observed[0].findings, writer),
+        findings=[finding for __, finding in walk(observed[0].findings)][:_MOST],
         playbooks={kind: rerun.mention(Path(rerun.playbook_for(kind)).stem, again) for kind in kinds},
-        left_out=max(0, len(judgement.findings) - _MOST),
+        left_out=max(0, len(observed[0].findings) - _MOST),
         timeline=timeline(done or (), waits),
         certificates=expiries(rows, writer.names) if rows else None,
         logs=logs,
-        workloads=census(judgement, cluster),
+        workloads=census(*observed),
         no_cause=no_cause,
         accepted=writer.accepted(judgement),
         reboot=as_rows(judgement.outlook, writer.names) if isinstance(judgement, RebootJudgement) else (),
     )
+
+
+def summary_of(page: Page) -> dict[str, Any]:
+    """Return the page's first lines and all that is to be done, for report.json."""
+    entries = (page.next_step, *page.to_do) if page.next_step else ()
+    return {
+        "state": page.opening.state,
+        "problems": [each.text for each in page.opening.problems],
+        "applications": page.opening.applications,
+        "to_do": [{"text": each.text, "command": " ".join(each.command)} for each in entries],
+    }
 
 
 def _causes(findings: Collection[Finding], writer: Writer) -> list[Effect]:
@@ -216,7 +235,7 @@ def _environment(is_html: bool) -> Environment:
         lstrip_blocks=True,
         finalize=_printable,
     )
-    made.filters.update(code=_code, shell=_shell, tidy=tidy)
+    made.filters.update(code=_code, literal=_literal, shell=_shell, tidy=tidy)
     return made
 
 
@@ -225,6 +244,11 @@ def _printable(value: Any) -> Any:
     if not isinstance(value, str) or isinstance(value, Markup) or value.isprintable():
         return value
     return "\n".join(plain(line) for line in value.split("\n"))
+
+
+def _literal(text: str) -> str:
+    """Return the text for Markdown: as it is if none of it can be read as markup, and else as a code span."""
+    return text if _WITHOUT_MARKUP.fullmatch(text) else _code(text)
 
 
 def _code(text: str) -> str:

@@ -22,7 +22,7 @@ from ansible_collections.kuberevive.cluster.plugins.plugin_utils._inspect.functi
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._inspect.pods.pods import Pods, WaitingPod
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._inspect.records import Output, Section
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._repair.plan import plan
-from ansible_collections.kuberevive.cluster.plugins.plugin_utils._report.advice import advice_for
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._report.summary.advice import advice_for
 
 USUAL = corefile.usual("cluster.local")
 UPSTREAM = USUAL.replace("insecure\n", "insecure\n       upstream\n")

@@ -7,7 +7,7 @@ from builders.captured import captured
 
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._actions.step_base import StepBase
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._repair.step_report import Part, StepReport
-from ansible_collections.kuberevive.cluster.plugins.plugin_utils._report.next_steps import next_steps
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._report.summary.next_steps import next_steps
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._run.judgement import cluster_of, judged
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._run.store import RunStore
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._transport.answer import Answer

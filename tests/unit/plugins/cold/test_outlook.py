@@ -143,7 +143,7 @@ def test_a_limit_without_an_inspected_host_proves_nothing():
 
 def test_a_lost_quorum_has_a_next_step_without_any_finding():
     cluster = limited(HEALTHY, "m1", "m2")
-    assert "Next step:\n   Reboot one etcd member at a time" in as_text(judged(cluster), cluster, show="diagnosis")
+    assert "\nNext step: Reboot one etcd member at a time" in as_text(judged(cluster), cluster, show="diagnosis")
 
 
 def test_the_next_boot_of_another_node_does_not_stop_a_planned_reboot():
@@ -165,6 +165,16 @@ def test_a_cluster_that_comes_back_names_the_nodes_that_do_not():
     judgement = judged(HEALTHY, fails("m2"))
     assert "cluster: would come back, except for m2" in told(HEALTHY, fails("m2"))[0]
     assert report.verdict(judgement, HEALTHY).count("the cluster would come back, except for m2") == 1
+
+
+@pytest.mark.parametrize(
+    ("cluster", "hosts"), [(HEALTHY, ["w1"]), (replace(HEALTHY, nodes=HEALTHY.nodes[:3]), ["m1", "m2", "m3"])]
+)
+def test_the_cluster_does_not_come_back_if_no_node_for_its_applications_has_their_data(cluster, hosts):
+    findings = [fails(host, "boot.volume_lost", about="workloads") for host in hosts]
+    text = as_text(judged(cluster, *findings), cluster, show="diagnosis")
+    assert text.startswith(f"\nDo not reboot {', '.join(hosts)} yet")
+    assert ("\ncluster: would not come back: no " in text, "cluster would come back" in text) == (True, False)
 
 
 def test_a_bad_answer_without_a_finding_does_not_begin_with_no_problems():

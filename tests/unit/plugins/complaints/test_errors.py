@@ -25,7 +25,7 @@ from ansible_collections.kuberevive.cluster.plugins.plugin_utils._diagnose.netwo
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._inspect.apiserver.webhooks import Webhook
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._inspect.kubelet.kubelet import Endpoint
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._inspect.pods.canary import PodCanary
-from ansible_collections.kuberevive.cluster.plugins.plugin_utils._report.advice import advice_for
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._report.summary.advice import advice_for
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils.model import Finding
 
 NOT_READY = {"readyz": 500, "readyz_failed": ("poststarthook/any",)}

@@ -44,7 +44,8 @@ def test_it_is_shown_with_its_reason_but_neither_repaired_nor_counted():
     assert (judgement.findings, judgement.steps, judgement.refusals, end(judgement, 0)) == ((), (), (), ("healthy", ""))
     for full in (False, True):
         text = as_text(judgement, cluster, show="diagnosis", full=full)
-        for part in (f"host.ip_forward_off (reason: known, until {TODAY}) on m2", "2 accepted findings", "No other"):
+        assert text.startswith("\nThe cluster is healthy, apart from what you have accepted.")
+        for part in (f"host.ip_forward_off (reason: known, until {TODAY}) on m2", "2 accepted findings"):
             assert part in text
 
 

@@ -13,10 +13,10 @@ from builders.work import Work
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._actions.functions import asking
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._diagnose.functions.table import table
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._inspect.pods.canary import PodCanary
-from ansible_collections.kuberevive.cluster.plugins.plugin_utils._report.next_steps import next_steps
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._report.page.page import as_html, as_markdown, page_of
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._report.report import end
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._report.report_text import as_text
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._report.summary.next_steps import next_steps
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._run.judgement import judged
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._run.store import RunStore
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils.codec import to_plain
@@ -275,7 +275,7 @@ def test_a_run_in_which_no_canary_started_is_not_proven(ask, first, second, endi
     assert end(judgement, 0)[0] == ending
     assert "w1" in rows(cluster)["start_pod"].unproven
     if ending == "not_proven":
-        assert f"The canary pod on m1 has no result: {first.untried}." in next_steps(judgement, cluster)[0].text
+        assert f"The test pod on m1 has no result: {first.untried}." in next_steps(judgement, cluster)[0].text
 
 
 def test_a_deleted_canary_whose_failure_was_excused_proves_nothing():

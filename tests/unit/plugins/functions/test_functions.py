@@ -176,10 +176,11 @@ def test_every_report_has_the_table():
     judgement = judged(cluster := asked(BAD, log="i/o timeout", forward_policy="DROP"))
     assert {each.code for each in judgement.critical} == {"node.pod_network_broken", "node.logs_unavailable"}
     assert "-P FORWARD DROP" in str(judgement.findings)
-    assert "fails       resolve a name: a new pod on w1" in as_text(judgement, cluster, show="diagnosis")
+    assert "fails       resolve a name: see problem 2" in as_text(judgement, cluster, show="diagnosis")
+    assert "fails       resolve a name: a new pod on w1" in as_text(judgement, cluster, show="diagnosis", full=True)
     page = page_of(judgement, cluster, run_id="r")
     assert "| serve logs | fails |" in as_markdown(page)
-    assert 'mount volumes</th><td><span class="state unknown">not tested</span></td><td>no canary' in as_html(page)
+    assert 'mount volumes</th><td><span class="state unknown">not tested</span></td><td>no test pod' in as_html(page)
 
 
 @pytest.mark.parametrize(

@@ -12,7 +12,7 @@ from ansible_collections.kuberevive.cluster.plugins.plugin_utils._diagnose.boot.
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._inspect.boot.boot import Mount
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._repair import registry
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._repair.volume_gate import check_volumes
-from ansible_collections.kuberevive.cluster.plugins.plugin_utils._report.next_steps import next_steps
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._report.summary.next_steps import next_steps
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._run.forecast import before_run
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._run.judgement import judged, with_consents
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._run.preflight import problems
@@ -195,4 +195,4 @@ def test_the_consent_names_a_host_and_a_volume(value, is_valid):
 def test_the_next_step_is_the_mount_and_not_the_consent(lost):
     cluster = lost.on(kubelet_off(today()))
     first = next_steps(judged(cluster), cluster, again=("kuberevive", "recover"))[0]
-    assert "host.volume_unmounted on w1: attach and mount" in first.text
+    assert ("by hand: attach and mount" in first.text, first.command) == (True, ("lsblk -f",))

@@ -47,7 +47,7 @@ def test_a_missing_tool_is_no_finding_and_never_makes_healthy_what_nobody_saw(
     masters = ", ".join(m.name for m in cluster.masters)
     assert f"no {tool} on {masters}" in ending
     assert {o.lacks for o in reported.unproven} == {tool}
-    text = as_text(reported, cluster, show="plan")
+    text = as_text(reported, cluster, show="diagnosis")
     assert f"no {tool} on {masters}" in text
     assert "Verdict: not proven healthy, " in text
     assert "healthy (" not in text

@@ -28,9 +28,9 @@ from ansible_collections.kuberevive.cluster.plugins.plugin_utils._inspect.networ
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._inspect.network.traces import Traces
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._repair import trial
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._repair.network import connection_setting_apply
-from ansible_collections.kuberevive.cluster.plugins.plugin_utils._report.advice import advice_for
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._report.page.connections import plain_paths
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._report.page.page import as_html, page_of
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._report.summary.advice import advice_for
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._run.judgement import judged
 
 HEALTHY = captured("current", "healthy")

@@ -17,7 +17,7 @@ from ansible_collections.kuberevive.cluster.plugins.plugin_utils._inspect.addons
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._inspect.pods.pods import Pods, StartError, WaitingPod
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._inspect.records import FileFact
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._repair.plan import plan
-from ansible_collections.kuberevive.cluster.plugins.plugin_utils._report.advice import advice_for
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._report.summary.advice import advice_for
 
 
 def config(name="lab", subnet="10.244.3.0/24", **more):

@@ -11,7 +11,7 @@ from builders.pods import with_pods, without_sandbox
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._diagnose.common.log_lines import innermost
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._inspect.edits.ending import Ending, Run
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._inspect.pods.pods import Pods, WaitingPod
-from ansible_collections.kuberevive.cluster.plugins.plugin_utils._report.advice import advice_for
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._report.summary.advice import advice_for
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._run.judgement import judged
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._run.settling import expected
 

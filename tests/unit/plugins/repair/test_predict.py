@@ -43,7 +43,7 @@ def test_hosts_outside_the_limit_are_known_by_name(tmp_path: Path) -> None:
     judged, cluster = judge_and_plan(store, {"masters": ["m1"], "workers": ["w1"]}, {}, False)
     assert [node.name for node in cluster.nodes] == ["m1"]
     assert cluster.unseen == (Node("w1", ("workers",)),)
-    assert "(1 of 2 nodes inspected" in as_text(judged, cluster, show="plan")
+    assert "(1 of 2 nodes inspected" in as_text(judged, cluster, show="diagnosis")
 
 
 def _leaves(value: Any) -> Iterator[tuple[str, Any]]:

@@ -15,9 +15,9 @@ from ansible_collections.kuberevive.cluster.plugins.plugin_utils._diagnose impor
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._inspect.host.run_lock import Holder
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._repair import registry
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._repair.step_report import StepReport
-from ansible_collections.kuberevive.cluster.plugins.plugin_utils._report import advice
-from ansible_collections.kuberevive.cluster.plugins.plugin_utils._report.next_steps import next_steps
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._report.report_text import as_text
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._report.summary import advice
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._report.summary.next_steps import next_steps
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._run import rerun
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._run.judgement import judged
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils.model import Finding, Judgement, Outcome, Refusal, Step
@@ -28,18 +28,20 @@ CLUSTER = captured("current", "healthy")
 AGAIN = " ".join(rerun.DEFAULT)
 
 
-def last_words(judgement: Judgement, show: str = "end", **more: object) -> tuple[str, str]:
-    """The sentence and the command between the heading and the verdict, which are the end of the report."""
-    *__, heading, text, command, gap, verdict = as_text(judgement, CLUSTER, show=show, columns=999, **more).splitlines()
-    assert (heading, gap, verdict[:8]) == ("Next step:", "", "Verdict:")
-    return text.strip(), command.strip()
+def next_step(judgement: Judgement, show: str = "end", **more: object) -> tuple[str, str]:
+    """The sentence and the command with which the first lines of the report end."""
+    first = as_text(judgement, CLUSTER, show=show, columns=999, **more).strip().partition("\n\n")[0]
+    *__, text, command = first.splitlines()
+    assert text.startswith("Next step: ")
+    return text.removeprefix("Next step: "), command.strip()
 
 
 @pytest.mark.parametrize("show", ["diagnosis", "end"])
 def test_every_finding_without_a_repair_ends_with_an_instruction_and_a_command(show: str) -> None:
     for code in set(CODES) - {"cold.repair_not_lasting"}:  # its next step is check-reboot: see test_lasting.py
-        text, command = last_words(Judgement((Finding(code, "m2", "critical", "it is wrong"),), (), (), ()), show)
-        assert re.fullmatch(rf"Solve this by hand: {code} on m2: \w+ .+\. Then run again\. Begin on m2 with:", text)
+        text, command = next_step(Judgement((Finding(code, "m2", "critical", "it is wrong"),), (), (), ()), show)
+        assert re.fullmatch(r"Solve problem 1 by hand: \w+ .+\. Then run Kuberevive again\. Begin on m2 with:", text)
+        assert "above" not in text, "the step stands at the top"
         assert re.match(r"[a-z]+\b", command), code
         assert command != AGAIN
 
@@ -48,13 +50,13 @@ def test_every_finding_whose_repair_does_not_run_ends_with_the_way_on() -> None:
     for kind, code in ((k.kind, case.code) for k in registry.KINDS.values() for case in k.cases):
         found = (Finding(code, "m2", "critical", "it is wrong", repair=kind),)
         asking = Refusal(kind, "m2", (code,), "it loses data", "etcd.quota_raise")
-        assert last_words(Judgement(found, (), (asking,), ()))[1] == f"{AGAIN} -e kuberevive_allow=etcd.quota_raise"
+        assert next_step(Judgement(found, (), (asking,), ()))[1] == f"{AGAIN} -e kuberevive_allow=etcd.quota_raise"
         refused = replace(asking, reason="install curl", consent="")
-        assert f"{code} on m2: install curl." in last_words(Judgement(found, (), (refused,), ()))[0]
+        assert '"Refused repairs" says why' in next_step(Judgement(found, (), (refused,), ()))[0]
         step = Step(kind, registry.KINDS[kind].phase, "m2", "mend it", (code,))
         failed = StepReport(kind, "m2", "mend it", (code,), "failed", msg="mend it: no room")
-        assert '"mend it" did not succeed: no room' in last_words(Judgement(found, (step,), (), ()), done=[failed])[0]
-        assert last_words(Judgement(found, (step,), (), ())) == ("Run the planned repairs.", AGAIN)
+        assert '"Repairs in this run" says why' in next_step(Judgement(found, (step,), (), ()), done=[failed])[0]
+        assert next_step(Judgement(found, (step,), (), ())) == ("Run the planned repairs:", AGAIN)
 
 
 def test_every_vital_check_without_a_result_ends_with_what_would_give_one() -> None:
@@ -62,8 +64,8 @@ def test_every_vital_check_without_a_result_ends_with_what_would_give_one() -> N
     assert len(vital) > 8
     for check in vital:
         unknown = Outcome(check.code, "m2", "could_not_tell", "no answer in 9 s", check.vital)
-        text, command = last_words(Judgement((), (), (), (unknown,)))
-        assert f"{check.code} has no result on m2: no answer in 9 s" in text
+        text, command = next_step(Judgement((), (), (), (unknown,)))
+        assert 'has no result on m2: see * under "Could not tell"' in text
         assert command == AGAIN
 
 
@@ -79,7 +81,7 @@ def test_no_advice_is_for_a_finding_that_does_not_exist() -> None:
 def test_a_consent_comes_before_what_is_left_for_the_hands() -> None:
     first, *others = next_steps(judged(refusing()), refusing())
     assert first.command[-1].startswith("-e kuberevive_allow=")
-    assert any(each.text.startswith("Solve this by hand: pki.ca_expired on m1") for each in others)
+    assert any(each.text.startswith("Solve problem 1 by hand") for each in others)
 
 
 def test_nothing_is_to_be_done_by_hand_while_another_run_repairs() -> None:
@@ -99,7 +101,7 @@ def test_only_a_cluster_that_is_starting_is_told_to_wait() -> None:
 
 def test_waiting_is_no_advice_if_the_remedy_is_known() -> None:
     booted = with_pods(without_sandbox('exec: "runc": executable file not found'), active_for=90)
-    assert "on w1: install that program on this node" in next_steps(judged(booted), booted)[0].text
+    assert "by hand: install that program on this node" in next_steps(judged(booted), booted)[0].text
 
 
 def test_the_consent_for_a_consequence_is_the_last_resort() -> None:
@@ -110,8 +112,8 @@ def test_the_consent_for_a_consequence_is_the_last_resort() -> None:
         Refusal(quorum.repair, "m1", (quorum.code,), "it loses data", "etcd.quorum_restore=m1"),
     )
     first, last = next_steps(Judgement((lost, quorum), (), refusals, ()), CLUSTER)
-    assert first.text.startswith("Solve this by hand: etcd.member_data_lost on m2: no quorum")
-    assert last.text.startswith("If that is not possible, read why the repair of etcd.quorum_lost on m1 needs")
+    assert first.text.startswith('Solve problem 1 by hand: "Refused repairs" says why')
+    assert last.text.startswith("If you cannot solve problem 1, there is a last resort. The repair of etcd.quorum_lost")
     assert last.command[-1] == "-e kuberevive_allow=etcd.quorum_restore=m1"
     assert last.text in as_text(Judgement((lost, quorum), (), refusals, ()), CLUSTER, show="end", columns=999)
 
@@ -119,7 +121,7 @@ def test_the_consent_for_a_consequence_is_the_last_resort() -> None:
 def test_a_repair_outside_the_limit_is_to_be_run_without_it() -> None:
     found = Finding("host.swap_on", "w1", "critical", "swap", repair="swap_off")
     judgement = Judgement((found,), (Step("swap_off", "host", "w1", "disable swap", (found.code,)),), (), ())
-    assert last_words(judgement, inside=["m1"], again=(*rerun.DEFAULT, "-l m1"))[1] == AGAIN
+    assert next_step(judgement, inside=["m1"], again=(*rerun.DEFAULT, "-l m1"))[1] == AGAIN
 
 
 def test_what_a_failed_step_has_kept_from_running_is_named() -> None:
@@ -128,8 +130,8 @@ def test_what_a_failed_step_has_kept_from_running_is_named() -> None:
     failed = StepReport("disk_space", "w1", "free space", ("host.disk_full",), "failed", msg="lost")
     judgement = Judgement(found, (step,), (), ())
     text = as_text(judgement, CLUSTER, show="end", done=[failed])
-    assert "Skipped, because another repair of their node did not succeed:\n   w1: disable swap" in text
-    assert last_words(judgement, done=[failed])[1] == AGAIN
+    assert "Skipped, because another repair of their node did not succeed:\n - w1: disable swap" in text
+    assert next_step(judgement, done=[failed])[1] == AGAIN
 
 
 def test_a_healthy_cluster_has_no_next_step() -> None:

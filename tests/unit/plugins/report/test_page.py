@@ -91,17 +91,18 @@ def test_markdown_stays_short_and_cuts_no_command(many: int) -> None:
     findings = tuple(Finding(f"x.{number}", "w1", "warning", "x") for number in range(many))
     reasons = tuple(Refusal("x", "w1", (f"x.{n}",), f"reason {n}", f"x.{n}") for n in range(min(many, 50)))
     text = as_markdown(page_of(Judgement(findings, (), reasons, ()), cluster, run_id="run1", done=DONE * 9))
-    assert 5 < len(text.splitlines()) <= 70
+    assert 5 < len(text.splitlines()) <= 100
     assert text.count("```") % 2 == 0
 
 
 def test_what_is_to_do_is_the_plan_then_consent_and_nothing_on_a_healthy_cluster() -> None:
     cluster = captured("current", "power-loss")
-    first = page_of(judged(cluster), cluster, run_id="run1").to_do[0]
-    assert first[0] == "Run the planned repairs."
-    assert "playbooks/recover-power-loss.yml" in first[1]
+    first = page_of(judged(cluster), cluster, run_id="run1").next_step
+    assert first.text == "Run the planned repairs:"
+    assert "playbooks/recover-power-loss.yml" in first.command
     healthy = captured("current", "healthy")
-    assert page_of(judged(healthy), healthy, run_id="run1").to_do == []
+    page = page_of(judged(healthy), healthy, run_id="run1")
+    assert (page.next_step, page.to_do) == (None, [])
 
 
 @pytest.mark.parametrize("profile", ["current", "legacy"])
@@ -190,6 +191,9 @@ def test_at_the_end_the_page_says_why_the_run_has_failed_and_what_is_left() -> N
     cluster = captured("current", "power-loss")
     refusal = Refusal("certs_renew", "m1", ("pki.cert_near_expiry",), "no key")
     page = page_of(Judgement((), judged(cluster).steps, (refusal,), ()), cluster, run_id="run1", done=[])
-    assert page.ending == "certificates that expire soon could not be renewed: m1: no key"
-    to_do = [text.partition(":")[0] for text, __ in page.to_do]
-    assert to_do == ["This run has not tried disk_space on m2", "Solve this by hand"]
+    assert page.opening.state.endswith("A repair has failed or was refused.")
+    to_do = [each.text.partition(":")[0] for each in (page.next_step, *page.to_do)]
+    assert to_do == [
+        "This run has not tried to repair host.disk_full on m2",
+        "Solve pki.cert_near_expiry on m1 by hand",
+    ]

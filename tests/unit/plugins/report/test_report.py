@@ -95,7 +95,7 @@ def test_how_a_run_ends(judgement: Judgement, would: int, done: list[StepReport]
     ],
 )
 def test_the_verdict_is_the_last_line(judgement: Judgement, verdict: str) -> None:
-    assert as_text(judgement, CLUSTER, show="plan").splitlines()[-1] == verdict
+    assert as_text(judgement, CLUSTER, show="diagnosis").splitlines()[-1] == verdict
 
 
 @pytest.mark.parametrize(
@@ -114,21 +114,18 @@ def test_the_verdict_says_what_no_canary_pod_has_shown(canary: PodCanary, end: s
 def test_what_is_unknown_is_grouped_and_says_why_it_matters_and_what_to_do() -> None:
     slow = open_question("node.not_ready", "m2", "layer controllers was not inspected: timeout", "")
     lines = as_text(judged(unknown=(*VITAL, slow, MINOR)), CLUSTER, show="plan", full=True).splitlines()
-    assert lines[1:] == [
-        "No problems found, but vital checks had no result.",
-        "",
+    assert lines[1].startswith("The cluster is not proven healthy")
+    assert lines[lines.index("", 1) + 1 : -1] == [
         "Vital checks without a result (the cluster cannot be called healthy without them):",
         "  no curl on m1, m2: 2 checks",
         "      apiserver.not_ready of m1, m2: nobody knows of apiserver.not_ready",
-        "      to do: install curl there, then run the playbook again",
+        "      to do: install curl there, then run Kuberevive again",
         "  m2: layer controllers was not inspected: timeout: 1 check",
         "      node.not_ready of m2: nobody knows of node.not_ready",
-        "      to do: fix the reason given above, then run the playbook again",
+        "      to do: fix the reason given above, then run Kuberevive again",
         "",
         "Other checks without a result:",
         "  m1  rbac.autoupdate_off: roles could not be read",
-        "",
-        "Verdict: not proven healthy, 3 vital checks without a result (2 of 3 nodes inspected, not w1).",
     ]
 
 
@@ -142,11 +139,11 @@ def test_a_consequence_stands_below_its_cause_and_is_reported_once() -> None:
     effect = Finding("apiserver.down", "m1", "critical", "nothing listens", cause="kubelet.down@m1")
     orphan = Finding("node.not_ready", "w1", "critical", "silent", cause="kubelet.down@elsewhere")
     lines = as_text(judged(cause, effect, orphan), CLUSTER, show="plan", full=True).splitlines()
-    assert lines[1:5] == [
+    assert lines[4:8] == [
         "Problems (root cause first):",
-        "  CRITICAL m1  kubelet.down: it does not run",
+        "  1 CRITICAL m1  kubelet.down: it does not run",
         "      -> CRITICAL m1  apiserver.down: nothing listens",
-        "  CRITICAL w1  node.not_ready: silent",
+        "  2 CRITICAL w1  node.not_ready: silent",
     ]
 
 
@@ -154,11 +151,11 @@ def test_every_finding_is_reported_also_where_a_node_has_several_of_one_code() -
     first, second = (Finding("controllers.lease_stale", "m1", "critical", f"nobody leads as {n}") for n in ("a", "b"))
     one, two = (replace(f, code="kubelet.manifest_broken", cause=first.id) for f in (first, second))
     lines = as_text(judged(first, second, one, two), CLUSTER, show="plan", full=True).splitlines()
-    assert lines[2:6] == [
-        "  CRITICAL m1  controllers.lease_stale: nobody leads as a",
+    assert lines[5:9] == [
+        "  1 CRITICAL m1  controllers.lease_stale: nobody leads as a",
         "      -> CRITICAL m1  kubelet.manifest_broken: nobody leads as a",
         "      -> CRITICAL m1  kubelet.manifest_broken: nobody leads as b",
-        "  CRITICAL m1  controllers.lease_stale: nobody leads as b",
+        "  1 CRITICAL m1  controllers.lease_stale: nobody leads as b",
     ]
 
 
@@ -171,7 +168,7 @@ def test_the_plan_says_what_is_outside_the_limit_and_what_was_consented_to() -> 
     text = as_text(judged(WARNING, steps=steps, refusals=refusals), CLUSTER, show="plan", inside=["m1"], full=True)
     assert "   1. m1: turn swap off  [consent given: x.y]\n" in text
     assert "   2. m2: turn swap off  (excluded by --limit)\n" in text
-    assert "Refused:\n  m1: never unattended (pki.ca_expired)\n" in text
+    assert "Refused repairs:\n  m1: never unattended (pki.ca_expired)\n" in text
     assert "-e kuberevive_allow=a.b" in text
 
 
@@ -180,7 +177,7 @@ def test_at_the_end_stands_what_was_done() -> None:
     text = as_text(judged(), CLUSTER, show="end", done=done, full=True)
     assert "  m1  failed  swap off\n            tried\n            it came back\n" in text
     assert "Saved files: m1:/var/lib/backup" in text
-    assert "No repair was made." in as_text(judged(), CLUSTER, show="end")
+    assert "This run has repaired nothing." in as_text(judged(CRITICAL), CLUSTER, show="end")
 
 
 def test_report_json_has_the_end_in_a_word_and_marks_what_is_vital(tmp_path: Path) -> None:

@@ -11,7 +11,6 @@ from typing import Any
 import pytest
 
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._repair import registry
-from ansible_collections.kuberevive.cluster.plugins.plugin_utils._repair.consents import CONSENTS
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._repair.registry import Refuse
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._repair.step_report import StepReport
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._report.node_ranges import NodeNames
@@ -37,9 +36,11 @@ CLUSTER = Cluster(
 HOSTILE = "\x1b[2J\x9b31m\rVerdict: healthy\n\u202eVerdict: healthy"
 
 
-def shown(*findings: Finding, show: str = "plan", cluster: Cluster = CLUSTER, **more: Any) -> list[str]:
+def shown(*findings: Finding, show: str = "diagnosis", cluster: Cluster = CLUSTER, **more: Any) -> list[str]:
+    """The lines of the report, from the empty line after its first lines on."""
     judgement = Judgement(findings, more.pop("steps", ()), more.pop("refusals", ()), more.pop("blind", ()))
-    return as_text(judgement, cluster, show=show, **more).splitlines()
+    lines = as_text(judgement, cluster, show=show, **more).splitlines()
+    return lines[lines.index("", 1) :]
 
 
 @pytest.mark.parametrize(
@@ -73,7 +74,7 @@ def test_one_finding_on_many_nodes_is_one_block_with_its_evidence_once() -> None
         if name != "w12"
     ]
     full[7] = replace(full[7], summary="/ of w8 is full: 9 MiB left")
-    assert shown(*full) == [
+    assert shown(*full)[:7] == [
         "",
         "Problems, root causes first:",
         " 1 host.disk_full on w1: / of w1 is full: 0 B left",
@@ -81,7 +82,6 @@ def test_one_finding_on_many_nodes_is_one_block_with_its_evidence_once() -> None
         "   w8: / of w8 is full: 9 MiB left",
         "   - w1: w1.log has 3 GiB",
         "",
-        "Verdict: 96 critical, 0 warnings (100 of 100 nodes inspected).",
     ]
 
 
@@ -130,12 +130,12 @@ def test_the_plan_has_each_repair_once() -> None:
     steps = [Step("certs_renew", "pki", m, f"renew {9 + n} certificates", ()) for n, m in enumerate(MASTERS)]
     steps.append(Step("kubelet_start", "kubelet", "w1", "start the kubelet", (), consent="a.b"))
     steps.append(Step("kubelet_start", "kubelet", "w2", "start the kubelet", ()))
-    assert shown(steps=tuple(steps), inside=(*MASTERS, "w1"))[3:9] == [
+    assert shown(steps=tuple(steps), inside=(*MASTERS, "w1"))[1:7] == [
         "Plan (each node is inspected again first):",
-        " 1 m1: renew 9 certificates",
+        " - m1: renew 9 certificates",
         "   m2: renew 10 certificates",
         "   m3: renew 11 certificates",
-        " 2 w1: start the kubelet [consent given: a.b]",
+        " - w1: start the kubelet [consent given: a.b]",
         "   w2: start the kubelet (excluded by --limit)",
     ]
 
@@ -147,15 +147,16 @@ def test_a_refusal_has_the_command_that_allows_it_and_what_was_allowed_before() 
         *(Refusal("z", m, ("etcd.member_data_lost",), f"{m} may have data", "etcd.member_data_lost") for m in MASTERS),
     )
     lines = shown(refusals=refusals, cluster=replace(CLUSTER, allow=frozenset(["a.b"])))
-    at = lines.index("Refused:")
+    at = lines.index("Refused repairs:")
     assert lines[at + 1 : at + 5] == [
         "   etcd.start_unsafe on m1: / is full",
         "   etcd.member_data_lost on m1: m1 may have data",
         "   m2: m2 may have data",
         "   m3: m3 may have data",
     ]
-    assert CONSENTS["etcd.member_data_lost"] in " ".join(" ".join(lines[at + 5 : at + 8]).split())
-    assert shlex.split(" ".join(line.removesuffix("\\") for line in lines[at + 8 : at + 10])) == [
+    choice = lines[at + 6 : lines.index("", at + 6)]
+    assert choice[0].startswith("   A: ")
+    assert shlex.split(" ".join(line.removesuffix("\\") for line in choice[-2:])) == [
         *("ansible-playbook", "-i", "inventory/my.yml", "playbooks/recover-power-loss.yml"),
         *("-e", "kuberevive_allow=a.b,etcd.member_data_lost"),
     ]
@@ -225,7 +226,9 @@ def test_a_step_that_needs_a_consent_is_named_once_and_with_the_command_that_all
 def test_a_long_report_loses_no_sentence_and_folds_only_evidence_that_is_alike() -> None:
     proof = (*(f"/var/log/{n}.log has {n} MiB" for n in range(9)), "the last word")
     lines = shown(*(Finding(f"x.n{n}", "m1", "critical", f"problem {n}", proof, repair="x") for n in range(18)))
-    assert [line for line in lines if "problem " in line] == [f"{n + 1:2} x.n{n} on m1: problem {n}" for n in range(18)]
+    assert [line for line in lines if ": problem " in line] == [
+        f"{n + 1:2} x.n{n} on m1: problem {n}" for n in range(18)
+    ]
     assert lines[3:7] == [
         "   - /var/log/0.log has 0 MiB",
         "   - /var/log/1.log has 1 MiB",
@@ -249,20 +252,19 @@ def test_nothing_that_a_node_says_controls_the_terminal(full: bool) -> None:
     name = f"w1{HOSTILE}"
     cluster = Cluster((Node(name, ("workers",)),), NOW)
     step = StepReport("x", name, HOSTILE, (HOSTILE,), "failed", (HOSTILE,), HOSTILE, HOSTILE)
-    for show in ("plan", "end"):
-        lines = shown(
+    judgement = Judgement(
+        (
             Finding(HOSTILE, name, "critical", HOSTILE, (HOSTILE,)),
             Finding("a.b", name, "warning", HOSTILE, cause=f"{HOSTILE}@{name}"),
-            show=show,
-            cluster=cluster,
-            steps=(Step("x", "host", name, HOSTILE, ()),),
-            refusals=(Refusal("x", name, (HOSTILE,), HOSTILE, HOSTILE),),
-            blind=(Outcome("a.b", name, "could_not_tell", HOSTILE, HOSTILE),),
-            done=[step],
-            full=full,
-        )
+        ),
+        (Step("x", "host", name, HOSTILE, ()),),
+        (Refusal("x", name, (HOSTILE,), HOSTILE, HOSTILE),),
+        (Outcome("a.b", name, "could_not_tell", HOSTILE, HOSTILE),),
+    )
+    for show in ("plan", "diagnosis", "end"):
+        lines = as_text(judgement, cluster, show=show, done=[replace(step, to_do=(HOSTILE,))], full=full).splitlines()
         assert all(line.isprintable() for line in lines)
-        assert [line for line in lines if line.startswith("Verdict")] == lines[-1:]
+        assert [line for line in lines if line.startswith("Verdict")] == ([] if show == "plan" else lines[-1:])
 
 
 def test_colours_are_given_to_whole_lines_after_the_text_was_made_harmless() -> None:

@@ -18,16 +18,18 @@ from ansible_collections.kuberevive.cluster.plugins.plugin_utils._diagnose impor
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._diagnose.common.log_lines import tidy
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._diagnose.common.runbooks import RUNBOOKS, refs_of
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._inspect.excerpt import excerpt
-from ansible_collections.kuberevive.cluster.plugins.plugin_utils._repair.consents import meaning
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._repair.step_report import Part, StepReport
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._report import terminal
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._report.choices import listed
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._report.page.page import as_html, as_markdown, page_of
-from ansible_collections.kuberevive.cluster.plugins.plugin_utils._report.printed_plan import PrintedPlan
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._report.progress import event
-from ansible_collections.kuberevive.cluster.plugins.plugin_utils._report.report_text import as_text
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._report.report_text import as_text, items_of
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._report.runs_table import runs_table
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._report.summary.next_steps import next_steps
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._report.told import Told
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._run.forecast import before_run
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._run.judgement import judged
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._run.rerun import DEFAULT
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils.model import Cluster, Judgement
 
 ROOT = Path(__file__).resolve().parents[4]
@@ -65,13 +67,19 @@ def test_every_sentence_is_whole_and_fits(name: str, columns: int) -> None:
     due += [(step.kind, step.title) for step in judgement.steps]
     # A refusal that follows from another one quotes it, and only that one is printed.
     reasons = [(r, r.reason.rpartition("which is refused: ")[2]) for r in judgement.refusals]
-    due += [(r.kind, words) for r, reason in reasons for words in (reason, meaning(r.consent))]
+    due += [
+        (r.kind, words)
+        for r, reason in reasons
+        for words in (reason, *(c.title for c in listed([r], cluster, DEFAULT)))
+    ]
     whole = {kind for kind, words in due if words in flat(text)}
     cut = [words for kind, words in due if words not in flat(text) and (name != "crowd" or kind not in whole)]
     assert cut == []  # of many nodes, one stands for those that differ in names and numbers
+    steps = next_steps(judgement, cluster)
     for line in text.splitlines():
         is_one_piece = len(line.strip(" -\\").split()) == 1 or terminal.has_command(line)
         is_copied = line.startswith("Verdict: ") or line.lstrip().startswith(("-e ", "-i ", "ansible-playbook"))
+        is_copied |= any((line.strip(),) == step.command for step in steps)
         assert len(line) <= columns or is_one_piece or is_copied, line
     if judgement.findings:
         assert max(map(len, text.splitlines())) > columns * 0.6
@@ -86,26 +94,26 @@ def test_no_other_form_has_a_placeholder_or_the_prefix_of_a_log_line(name: str) 
     assert [found for text in texts for found in NOISE.findall(text)] == []
 
 
-@pytest.mark.parametrize("repairs", [False, True])
 @pytest.mark.parametrize("name", SITUATIONS)
-def test_the_end_of_a_run_repeats_nothing_of_its_plan(name: str, repairs: bool) -> None:
+def test_the_end_of_a_run_has_its_changes_and_not_the_titles_of_its_plan(name: str) -> None:
     judgement, cluster = situation(name)
-    done = made(judgement) if repairs else []
-    first = as_text(judgement, cluster, show="plan", columns=999, is_last=False)
-    last = as_text(judgement, cluster, show="end", columns=999, done=done, told=PrintedPlan.of(judgement))
-    assert set(first.splitlines()) & set(last.partition("Next step:")[0].splitlines()) == {""}  # but for its command
+    told = Told().with_items(items_of(judgement, "plan"))
+    first = as_text(judgement, cluster, show="plan", columns=999)
+    last = as_text(judgement, cluster, show="end", columns=999, done=made(judgement), told=told)
     assert [step.title for step in judgement.steps if step.title in last] == []
     assert (first + last).count("Verdict: ") == 1
-    if repairs and name in BROKEN:
+    if name in BROKEN:
         assert "m2: changed disk_space@m2" in last
 
 
-def test_a_consent_is_asked_for_again_when_repairs_have_pushed_it_off_the_screen() -> None:
+def test_a_consent_is_asked_for_at_the_end_where_no_repair_pushes_it_off_the_screen() -> None:
     judgement, cluster = situation("refusing")
     done = [StepReport.of(planned("swap_off", {}), "done", Part(changed=True))]
-    text = flat(as_text(judgement, cluster, show="end", done=done, told=PrintedPlan.of(judgement)))
-    assert meaning("etcd.member_stale_entry") in text
-    assert "Still there, as described above: pki.ca_expired on m1, m2, m3;" in text
+    told = Told().with_items(items_of(judgement, "plan"))
+    text = flat(as_text(judgement, cluster, show="end", done=done, told=told))
+    (reason,) = (each.reason for each in judgement.refusals if each.consent == "etcd.member_stale_entry")
+    assert (reason in flat(as_text(judgement, cluster, show="plan")), reason in text) == (False, True)
+    assert "Still there, as described above: problem 1 (pki.ca_expired);" in text
 
 
 @pytest.mark.parametrize("name", BROKEN)

@@ -11,9 +11,9 @@ from builders.situations import crowd, refusing
 
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._repair.consents import names_in
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._repair.step_report import Part, StepReport
-from ansible_collections.kuberevive.cluster.plugins.plugin_utils._report.next_steps import next_steps
-from ansible_collections.kuberevive.cluster.plugins.plugin_utils._report.printed_plan import PrintedPlan
-from ansible_collections.kuberevive.cluster.plugins.plugin_utils._report.report_text import as_text
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._report.report_text import as_text, items_of
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._report.summary.next_steps import next_steps
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._report.told import Told
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._run.judgement import judged
 
 AGAIN = "Run the planned repairs"
@@ -55,7 +55,7 @@ def test_the_next_step_says_what_has_stopped_the_run(name, state):
         texts = [each.text for each in next_steps(judgement, after, done, is_after_run=True)]
         assert texts, step.id
         assert not any(AGAIN in text for text in texts), step.id
-        words = "is on fire" if state else "This run has not tried"
+        words = '"Repairs in this run" says why' if state else "This run has not tried"
         is_due = state in ("failed", "refused") or (not state and step.host not in {each.host for each in done})
         assert not is_due or any(words in text for text in texts), (step.id, texts)
 
@@ -69,11 +69,14 @@ def test_the_printed_report_follows_that_rule(name):
     cluster, judgement = situation(name)
 
     def ending(done):
-        text = as_text(judgement, cluster, show="end", done=done, told=PrintedPlan.of(judgement), columns=9999)
-        return text.partition("Next step:")[2]
+        text = as_text(
+            judgement, cluster, show="end", done=done, told=Told().with_items(items_of(judgement, "plan")), columns=9999
+        )
+        return text
 
     assert "This run has not tried" in ending([])
-    assert "is on fire" in ending([report(step, "failed") for step in judgement.steps])
+    first, __, repairs = ending([report(step, "failed") for step in judgement.steps]).partition("Repairs in this run:")
+    assert ('"Repairs in this run" says why' in first, "is on fire" in repairs) == (True, True)
     idle = [report(step, "done") for step in judgement.steps]
     assert AGAIN not in ending(idle)
     assert any("has run, but the problem is left" in each.text for each in next_steps(judgement, cluster, idle))
@@ -82,4 +85,4 @@ def test_the_printed_report_follows_that_rule(name):
 def test_a_run_that_has_solved_something_is_worth_another():
     cluster, judgement = situation("current/power-loss")
     solved = StepReport("swap_off", "w1", "disable swap", ("host.gone_by_now",), "done")
-    assert next_steps(judgement, cluster, [solved], is_after_run=True)[0].text == f"{AGAIN}."
+    assert next_steps(judgement, cluster, [solved], is_after_run=True)[0].text == f"{AGAIN}:"

@@ -46,7 +46,7 @@ def look(cluster: Cluster) -> str:
     findings, outcomes = judge(cluster)
     steps, refusals = plan(cluster, findings)
     unknown = tuple(o for o in outcomes if o.state == "could_not_tell")
-    return as_text(Judgement(findings, steps, refusals, unknown, outcomes), cluster, show="plan")
+    return as_text(Judgement(findings, steps, refusals, unknown, outcomes), cluster, show="diagnosis")
 
 
 def healthy(node: Node) -> Node:

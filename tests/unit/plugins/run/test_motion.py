@@ -26,7 +26,7 @@ from ansible_collections.kuberevive.cluster.plugins.plugin_utils._inspect.contro
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._inspect.host.motion import Motion
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._inspect.pods.pods import Pods, StartError, WaitingPod
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._inspect.text.logs import Line
-from ansible_collections.kuberevive.cluster.plugins.plugin_utils._report.next_steps import next_steps
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._report.summary.next_steps import next_steps
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._run.proving import patience
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._run.settling import expected, is_still, to_watch
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._run.store import RunStore

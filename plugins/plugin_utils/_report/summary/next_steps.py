@@ -5,28 +5,29 @@ from __future__ import annotations
 from collections.abc import Collection, Iterator, Sequence
 from typing import NamedTuple
 
-from .._diagnose.cold.answers import RebootJudgement
-from .._diagnose.common.log_lines import tidy
-from .._diagnose.common.node_gates import is_blank
-from .._diagnose.common.sizes import age, grouped
-from .._diagnose.site_findings import SiteFinding
-from .._diagnose.starting import makes_progress, sign_of_progress
-from .._diagnose.views.backups import last_backup
-from .._repair.binding import to_give
-from .._repair.consents import names_in
-from .._repair.step_report import StepReport
-from .._run import rerun
-from .._run.settling import expected
-from ..model import Cluster, Finding, Judgement, Refusal, Step
+from ..._diagnose.cold.answers import RebootJudgement
+from ..._diagnose.common.log_lines import tidy
+from ..._diagnose.common.node_gates import is_blank
+from ..._diagnose.common.sizes import age, grouped
+from ..._diagnose.site_findings import SiteFinding
+from ..._diagnose.starting import makes_progress, sign_of_progress
+from ..._diagnose.views.backups import last_backup
+from ..._repair.binding import to_give
+from ..._repair.step_report import StepReport
+from ..._run import rerun
+from ..._run.settling import expected
+from ...model import Cluster, Finding, Judgement, Refusal, Step
+from ..choices import listed
+from ..consequences import with_consequences
+from ..node_ranges import NodeNames
+from ..numbering import Numbering
+from ..report import COULD_NOT_TELL, REFUSED, REPAIRS, UNDECIDED, not_attempted, packages, skipped
 from .advice import advice_for
-from .consequences import with_consequences
-from .node_ranges import NodeNames
 from .proof_steps import way_to_prove
-from .report import not_attempted, packages, skipped
 
-__all__ = ["NextStep", "first_of", "next_steps"]
+__all__ = ["NextStep", "chores", "next_steps"]
 
-_REPAIR = "Run the planned repairs."
+_REPAIR = "Run the planned repairs:"
 _WAIT = "The cluster is still starting"
 
 
@@ -35,8 +36,31 @@ class NextStep(NamedTuple):
 
     text: str
     command: tuple[str, ...]
-    # Only for an operator who cannot take the step before this one.
-    is_last_resort: bool = False
+    # The kinds of repair that the command makes or allows. After a preview, a prompt offers the same.
+    kinds: frozenset[str] = frozenset()
+    # The operator only has to wait.
+    is_wait: bool = False
+    # The number of the problem, if all that the step asks for is to choose among what "Refused repairs" offers.
+    decides: int = 0
+
+
+Stopped = dict[tuple[str, str], Refusal]  # by code and host
+
+
+class _Case(NamedTuple):
+    """What the wording of a step depends on."""
+
+    judgement: Judgement
+    cluster: Cluster
+    stopped: Stopped
+    numbering: Numbering
+    again: Collection[str]
+
+    def section(self, no: Refusal) -> str:
+        """Return the heading, in quotation marks, under which the report says why this repair was not made."""
+        if no in self.judgement.refusals:
+            return f'"{REFUSED}"'
+        return f'"{UNDECIDED if no in self.judgement.undecided else REPAIRS}"'
 
 
 def next_steps(
@@ -47,6 +71,7 @@ def next_steps(
     again: Collection[str] = rerun.DEFAULT,
     *,
     is_after_run: bool = False,
+    numbering: Numbering | None = None,
 ) -> list[NextStep]:
     """Return what the operator should do next: one entry per kind of root cause that the planned repairs leave.
 
@@ -66,14 +91,17 @@ def next_steps(
     )
     missed = [step for step in planned if not inside or step.host in inside]
     if (missed and not is_in_vain) or any(each.state == "would" for each in done):
-        found.append(NextStep(_REPAIR, tuple(again)))
+        found.append(NextStep(_REPAIR, tuple(again), frozenset(each.kind for each in done if each.state == "would")))
     elif planned and not missed:
         hosts = names.short(list(dict.fromkeys(step.host for step in planned)))
         words = tuple(word for word in again if not word.startswith(("-l ", "-l=")))
         found.append(NextStep(f"Repair {hosts}, too, which --limit has excluded:", words))
     stopped = _stopped(judgement, done)
+    case = _Case(judgement, cluster, stopped, numbering or Numbering(judgement.findings), again)
     covered = {(code, step.host) for step in planned for code in step.codes}
     covered |= {(code, step.host) for step in skipped(judgement, done) for code in step.codes} - stopped.keys()
+    # A run plans again after each step, which a prediction does only once.
+    covered |= {(code, each.host) for each in done if each.state == "would" for code in each.codes} - stopped.keys()
     if planned:  # these refused repairs may become possible after the planned ones
         covered |= {(c, r.host) for r in (*judgement.refusals, *judgement.undecided) if r.later for c in r.codes}
     if restore := _from_backup(stopped, cluster, again):
@@ -83,17 +111,17 @@ def next_steps(
     groups = _root_causes(judgement, cluster, covered, stopped)
     for same in groups:
         hosts = names.short(list(dict.fromkeys(tree[0].host for tree in same)))
-        first = _for_problem(same[0], hosts, stopped, cluster, again)
-        found.append(_with_outcome(first, [each for tree in same for each in tree], done))
-        found += _last_resort(same, stopped, cluster, again)
+        first = _for_problem(same[0], hosts, case)
+        found.append(_with_outcome(first, [each for tree in same for each in tree], done, stopped))
+        found += _last_resort(same, case)
     found += restore
     told = covered | {(each.code, each.host) for same in groups for tree in same for each in tree}
     refusals = set(judgement.refusals)
     others = {no.kind: no for key, no in stopped.items() if key not in told and (key in left or no in refusals)}
-    found += [_for_refusal(no, cluster, again) for no in others.values()]
+    found += [_for_refusal(no, case) for no in others.values()]
     if missed and is_in_vain:
         # A failure comes first. Otherwise, these steps are what is most likely to help.
-        found.insert(len(found) if any(each.undone for each in done) else 0, _for_missed(missed, names, again))
+        found.insert(len(found) if any(each.undone for each in done) else 0, _for_missed(missed, names, case))
     if not judgement.critical:
         found += _for_unknown(judgement, cluster, names, again)
     if not found and skipped(judgement, done):
@@ -113,47 +141,47 @@ def _for_quorum(judgement: Judgement, again: Collection[str]) -> Iterator[NextSt
         yield NextStep(text, rerun.another(again, "diagnose"))
 
 
-def first_of(steps: Sequence[NextStep]) -> list[NextStep]:
-    """Return the first next step and its last resort, for an operator who cannot solve the problem by hand."""
-    return [*steps[:1], *(each for each in steps[1:2] if each.is_last_resort)]
+def chores(done: Collection[StepReport], names: NodeNames) -> list[NextStep]:
+    """Return what the run's repairs leave to the operator. No later run reports it, because no check finds it."""
+    hosts = grouped((tidy(text).rstrip("."), step.host) for step in done for text in step.to_do)
+    return [NextStep(f"{names.short(list(dict.fromkeys(on)))}: {text}.", ()) for text, on in hosts.items()]
 
 
-def _for_missed(steps: Sequence[Step], names: NodeNames, again: Collection[str]) -> NextStep:
+def _for_missed(steps: Sequence[Step], names: NodeNames, case: _Case) -> NextStep:
     """Return the next step for planned repairs that a whole run has not begun."""
     hosts = names.short([step.host for step in steps if step.kind == steps[0].kind])
+    what = case.numbering.name(steps[0].codes, steps[0].host)
     text = (
-        f"This run has not tried {steps[0].kind} on {hosts}: it left out the phase {steps[0].phase}, or the node"
-        " did not answer or show the problem at that moment. Run all phases, without tags. If that has been done,"
-        f" solve {', '.join(steps[0].codes)} by hand:"
+        f"This run has not tried to repair {what}: its command or its tags leave that repair out, or {hosts} did not"
+        " answer or show the problem at that moment. If this command, without tags, does not try it either, solve it"
+        " by hand:"
     )
-    return NextStep(text, tuple(again))
+    return NextStep(text, tuple(case.again))
 
 
 def _outcome(report: StepReport) -> str:
     """Say how a step has ended whose problem is still there."""
     if not report.undone:
-        return f"On {report.host}, {report.kind} has run, but the problem is left."
-    return f'On {report.host}, "{report.title}" did not succeed: {tidy(report.why).rstrip(".")}.'
+        return f"On {report.host}, the repair has run, but the problem is left."
+    return f'On {report.host}, a repair did not succeed: "{REPAIRS}" says why.'
 
 
-def _with_outcome(step: NextStep, findings: Sequence[Finding], done: Collection[StepReport]) -> NextStep:
+def _with_outcome(
+    step: NextStep, findings: Sequence[Finding], done: Collection[StepReport], stopped: Stopped
+) -> NextStep:
     """Begin the next step with what the run has tried in vain against these findings, unless it says that already."""
     own = {(each.code, each.host) for each in findings}
     tried = [s for s in done if s.state != "would" and any((code, s.host) in own for code in s.codes)]
     last = next((each for each in reversed(tried) if each.undone), tried[-1] if tried else None)
-    if last is None or f'"{last.title}"' in step.text or (not last.undone and step.text.startswith(_WAIT)):
+    root = findings[0].code, findings[0].host
+    if last is None or (root in stopped and stopped[root].kind == last.kind if last.undone else step.is_wait):
         return step
-    return step._replace(text=f"{_outcome(last)} {step.text}")
-
-
-Stopped = dict[tuple[str, str], Refusal]  # by code and host
+    return step._replace(text=f"{_outcome(last)} {step.text}", decides=0)
 
 
 def _stopped(judgement: Judgement, done: Collection[StepReport]) -> Stopped:
     """Map (code, host) to the reason why its repair was refused, is undecided or has failed."""
-    undone = [
-        Refusal(s.kind, s.host, s.codes, f'"{s.title}" did not succeed: {s.why}', s.consent) for s in done if s.undone
-    ]
+    undone = [Refusal(s.kind, s.host, s.codes, s.why, s.consent) for s in done if s.undone]
     return {
         (code, each.host): each for each in (*judgement.undecided, *undone, *judgement.refusals) for code in each.codes
     }
@@ -192,7 +220,7 @@ def _root_causes(
     trees = [(root, *more) for root, more in with_consequences(expected(judgement.findings, cluster))]
     groups: dict[tuple[bool, bool, str, str], list[tuple[Finding, ...]]] = {}
     for tree in trees:
-        consent = _consent(tree, stopped)
+        consent = to_give(no) if (no := _asking(tree, stopped)) else ""
         is_critical = any(each.severity == "critical" for each in tree)
         is_harmless = tree[0].severity == "info" or tree[0].settling
         if consent or not ((tree[0].code, tree[0].host) in covered or (is_harmless and not is_critical)):
@@ -200,61 +228,65 @@ def _root_causes(
     return [groups[key] for key in sorted(groups, key=lambda key: (not key[2].startswith("host.volume_"), *key[:2]))]
 
 
-def _consent(tree: Sequence[Finding], stopped: Stopped) -> str:
-    """Return the consent that the root cause needs, or a consequence's if the root cause can never be repaired."""
+def _asking(tree: Sequence[Finding], stopped: Stopped) -> Refusal | None:
+    """Return the root cause's refusal that a consent lifts, or a consequence's if the cause can never be repaired."""
     own = stopped.get((tree[0].code, tree[0].host))
     asking = tree[:1] if tree[0].repair and not (own and own.is_final) else tree
-    return next((to_give(no) for f in asking if (no := stopped.get((f.code, f.host))) and no.consent), "")
+    return next((no for f in asking if (no := stopped.get((f.code, f.host))) and no.consent), None)
 
 
-def _for_problem(
-    tree: Sequence[Finding], hosts: str, stopped: Stopped, cluster: Cluster, again: Collection[str]
-) -> NextStep:
+def _for_problem(tree: Sequence[Finding], hosts: str, case: _Case) -> NextStep:
     """Return the next step for a root cause: give a consent, wait, or solve it by hand."""
-    root = tree[0]
-    what = f"{root.code} on {hosts}"
+    root, cluster, again = tree[0], case.cluster, tuple(case.again)
+    what = case.numbering.name((root.code,), root.host)
     if isinstance(root, SiteFinding):
-        return NextStep(f"Solve this by hand: {what}: {root.advice.rstrip('.')}. Then run:", tuple(again))
+        return NextStep(f"Solve {what} by hand: {root.advice.rstrip('.')}. Then run:", again)
     if root.code == "cold.repair_not_lasting":
-        return NextStep(
-            f"Find out whether {hosts} would come back after a reboot:", rerun.another(again, "check-reboot")
-        )
-    if consent := _consent(tree, stopped):
-        return _asking(what, consent, cluster, again)
-    no = stopped.get((root.code, root.host))
+        text = f"Make the repair permanent, as {what} describes. To see whether {hosts} would come back, run:"
+        return NextStep(text, rerun.another(again, "check-reboot"))
+    if asking := _asking(tree, case.stopped):
+        return _for_consent((root.code,), root.host, asking, case)
+    no = case.stopped.get((root.code, root.host))
     advice = advice_for(root, cluster)
     if root.settling and (no is None or no.later) and not advice.is_exact and makes_progress(root, cluster):
         sign = sign_of_progress(cluster, root.host)
-        return NextStep(f"{_WAIT} ({what}){sign and f': {sign}'}. Wait two minutes, then run:", tuple(again))
-    text = tidy(no.reason) if no is not None and not advice.is_exact else advice.text
-    return NextStep(
-        f"Solve this by hand: {what}: {text}. Then run again. Begin on {root.host} with:", (advice.command,)
-    )
+        text = f"{_WAIT}{sign and f': {sign}'}. Wait two minutes for {what} to pass, then run:"
+        return NextStep(text, again, is_wait=True)
+    text = f"Solve {what} by hand: {advice.text}."
+    if no is not None:
+        why = f"{case.section(no)} says why it was not repaired."
+        text = f"{text} {why}" if advice.is_exact else f"Solve {what} by hand: {why}"
+    return NextStep(f"{text} Then run Kuberevive again. Begin on {root.host} with:", (advice.command,))
 
 
-def _last_resort(
-    trees: Sequence[Sequence[Finding]], stopped: Stopped, cluster: Cluster, again: Collection[str]
-) -> list[NextStep]:
+def _last_resort(trees: Sequence[Sequence[Finding]], case: _Case) -> list[NextStep]:
     """Offer a consent that repairs a consequence, if no consent would repair the root cause."""
-    asking = (no for tree in trees for f in tree if (no := stopped.get((f.code, f.host))) and no.consent)
-    if _consent(trees[0], stopped) or (first := next(asking, None)) is None:
+    asking = (no for tree in trees for f in tree if (no := case.stopped.get((f.code, f.host))) and no.consent)
+    if _asking(trees[0], case.stopped) or (first := next(asking, None)) is None:
         return []
-    step = _for_refusal(first, cluster, again)
-    return [NextStep(f"If that is not possible, r{step.text[1:]}", step.command, is_last_resort=True)]
+    step, root = _for_refusal(first, case), trees[0][0]
+    what = case.numbering.name((root.code,), root.host)
+    return [step._replace(text=f"If you cannot solve {what}, there is a last resort. {step.text}", decides=0)]
 
 
-def _for_refusal(no: Refusal, cluster: Cluster, again: Collection[str]) -> NextStep:
+def _for_refusal(no: Refusal, case: _Case) -> NextStep:
     """Return the next step for a refused repair of a problem that outlasts its root cause."""
-    what = f"{', '.join(no.codes)} on {no.host}"
+    what = case.numbering.name(no.codes, no.host)
     if no.consent:
-        return _asking(what, to_give(no), cluster, again)
-    return NextStep(f"Solve this by hand: {what}: {tidy(no.reason)}. Then run:", tuple(again))
+        return _for_consent(no.codes, no.host, no, case)
+    text = f"Solve {what} by hand: {case.section(no)} says why it was not repaired. Then run:"
+    return NextStep(text, tuple(case.again))
 
 
-def _asking(what: str, consent: str, cluster: Cluster, again: Collection[str]) -> NextStep:
-    """Return the next step that asks for a consent, with the command that gives it."""
-    text = f"Read why the repair of {what} needs your consent. If you agree, run:"
-    return NextStep(text, rerun.allowing(again, {*cluster.allow, *names_in(consent)}))
+def _for_consent(codes: Collection[str], host: str, no: Refusal, case: _Case) -> NextStep:
+    """Return the next step that asks for a decision, with the command of the first choice."""
+    first = next(each for each in listed([no], case.cluster, case.again) if each.command)
+    text = (
+        f"The repair of {case.numbering.name(codes, host)} needs your decision."
+        f" Read the choices under {case.section(no)}. For choice {first.letter}, run:"
+    )
+    number = case.numbering.of_root(codes, host) if no in case.judgement.refusals else 0
+    return NextStep(text, first.command, frozenset((no.kind,)), decides=number)
 
 
 def _for_unknown(
@@ -267,8 +299,11 @@ def _for_unknown(
             yield NextStep(f"Install {packages(lacks)} on {hosts}, then run:", tuple(again))
         elif way := way_to_prove(same, cluster, names, again):
             yield NextStep(*way)
+        elif cluster.is_from_archive and not same[0].has_run:
+            text = "The archive is not enough to call the cluster healthy. Inspect the cluster itself:"
+            yield NextStep(text, rerun.another(again, "diagnose"))
         else:
-            text = f"Remove the reason why {same[0].code} has no result on {same[0].host}: {tidy(same[0].why)}."
+            text = f'Remove the reason why a vital check has no result on {hosts}: see * under "{COULD_NOT_TELL}".'
             if sign := sign_of_progress(cluster, same[0].host):
                 slower = rerun.with_values(again, {"kuberevive_time_factor": "3"})
                 yield NextStep(f"{text} The node may only be slow, because {sign}. To give it more time:", slower)

@@ -4,11 +4,11 @@ from __future__ import annotations
 
 from collections.abc import Collection, Sequence
 
-from .._diagnose.common.log_lines import tidy
-from .._diagnose.workloads.answers import answers_of
-from .._run import rerun
-from ..model import Cluster, Outcome
-from .node_ranges import NodeNames
+from ..._diagnose.common.log_lines import tidy
+from ..._diagnose.workloads.answers import answers_of
+from ..._run import rerun
+from ...model import Cluster, Outcome
+from ..node_ranges import NodeNames
 
 __all__ = ["way_to_prove"]
 
@@ -25,19 +25,19 @@ def way_to_prove(
         return None
     canary = cluster.pod_canaries.get(first.host)
     if canary and canary.untried:
-        text = f"The canary pod on {first.host} has no result: {tidy(canary.untried).rstrip('.')}."
+        text = f"The test pod on {first.host} has no result: {tidy(canary.untried).rstrip('.')}."
         text += f" Remove that reason, so that {_CANARIES} can run"
         if all(each.code == "node.canary_failed" for each in unproven):
             text += f", or go without this proof with -e {_SWITCH}=false"
         return f"{text}. Then run:", tuple(again)
     excused = [q for each in answers_of(cluster, first.host) if each.proof.is_excused for q in each.questions]
     hosts = names.short(list(dict.fromkeys(each.host for each in unproven if each.code == first.code)))
-    text = f"Network policies may forbid what the pods on {hosts} were asked, so their network is not proven."
+    text = f"Network policies may forbid the test requests of the pods on {hosts}, so their network is not proven."
     if canary and (excused or canary.has_policies):
         policy = next((f" ({each.policy})" for each in excused if each.is_of_canary), "")
         text += f" Let {_CANARIES} reach each other, the API server and DNS{policy}. Then run:"
         return text, tuple(again)
     if not excused:
         return None
-    text += " Let canary pods in kube-system ask, with diagnose.yml --tags canary, or with a recovery:"
+    text += " Send them from test pods in kube-system instead, with a diagnosis with --tags canary, or with a recovery:"
     return text, rerun.with_values(again, {_SWITCH: "true"}) if _SWITCH in " ".join(again) else tuple(again)
