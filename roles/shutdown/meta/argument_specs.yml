@@ -18,6 +18,6 @@ argument_specs:
         elements: str
         default: []
   inventory:
-    short_description: Validate the inventory and the request, once and on the controller
+    short_description: Validate the inventory and the request, once and on the control machine
     author: The Kuberevive engineers
     options: *shutdown_options
