@@ -5,7 +5,7 @@ from __future__ import annotations
 import re
 from collections.abc import Collection
 
-from .consent_terms import LABELS, TERMS, Terms
+from .choices.consent_terms import LABELS, TERMS, Terms
 
 __all__ = [
     "APPLY",

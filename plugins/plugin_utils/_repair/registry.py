@@ -13,7 +13,7 @@ from .._diagnose.common.file_owners import named_by
 from .._inspect.edits.history import BLANKED
 from ..model import Args_co, Choice, Cluster, Finding, Node
 from .binding import for_host, hunks_of
-from .consent_terms import LABELS
+from .choices.consent_terms import LABELS
 from .consents import OF_THE_HOST
 from .phases import PHASES
 

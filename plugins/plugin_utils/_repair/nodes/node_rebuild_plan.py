@@ -17,7 +17,7 @@ from ..._diagnose.views.node_names import owns_address
 from ..._diagnose.views.working_apiservers import is_serving
 from ..._inspect.backup import BACKUP, Machine
 from ...model import Cluster, Finding, Node
-from ..backup_choices import other_archives, return_to_backup
+from ..choices.backup_choices import other_archives, return_to_backup
 from ..pki.certificate_rows import own_name_problem
 from ..predict import uninspected
 from ..registry import Case, Planned, Refuse, StepKind, Undoing, Visits, with_sh

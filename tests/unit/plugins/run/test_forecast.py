@@ -63,7 +63,7 @@ def test_what_no_step_clears_stays_refused_and_every_consent_is_kept(tmp_path: P
     assert set(told.refusals) == set(now.refusals)
     saved = json.loads(Path(report.save(tmp_path, told, cluster, would=0, done=(), run_id="r")).read_text("utf-8"))
     means = {each["consent"]: each["means"] for each in saved["refused"]}
-    assert means["etcd.member_stale_entry"] == "remove an etcd member that belongs to no host of the inventory"
+    assert means["etcd.member_stale_entry"] == "remove the etcd member that belongs to no host of the inventory"
     assert means[""] == ""
 
 

@@ -20,7 +20,7 @@ from ...._inspect.pki.pki import PkiFacts
 from ...._inspect.records import FileFact
 from ....codec import from_plain, to_plain
 from ....model import Choice, Cluster, Finding, Node, facts_of
-from ...alternatives import of_consent
+from ...choices.alternatives import of_consent
 from ...etcd.etcd_start import unheld, unheld_of_etcd
 from ...phases import AFTER_KEYS
 from ...registry import Case, Conditions, Planned, Refuse, StepKind, Undoing, Visits

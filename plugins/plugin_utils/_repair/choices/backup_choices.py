@@ -4,9 +4,9 @@ from __future__ import annotations
 
 from dataclasses import replace
 
-from .._diagnose.common.sizes import age
-from .._diagnose.views.backups import RESTORE, last_backup
-from ..model import Choice, Cluster
+from ..._diagnose.common.sizes import age
+from ..._diagnose.views.backups import RESTORE, last_backup
+from ...model import Choice, Cluster
 
 __all__ = ["OBJECTS_SINCE", "for_missing", "other_archives", "return_to_backup"]
 

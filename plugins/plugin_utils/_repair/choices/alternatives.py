@@ -5,13 +5,13 @@ from __future__ import annotations
 from collections.abc import Iterable, Iterator, Sequence
 from dataclasses import replace
 
-from .._diagnose.common.node_gates import is_blank
-from .._diagnose.common.sizes import grouped
-from ..model import Choice, Cluster, Refusal
+from ..._diagnose.common.node_gates import is_blank
+from ..._diagnose.common.sizes import grouped
+from ...model import Choice, Cluster, Refusal
+from ..binding import name_of, to_give
+from ..consents import names_in, terms_of
 from .backup_choices import for_missing
-from .binding import name_of, to_give
 from .consent_terms import LABELS, Terms
-from .consents import names_in, terms_of
 
 __all__ = ["choices_for", "of_consent"]
 
