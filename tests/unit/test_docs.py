@@ -40,6 +40,7 @@ _GROUPS = {"masters": ["m1", "m2", "m3"], "workers": ["w1"]}
 _PLACEHOLDERS = {
     "ADDRESS": "192.0.2.11",
     "HOST": "m1",
+    "INVENTORY": "hosts.ini",
     "OBJECT": "node/w1",
     "PATH": "/srv/etcd.db",
     "RUN": "20260102T030405Z-1f2e3d4c",
