@@ -68,7 +68,8 @@ def test_a_diagnosis_from_one_address(venv: Path, tmp_path: Path) -> None:
     assert "WARNING]" not in done.stderr  # as Ansible marks its warnings
     pages = re.findall(r"\S*docs/\S+\.md", done.stderr)
     assert pages
-    assert [page for page in pages if not (tmp_path / page).is_file()] == []
+    manual = tmp_path / Path(re.findall(r"Manual:\s+(\S+)/docs", done.stderr)[0]).expanduser()
+    assert [page for page in pages if not (manual / page).is_file()] == []
 
 
 def test_a_no_on_a_terminal_changes_nothing(venv: Path, tmp_path: Path) -> None:
