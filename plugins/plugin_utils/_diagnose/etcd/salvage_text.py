@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import re
 from collections.abc import Iterator, Sequence
 
 from ..._inspect.etcd.salvage import RETAINED, Salvage
@@ -29,8 +30,11 @@ _OWN_NAMESPACES = ("kube-system", "kube-public", "kube-node-lease")
 
 
 def applications_first(name: str) -> tuple[bool, int]:
-    """Return the sort key of a resource, or of an object as RESOURCE/NAMESPACE/NAME. Kubernetes' own come last."""
-    parts = name.split("/")
+    """Return the sort key of a resource or an object. Kubernetes' own come last.
+
+    An object is RESOURCE/NAMESPACE/NAME, or "Kind NAMESPACE/NAME" if only a reference to it is left.
+    """
+    parts = re.sub(r"^([A-Z]\w*) ", lambda found: f"{found[1].lower()}s/", name).split("/")
     kind = "/".join(parts[:2]) if "." in parts[0] else parts[0]
     is_own = kind in _HOUSEKEEPING or any(part in _OWN_NAMESPACES for part in parts[1:3])
     return is_own, _FIRST.index(kind) if kind in _FIRST else len(_FIRST)
@@ -39,6 +43,11 @@ def applications_first(name: str) -> tuple[bool, int]:
 def _some(names: Sequence[str]) -> str:
     """Join the first names, and refer to report.json for the rest."""
     return ", ".join(names[:_NAMES]) + (", and others (see report.json)" if len(names) > _NAMES else "")
+
+
+def _in_order(names: Sequence[str]) -> list[str]:
+    """Sort the names of objects. The count at the end of a list that was cut off stays there."""
+    return sorted(names, key=lambda name: (name[:1].isdigit(), applications_first(name)))
 
 
 def saved(found: Salvage) -> str:
@@ -56,7 +65,7 @@ def lost(found: Salvage) -> Iterator[str]:
         (found.older, "the last changes of these objects, which return to an earlier state"),
     ):
         if names:
-            yield f"{words}: {_some(sorted(names, key=applications_first))}"
+            yield f"{words}: {_some(_in_order(names))}"
     if found.gaps:
         known = f", among them {found.lost_changes} recent ones" if found.lost_changes else ""
         yield (
@@ -100,7 +109,6 @@ def risks(found: Salvage) -> Iterator[str]:
             f" them: {_some(found.stranded)}"
         )
     if found.doubtful:
-        names = sorted(found.doubtful, key=applications_first)
-        yield f"these objects come back although they may have been deleted: {_some(names)}"
+        yield f"these objects come back although they may have been deleted: {_some(_in_order(found.doubtful))}"
     if found.unverified:
         yield f"these large values are unverified, because no checksum covers them: {_some(found.unverified)}"

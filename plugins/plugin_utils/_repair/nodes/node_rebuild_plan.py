@@ -17,6 +17,7 @@ from ..._diagnose.views.node_names import owns_address
 from ..._diagnose.views.working_apiservers import is_serving
 from ..._inspect.backup import BACKUP, Machine
 from ...model import Cluster, Finding, Node
+from ..choices.alternatives import of_consent
 from ..choices.backup_choices import other_archives, return_to_backup
 from ..pki.certificate_rows import own_name_problem
 from ..predict import uninspected
@@ -101,7 +102,10 @@ def _consent(node: Node, cluster: Cluster, is_saved: bool = False) -> str:
         choices = (replace(backup, risks=tuple(lacks[:5]), stays=stays, is_proposed=True), *other_archives(cluster))
         raise Refuse("no machine of the control plane has its data", whole, choices=choices)
     member = "; its etcd member is replaced" if cluster.is_etcd_host(node) else ""
-    raise Refuse(f"{node.name} may have been taken out of the cluster on purpose. It can join again{member}", own)
+    # The general risks are those of the control plane.
+    joins = () if node in cluster.control_plane else (replace(of_consent(own), risks=(), is_proposed=True),)
+    reason = f"{node.name} may have been taken out of the cluster on purpose. It can join again{member}"
+    raise Refuse(reason, own, choices=joins)
 
 
 def _backup_args(machine: Machine) -> dict[str, Any]:

@@ -52,6 +52,7 @@ def without_data():
 def test_a_blank_machine_is_only_rebuilt_with_a_consent_that_names_it(host, peer):
     steps, refusals = planned(bare(host, allow=["node.rebuild=m3", RESTORE]), "node_rebuild")
     assert (steps, [each.consent for each in refusals]) == ([], [f"node.rebuild={host}"])
+    assert ("gets the keys" in in_one_line(refusals[0], HEALTHY)) is (host != "w1")
     (step,), _ = planned(with_backup(bare(host, allow=[f"node.rebuild={host}"]), *SAVED[:3]), "node_rebuild")
     assert (step.args["source"], step.args["only_kubelet"]) == (peer, host == "w1")
 

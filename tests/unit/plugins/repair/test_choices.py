@@ -141,6 +141,13 @@ def test_what_applications_lose_comes_first() -> None:
     )
 
 
+def test_lost_owners_are_sorted_alike_and_the_count_of_the_rest_stays_last() -> None:
+    names = ("Deployment kube-system/coredns", "ReplicaSet shop/web-1", "Deployment shop/web", "9 more")
+    assert next(salvage_text.lost(replace(WHOLE, gaps=1, lost=names))).endswith(
+        ": Deployment shop/web, Deployment kube-system/coredns, ReplicaSet shop/web-1, 9 more"
+    )
+
+
 def test_the_backup_says_whether_it_is_proven_and_what_it_needs() -> None:
     opened = with_backup(damaged(noted=None))
     assert ("proven by a test restore" in choices(opened)[1].does, choices(opened)[1].needs) == (True, ())
