@@ -19,6 +19,8 @@ from kr_lab.state import Lab
 __all__ = ["missing_for_health", "readyz", "stale_leases", "starting_pods", "wait_healthy", "wait_working"]
 
 _CONTROLLERS = ("kube-controller-manager", "kube-scheduler")
+# A pod that has started before kube-proxy would wait 30 s for its first connection to a Service.
+_FORGET_UNANSWERED = "conntrack -D -p tcp --state SYN_SENT"
 # Asks the name server $1 for the Service kubernetes. dd makes one datagram of the question; that of uutils does not.
 _RESOLVES = r"""
 exec 3<>"/dev/udp/$1/53"
@@ -93,6 +95,8 @@ def _missing_for_work(lab: Lab, since: float) -> list[str]:
     except LabError as error:
         return [str(error).splitlines()[-1]]
     if starting := starting_pods([each for each in items if each["kind"] == "Pod"], since):
+        for node in lab.nodes:
+            try_sh(lab, node, _FORGET_UNANSWERED)
         return [f"pod {name}" for name in starting]
     return [
         f"DNS on {node.name}"

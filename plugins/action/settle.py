@@ -1,25 +1,29 @@
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""Waits until the repaired components are healthy, and tests writing and reading objects. Leaves no changes."""
+"""Waits until the repaired components are healthy, ends their back-offs, and tests writing and reading objects."""
 
 from __future__ import annotations
 
 import time
+from collections.abc import Iterator
 from datetime import datetime, timezone
 from typing import Any
 
 from ansible.errors import AnsibleConnectionFailure, AnsibleError
 
+from ..plugin_utils._actions.backoffs import Backoffs
 from ..plugin_utils._actions.motion import has_changed, has_stalled
 from ..plugin_utils._actions.reads.motion_read import has_waited, note_wait
 from ..plugin_utils._actions.step_base import StepBase
 from ..plugin_utils._diagnose.views.leases import names_of
 from ..plugin_utils._inspect.text.scalars import boolean
-from ..plugin_utils._repair.step_report import Wait
+from ..plugin_utils._repair.registry import KINDS
+from ..plugin_utils._repair.step_report import Part, Wait
 from ..plugin_utils._run.groups import groups_of
 from ..plugin_utils._run.options import check_options
 from ..plugin_utils._run.settling import wait_args
 from ..plugin_utils._transport.answer import Answer
 from ..plugin_utils._transport.waiting import scaled
+from ..plugin_utils.model import Step
 
 __all__ = ["ActionModule"]
 
@@ -62,15 +66,20 @@ class ActionModule(StepBase):
             until = "the cluster is healthy" if args["leaders"] else "the API servers and the kubelets work"
             self.say("wait", f"waiting up to {seconds} s until {until}")
         began = datetime.now(timezone.utc)
+        backoffs = Backoffs(self, node, is_stuck=bool(args["stuck"]) or not seconds)
         try:
-            result = self._wait(args, seconds, self.host == first)
+            result = self._wait(args, seconds, backoffs, shows_progress=self.host == first)
         except (AnsibleConnectionFailure, AnsibleError) as error:
             why = f"the connection was lost: {error}"
             result = {"changed": False, "settled": False, "waits": why, "msg": str(error)}
         self.store.add_wait(Wait(self.host, began, datetime.now(timezone.utc), result["msg"]))
-        return result
+        return {**result, "changed": backoffs.has_ended}
 
-    def _wait(self, args: dict[str, Any], seconds: int, shows_progress: bool) -> dict[str, Any]:
+    def apply(self, step: Step) -> Iterator[Part]:
+        """Run the script of the step that ends a back-off."""
+        yield self.outcome(self.pipe(KINDS[step.kind].scripts, step.args), step.title)
+
+    def _wait(self, args: dict[str, Any], seconds: int, backoffs: Backoffs, *, shows_progress: bool) -> dict[str, Any]:
         """Wait in short intervals. With `shows_progress`, print after each interval what is still awaited."""
         left = max(0, seconds - _MARGIN)
         has_repaired = has_changed(self.store)
@@ -80,11 +89,15 @@ class ActionModule(StepBase):
             part = 0 if is_stalled else min(_PROGRESS if has_repaired else _UNREPAIRED, left)
             answer = self.pipe(
                 "settle.sh",
-                {**args, "seconds": part, "more": "yes" if part < left and not is_stalled else ""},
+                {**args, **backoffs.args, "seconds": part, "more": "yes" if part < left and not is_stalled else ""},
                 part + _PROOF,
             )
             took, waits = int(answer.values.get("took", part)), answer.values.get("waits", "")
             left -= max(took, 1)
+            if backoff := answer.values.get("backoff"):
+                backoffs.end(backoff)
+                left = max(0, left)
+                continue
             if not answer.done or not waits or left <= 0 or "no_progress" in answer.values or is_stalled:
                 return self._result(answer, max(0, seconds - _MARGIN) - left, is_stalled=is_stalled)
             if shows_progress and (has_repaired or told - left >= _PROGRESS):

@@ -48,7 +48,7 @@ ROOT = Path(__file__).resolve().parents[2]
 BIN = ROOT / ".venv" / "bin"
 HERE = Path(__file__).resolve().parent
 LAB = "bench"
-LAST_RELEASE = "f72a9a75"
+LAST_RELEASE = "8d626b85"
 # The sections named, all where none is.
 _PROBE = (
     "import sys; "
@@ -141,12 +141,18 @@ def playbook(
     return run([BIN / "ansible-playbook", *options, f"playbooks/{book}"], check=check, env=env)
 
 
-def playbooks_of(commit: str, folder: Path) -> Callable[..., str]:
-    """Unpack and compile an earlier commit. Return a function that runs one of its playbooks with an inventory."""
+def unpacked(commit: str, folder: Path) -> Path:
+    """Unpack and compile an earlier commit in the folder, and return its root."""
     old = folder / commit
     run(["git", "archive", f"--prefix={commit}/", "-o", folder / "old.tar", commit])
     run(["tar", "-C", folder, "-xf", folder / "old.tar"])
     run([BIN / "python", "-m", "compileall", "-q", old / "plugins"])
+    return old
+
+
+def playbooks_of(commit: str, folder: Path) -> Callable[..., str]:
+    """Return a function that runs a playbook of an earlier commit with an inventory."""
+    old = unpacked(commit, folder)
     command = [BIN / "ansible-playbook", "-f", 20, "-e", f"kuberevive_report_dir={old}"]
     settings = {"ANSIBLE_CONFIG": f"{old}/ansible.cfg", "ANSIBLE_COLLECTIONS_PATH": f"{old}/collections"}
     return lambda path, book, check=True: run([*command, "-i", path, old / "playbooks" / book], check, settings)

@@ -17,7 +17,8 @@
 #   PEERS      the other API servers, as kr_aim takes them. Each must read that Secret
 #   UNASKED    the other control plane nodes whose own address is unknown
 #   WORKS      set to test a Deployment without replicas, whose IMAGE is never pulled
-# Needs: admin.sh list.sh rows.sh
+# Ends early with the value "backoff" if a static pod waits long for its next start: see backoffs.sh.
+# Needs: admin.sh backoffs.sh list.sh rows.sh
 # Requires: seconds
 # Optional: addons address at canary confs covered healthz image leaders more nodes peers stuck unasked unelected
 # Optional: works
@@ -263,18 +264,24 @@ kr_no_progress() {
 
 kr_tick
 kr_begun=$KR_TICK
-KR_SIGN='' KR_MOVED=$KR_TICK KR_NO_PROGRESS=''
+KR_SIGN='' KR_MOVED=$KR_TICK KR_NO_PROGRESS='' KR_BACKOFF_AT=0
 while :; do
+  kr_forget_unanswered
   kr_look
   kr_tick
   kr_took=$((KR_TICK - kr_begun))
+  if [ "$KR_TICK" -ge "$KR_BACKOFF_AT" ]; then
+    KR_BACKOFF_AT=$((KR_TICK + 3)) # reading the journal costs more than a poll
+    KR_BACKOFF=$(kr_long_backoff) && break
+  fi
   if [ -z "$KR_WAITS" ] || [ "$kr_took" -ge "$KR_ARG_SECONDS" ] || kr_no_progress; then break; fi
   kr_between_polls
 done
 kr_value took "$kr_took"
 [ -z "$KR_NO_PROGRESS" ] || kr_value no_progress "$KR_NO_PROGRESS"
 [ -z "$KR_WAITS" ] || kr_value waits "$KR_WAITS"
-if [ -n "$KR_WAITS" ] && [ -z "$KR_NO_PROGRESS" ] && [ -n "${KR_ARG_MORE:-}" ]; then :
+if [ -n "$KR_BACKOFF" ]; then kr_value backoff "$KR_BACKOFF"
+elif [ -n "$KR_WAITS" ] && [ -z "$KR_NO_PROGRESS" ] && [ -n "${KR_ARG_MORE:-}" ]; then :
 elif [ -n "$KR_ARG_CANARY" ] && [ -n "$KR_ARG_ADDRESS" ]; then
   if [ -z "$KR_CONF" ]; then
     kr_report_canary unproven "could not be tried: no request with an admin kubeconfig succeeded"

@@ -248,13 +248,17 @@ class StepBase(ActionBase):
         """Return the findings of judgement_now, also those that the operator has accepted."""
         return findings_of(self.cluster_now())[0]
 
+    def apply_other(self, step: Step, trials: tuple[OpenTrial, ...] = ()) -> dict[str, Any]:
+        """Apply a step of another kind within this task, and return its result."""
+        other = copy(self)
+        other.KIND, other.LIMIT, other.open_trials = step.kind, KINDS[step.kind].limit, trials
+        return other.do(step, self._vars)
+
     def apply_partner(self, step: Step, trials: tuple[OpenTrial, ...]) -> bool:
         """Apply and report another step, of any host, as the partner of these trials. Return whether it succeeded."""
-        partner = copy(self)
-        partner.KIND, partner.LIMIT, partner.open_trials = step.kind, KINDS[step.kind].limit, trials
         self.say(layer_of(self.KIND), f"that alone has not helped; also trying on {step.host}: {step.title}")
-        result = partner.do(step, self._vars)
-        partner.say(layer_of(step.kind), result["msg"])
+        result = self.apply_other(step, trials)
+        self.say(layer_of(step.kind), result["msg"], step.host)
         return not result.get("failed")
 
     def proofs_known(self) -> tuple[Proof, ...]:
@@ -280,9 +284,9 @@ class StepBase(ActionBase):
         """Return a task variable as templated text, or "" if it is not set."""
         return str(self._templar.template(value)) if (value := self._vars.get(name)) else ""
 
-    def say(self, layer: str, text: str) -> None:
-        """Tell the operator what happens on this host."""
-        for line in event(layer, self.host, text):
+    def say(self, layer: str, text: str, host: str = "") -> None:
+        """Tell the operator what happens on a host, by default on the task's own."""
+        for line in event(layer, host or self.host, text):
             Display().display(line.text)
 
     def progress(self, host: str, work: str, done: int, total: int) -> None:

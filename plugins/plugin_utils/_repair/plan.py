@@ -18,7 +18,7 @@ from .prerequisites import skip_futile_steps
 from .registry import Refuse
 from .volume_gate import check_volumes
 
-__all__ = ["if_allowed", "plan", "rounds", "rounds_after_failure"]
+__all__ = ["if_allowed", "plan", "rounds", "rounds_after_failure", "without_finding"]
 
 # These consents change the findings themselves, so planning again with the same findings says nothing about them.
 _CHANGE_FINDINGS = ("host.gone=", "pki.keys_from=", "host.address_move=", "etcd.start_empty", "pki.new_keys")
@@ -40,6 +40,14 @@ def plan(cluster: Cluster, findings: tuple[Finding, ...]) -> tuple[tuple[Step, .
     steps = sorted(steps + more, key=_rank)
     kept, skipped = skip_futile_steps(cluster, findings, steps, refusals + refused)
     return tuple(kept), (*refusals, *refused, *skipped)
+
+
+def without_finding(kind: str, node: Node, cluster: Cluster) -> Step | None:
+    """Plan a step that no finding asks for, with all the guards of a planned one. Return None if one refuses it."""
+    registry.load()
+    step = _decide_bound(registry.KINDS[kind], node, cluster, ())
+    kept = skip_futile_steps(cluster, (), [step], ())[0] if isinstance(step, Step) else []
+    return next(iter(kept), None)
 
 
 def rounds(steps: Iterable[Step]) -> list[list[str]]:
