@@ -8,7 +8,7 @@ from __future__ import annotations
 
 import struct
 import zlib
-from collections.abc import Collection
+from collections.abc import Callable, Collection
 from dataclasses import dataclass, field, replace
 from typing import NamedTuple
 
@@ -24,6 +24,7 @@ __all__ = [
     "Branch",
     "Leaf",
     "Pages",
+    "See",
     "Version",
     "fnv",
     "inline",
@@ -42,6 +43,8 @@ _SMALL = 1 << 18  # bytes of a node of the other buckets
 _SECTOR = 512
 # These values are mostly zeros, and kube-apiserver rebuilds them from the Services.
 _BITMAPS = (b"/ranges/serviceips", b"/ranges/secondaryserviceips", b"/ranges/servicenodeports")
+# Is called with the key, the place and the bytes of each value that a scan passes.
+See = Callable[[bytes, Value, memoryview], None]
 
 
 class Version(NamedTuple):
@@ -112,7 +115,7 @@ def fnv(data: bytes) -> int:
     return found
 
 
-def scan(stream: Stream, size: int) -> Pages:
+def scan(stream: Stream, size: int, see: See | None = None) -> Pages:
     """Read every page of the database, and collect the valid nodes and roots. Raises Unsalvageable."""
     head = stream.get(0, min(size, 1 << 22))
     page = _page_size(head)
@@ -129,6 +132,9 @@ def scan(stream: Stream, size: int) -> Pages:
         node = _branch(data, count, 1 + more) if kind == BRANCH else _leaf(data, count, place * page, page)
         if node is not None:
             found.nodes[place] = node
+        for version in node.versions if see and isinstance(node, Leaf) else ():
+            if see and version and (value := version.value):
+                see(version.key, value, memoryview(data)[value.at - place * page :][: value.size])
     return found
 
 

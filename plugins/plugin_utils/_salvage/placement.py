@@ -2,38 +2,60 @@
 
 from __future__ import annotations
 
-from dataclasses import replace
+from collections.abc import Iterable
+from dataclasses import dataclass, field, replace
 
 from .._inspect.etcd.placed import Placed, StoredClaim, StoredPod, StoredSet, StoredVolume
 from .cipher import Keys, NoKey
 from .objects import kind_of, name_of
 from .salvage import newest
-from .stream import Files, Stream
+from .stream import Files, Value
 from .syntax import PROTOBUF
 from .wire import Malformed, Span, fields, number, parse_message, part
 
 __all__ = ["placement"]
 
 _KINDS = ("pods", "persistentvolumeclaims", "persistentvolumes", "statefulsets")
+_MOST = 1 << 26  # bytes of values that are kept in memory
+
+
+@dataclass
+class _Kept:
+    """The values of those kinds that a scan has passed, by their places."""
+
+    values: dict[Value, bytes] = field(default_factory=dict)
+    size: int = 0
+
+    def see(self, key: bytes, place: Value, data: memoryview) -> None:
+        if self.size + len(data) <= _MOST and kind_of(key) in _KINDS:
+            self.values[place] = bytes(data)
+            self.size += len(data)
 
 
 def placement(files: Files, keys: Keys) -> Placed:
-    """Read the files twice, and again if a KMS plugin has given further keys. Raises Unsalvageable or ReadFailed."""
-    remains, found = newest(files), Placed()
+    """Read the files once, and again for what was too large to keep. Raises Unsalvageable or ReadFailed."""
+    kept, found = _Kept(), Placed()
+    remains = newest(files, kept.see)
+    wanted = {key: item.value for key, item in remains.state.items.items() if item.value and kind_of(key) in _KINDS}
     ended, unread = set[str](), list[str]()
 
-    def read(stream: Stream) -> None:
-        unread.clear()
-        for key, value in remains.values(stream):
-            if (kind := kind_of(key)) in _KINDS:
-                try:
-                    _add(found, ended, kind, keys.open(key, value).plain)
-                except (NoKey, ValueError):
-                    unread.append(name_of(key))
+    def add(values: Iterable[tuple[bytes, bytes]]) -> None:
+        for key, value in (pair for pair in values if pair[0] in wanted):
+            try:
+                _add(found, ended, kind_of(key), keys.open(key, value).plain)
+            except (NoKey, ValueError):
+                unread.append(name_of(key))
 
-    files.read(read)
-    while unread and keys.fetch():
-        files.read(read)
+    def read() -> None:
+        unread.clear()
+        if all(place in kept.values for place in wanted.values()):
+            add((key, kept.values[place]) for key, place in wanted.items())
+        else:
+            files.read(lambda stream: add(remains.values(stream)))
+
+    read()
+    while unread and keys.fetch():  # a KMS plugin has given further keys
+        read()
     if unread:
         return Placed(f"{unread[0]} cannot be decrypted, or is not protobuf")
     return replace(found, ended=tuple(sorted(ended)))
@@ -43,15 +65,15 @@ def _add(found: Placed, ended: set[str], kind: str, data: bytes) -> None:
     """Add one object. The numbers are those of the fields in the API's generated.proto."""
 
     def at(span: Span, *path: int) -> Span:
-        for field in path:
-            span = part(parse_message(data, span), field)
+        for each in path:
+            span = part(parse_message(data, span), each)
         return span
 
     def text(span: Span, *path: int) -> str:
         return data[slice(*at(span, *path))].decode(errors="replace")
 
-    def repeated(span: Span, field: int) -> list[Span]:
-        return [value for place, value, __ in fields(data, span) if place == field and isinstance(value, tuple)]
+    def repeated(span: Span, wanted: int) -> list[Span]:
+        return [value for place, value, __ in fields(data, span) if place == wanted and isinstance(value, tuple)]
 
     if not data.startswith(PROTOBUF):
         raise Malformed

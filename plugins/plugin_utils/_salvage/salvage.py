@@ -15,7 +15,7 @@ from . import tree as trees
 from .cipher import Keys
 from .fresh import FreshDatabase
 from .objects import Protection, kind_of, name_of, protection
-from .pages import Pages, scan
+from .pages import Pages, See, scan
 from .replay import Item, State, replayed
 from .sieve import Sieve
 from .stream import Files, ReadFailed, Stream, Unsalvageable, Value
@@ -189,14 +189,14 @@ def examine(files: Files, keys: Keys | None = None) -> Remains:
     return found
 
 
-def newest(files: Files) -> Remains:
+def newest(files: Files, see: See) -> Remains:
     """Find the newest version of each object, without testing its value. The files are read once."""
-    return _best(files, *_scanned(files))
+    return _best(files, *_scanned(files, see))
 
 
-def _scanned(files: Files) -> tuple[Pages, wal.Log]:
+def _scanned(files: Files, see: See | None = None) -> tuple[Pages, wal.Log]:
     read: list[tuple[Pages, wal.Log]] = []
-    files.read(lambda stream: read.append((scan(stream, files.database), wal.read(stream, files))))
+    files.read(lambda stream: read.append((scan(stream, files.database, see), wal.read(stream, files))))
     if not read:
         raise ReadFailed("its files could not be read")
     return read.pop()

@@ -63,10 +63,14 @@ def stateful(replicas):
 DB = (stateful(1), pod("db-0", "w1", "data-db-0"), claim("data-db-0", "pv-1"), stored("persistentvolumes", "pv-1", b""))
 
 
-def snapshot(*objects):
+def database(*objects):
     values = [coded(1, key) + coded(2, n) + coded(3, n) + coded(5, value) for n, (key, value) in enumerate(objects, 2)]
     sizes = [(n.to_bytes(8, "big") + b"_" + bytes(8), len(value)) for n, value in enumerate(values, 2)]
-    return placement(files_of(b"".join(FreshDatabase(sizes, {b"meta": {}}).data(iter(values)))), Keys())
+    return files_of(b"".join(FreshDatabase(sizes, {b"meta": {}}).data(iter(values))))
+
+
+def snapshot(*objects):
+    return placement(database(*objects), Keys())
 
 
 def runs(name, *volumes, uid=""):
@@ -84,6 +88,15 @@ def test_the_file_is_read():
     assert placed.pods == {"old-db-0": StoredPod("shop/db-0", "w1", ("shop/data-db-0",), ("nfs",))}
     assert (placed.ended, placed.claims["shop/data-db-0"].volume) == (("old-report",), "pv-1")
     assert placed.sets == {"shop/db": (1, ("data",))}
+
+
+@pytest.mark.parametrize(("memory", "passes"), [(1 << 20, 1), (200, 2), (0, 2)])
+def test_the_file_is_read_again_only_for_what_did_not_fit_into_memory(monkeypatch, memory, passes):
+    objects = (*DB, pod("web", "w1"), (b"/registry/secrets/shop/large", b"x" * (1 << 21)), pod("web", "w2"))
+    expected, files, reads = snapshot(*objects), database(*objects), []
+    monkeypatch.setattr(f"{placement.__module__}._MOST", memory)
+    found = placement(replace(files, read=lambda use: reads.append(files.read(use))), Keys())
+    assert (found, found.pods["old-web"].node, len(reads)) == (expected, "w2", passes)
 
 
 def test_a_pod_that_cannot_be_decrypted_is_not_taken_for_a_missing_one():
