@@ -4,7 +4,6 @@
 from __future__ import annotations
 
 import time
-from collections.abc import Iterator
 from datetime import datetime, timezone
 from typing import Any
 
@@ -16,14 +15,12 @@ from ..plugin_utils._actions.reads.motion_read import has_waited, note_wait
 from ..plugin_utils._actions.step_base import StepBase
 from ..plugin_utils._diagnose.views.leases import names_of
 from ..plugin_utils._inspect.text.scalars import boolean
-from ..plugin_utils._repair.registry import KINDS
-from ..plugin_utils._repair.step_report import Part, Wait
+from ..plugin_utils._repair.step_report import Wait
 from ..plugin_utils._run.groups import groups_of
 from ..plugin_utils._run.options import check_options
 from ..plugin_utils._run.settling import wait_args
 from ..plugin_utils._transport.answer import Answer
 from ..plugin_utils._transport.waiting import scaled
-from ..plugin_utils.model import Step
 
 __all__ = ["ActionModule"]
 
@@ -74,10 +71,6 @@ class ActionModule(StepBase):
             result = {"changed": False, "settled": False, "waits": why, "msg": str(error)}
         self.store.add_wait(Wait(self.host, began, datetime.now(timezone.utc), result["msg"]))
         return {**result, "changed": backoffs.has_ended}
-
-    def apply(self, step: Step) -> Iterator[Part]:
-        """Run the script of the step that ends a back-off."""
-        yield self.outcome(self.pipe(KINDS[step.kind].scripts, step.args), step.title)
 
     def _wait(self, args: dict[str, Any], seconds: int, backoffs: Backoffs, *, shows_progress: bool) -> dict[str, Any]:
         """Wait in short intervals. With `shows_progress`, print after each interval what is still awaited."""

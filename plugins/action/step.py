@@ -87,7 +87,7 @@ class ActionModule(StepBase):
 
     def _parts(self, step: Step) -> Iterator[Part]:
         """Run the kind's scripts with the step's arguments, or call <kind>_apply.py if the kind names no scripts."""
-        if scripts := registry.KINDS[self.KIND].scripts:
-            yield self.outcome(self.pipe(scripts, step.args), step.title)
+        if registry.KINDS[self.KIND].scripts:
+            yield from super().apply(step)
         else:
             yield from importlib.import_module(registry.modules("apply")[self.KIND]).apply(self, step)

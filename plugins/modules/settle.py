@@ -15,8 +15,9 @@ description:
   - A control plane node without an admin kubeconfig can only wait for its kubelet and its kube-apiserver.
   - If the run has repaired nothing, the nodes are inspected during the wait, which ends once nothing advances.
   - If the run has made a repair, and O(stuck) is empty, the kubelet of a control plane node is restarted when one of
-    the static pods of the control plane waits long for its next start. Unanswered connections to the Service
-    C(kubernetes) are dropped from the kernel's table, so that the pods' next packets reach it.
+    the static pods of the control plane waits long for its next start. So is a scheduler that has not reached its API
+    server yet, while no other one leads. Unanswered connections to the Service C(kubernetes) are
+    dropped from the kernel's table, so that the pods' next packets reach it.
   - On timeout, the result lists what is still pending. The task does not fail, because the final inspection evaluates
     the end state.
 options:
@@ -53,7 +54,7 @@ attributes:
 notes:
   - Needs no Python and no temporary file on the node, but C(curl) and, on control plane nodes, an admin kubeconfig next
     to the manifests.
-  - Reports a change only if it has restarted the kubelet.
+  - Reports a change only if it has restarted something.
 extends_documentation_fragment:
   - kuberevive.cluster.action
 """

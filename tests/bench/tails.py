@@ -2,8 +2,8 @@
 
 PYTHONPATH=collections:tests:lab .venv/bin/python -m bench.tails [--profile P] [--labs N] [--commit C] [SCENARIO …]
 
-Each scenario breaks a new lab, and its playbook runs once with its consents. A restart of the kubelet that only ends a
-back-off is part of the tail. --commit runs the playbooks of that commit. Prints a Markdown table, the longest first.
+Each scenario breaks a new lab, and its playbook runs once with its consents. A restart that only ends a back-off
+is part of the tail. --commit runs the playbooks of that commit. Prints a Markdown table, the longest first.
 """
 
 from __future__ import annotations
@@ -20,7 +20,7 @@ from pathlib import Path
 
 from bench.run import unpacked
 from scenarios import phases
-from scenarios.runs import LIMIT, command, environment, report_of
+from scenarios.runs import LIMIT, command, ends_backoff, environment, report_of
 from scenarios.story import ROOT, Story, all_stories
 
 # Scenarios that leave a component or an add-on in back-off, or that start the control plane again.
@@ -46,7 +46,8 @@ def timed(tree: Path, story: Story) -> tuple[float, float, str]:
         ended = datetime.now(timezone.utc)
     finally:
         phases.destroy(story)
-    repairs = [step["ended"] for step in report_of(story, "timed")["done"] if step["kind"] not in _NO_REPAIR]
+    steps = report_of(story, "timed")["done"]
+    repairs = [step["ended"] for step in steps if step["kind"] not in _NO_REPAIR and not ends_backoff(step)]
     tail = (ended - max(map(datetime.fromisoformat, repairs), default=began)).total_seconds()
     name = story.name if done.returncode == phases.expected_rc(story) else f"{story.name} (FAILED)"
     print(f"{name}: {tail:.0f} of {(ended - began).total_seconds():.0f} s", file=sys.stderr, flush=True)

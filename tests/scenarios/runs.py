@@ -15,10 +15,11 @@ from scenarios.backups import backup_settings, backup_time
 from scenarios.nodes import node_address
 from scenarios.story import ROOT, Story
 
-__all__ = ["LIMIT", "Run", "command", "environment", "lab", "lab_up", "play", "recap", "report_of"]
+__all__ = ["LIMIT", "Run", "command", "ends_backoff", "environment", "lab", "lab_up", "play", "recap", "report_of"]
 
 LIMIT = 1500  # seconds for one run; every wait inside has its own, shorter limit
 _RECAP = re.compile(r"^(\S+)\s+: (ok=\d+.*)$", re.MULTILINE)
+_RESTARTS = ("kubelet_backoff_reset", "controller_restart")
 _TALKATIVE = ("-vvvvv", "--diff")
 
 
@@ -42,13 +43,19 @@ class Run:
         return frozenset((f["code"], f["host"]) for f in self.report.get("findings", []))
 
     def steps(self, state: str) -> list[tuple[str, str]]:
-        """(kind, host) of the steps that ended so, in order."""
-        return [(s["kind"], s["host"]) for s in self.report.get("done", []) if s["state"] == state]
+        """(kind, host) of the steps that ended so, in order, without the restarts that have ended a back-off."""
+        done = self.report.get("done", [])
+        return [(s["kind"], s["host"]) for s in done if s["state"] == state and not ends_backoff(s)]
 
     @property
     def planned(self) -> list[tuple[str, str]]:
         """(kind, host) of the plan in the last judgement."""
         return [(s["kind"], s["host"]) for s in self.report.get("steps", [])]
+
+
+def ends_backoff(step: dict[str, Any]) -> bool:
+    """Tell whether a wait has made this step for no finding. Whether it is needed depends on the moment."""
+    return step["state"] == "done" and not step["codes"] and step["kind"] in _RESTARTS
 
 
 def recap(text: str) -> dict[str, dict[str, int]]:

@@ -203,12 +203,8 @@ class Story:
         return frozenset((word, "one" if word in alone else host) for word, host in seen)
 
     def needless(self, steps: Iterable[tuple[str, str]]) -> list[tuple[str, str]]:
-        """Return the steps that are left after each entry of `steps` and `also` has allowed one of them.
-
-        After a repair, it depends on the moment whether a static pod is in a back-off that is worth ending.
-        """
-        resets = (("kubelet_backoff_reset", host) for host in {*self.masters, *self.members} if self.steps)
-        allowed, left = Counter((*self.steps, *self.also, *resets)), []
+        """Return the steps that are left after each entry of `steps` and `also` has allowed one of them."""
+        allowed, left = Counter((*self.steps, *self.also)), []
         for kind, host in steps:
             if entry := next((each for each in ((kind, host), (kind, "one")) if allowed[each]), None):
                 allowed[entry] -= 1

@@ -6,51 +6,73 @@ from dataclasses import replace
 from typing import Any
 
 from .._inspect.text.manifests import CONTROL_PLANE
+from .._repair.apiserver.apiserver_plan import restart_args
 from .._repair.plan import without_finding
+from .._repair.registry import Planned
 from .._report.progress import layer_of
-from ..model import Node
+from ..model import Cluster, Finding, Node, Step
 from .step_base import StepBase
 
 __all__ = ["Backoffs"]
 
-_RESET = "kubelet_backoff_reset"
+_KUBELET, _SCHEDULER = "kubelet", "kube-scheduler"
+# What is restarted -> the argument that tells its script which process was seen.
+_SEEN = {_KUBELET: "kubelet_started", _SCHEDULER: "started"}
 
 
 class Backoffs:
-    """The back-offs that one wait on one node may end: that of each static pod at most once.
+    """The back-offs that one wait on one node may end, each at most once.
 
     The kubelet of a worker is never restarted for this, because its pods would be unready for a moment.
     """
 
     def __init__(self, work: StepBase, node: Node, *, is_stuck: bool) -> None:
-        """Plan the restart of the kubelet. is_stuck: a cause is left that needs a repair."""
+        """Plan the restarts that may be needed. is_stuck: a cause is left that needs a repair."""
         is_due = not is_stuck and not work.has_tags and any(step.state == "done" for step in work.store.steps())
-        is_central = is_due and (node.is_master or node.is_etcd_only)
         self.has_ended = False
         self._work = work
         self._service = _api_service(work) if is_due else ""
-        self._step = without_finding(_RESET, node, work.cluster_known()) if is_central else None
-        self._pods = list(CONTROL_PLANE) if self._step and not self._step.args["unheld"] else []
+        # What is restarted, and for which static pod -> the step.
+        self._steps = _restarts(node, work.cluster_known()) if is_due and (node.is_master or node.is_etcd_only) else {}
 
     @property
     def args(self) -> dict[str, Any]:
         """Return the arguments of backoffs.sh."""
-        return {"resettable": self._pods, "api_service": self._service}
+        return {
+            "resettable": [pod for program, pod in self._steps if program == _KUBELET],
+            "restarts_scheduler": (_SCHEDULER, _SCHEDULER) in self._steps,
+            "api_service": self._service,
+        }
 
     def end(self, found: str) -> None:
-        """Restart the kubelet as a step of the run, one node at a time. found: what kr_long_backoff has printed."""
-        pod, __, kubelet_started = found.partition(" ")
-        pods, self._pods = self._pods, []
-        if self._step is None or pod not in pods or not kubelet_started.isdecimal():
+        """Make the restart as a step of the run, one node at a time. found: what kr_long_backoff has printed."""
+        program, started, pod = [*found.split(), "", "", ""][:3]
+        step = self._steps.pop((program, pod), None)
+        if step is None or not started.isdecimal():
+            self._steps.clear()
             return
-        title = f"restart the kubelet to end the back-off of {pod}"
-        step = replace(self._step, title=title, args={**self._step.args, "kubelet_started": int(kubelet_started)})
-        with self._work.store.locked(_RESET):
-            result = self._work.apply_other(step)
-        self._work.say(layer_of(_RESET), result["msg"] if result.get("failed") else f"done: {title}")
+        with self._work.store.locked("backoffs"):
+            result = self._work.apply_other(replace(step, args={**step.args, _SEEN[program]: int(started)}))
+        self._work.say(layer_of(step.kind), result["msg"] if result.get("failed") else f"done: {step.title}")
         self.has_ended |= bool(result["changed"])
-        if not result.get("failed"):
-            self._pods = [name for name in pods if name != pod]
+        if result.get("failed"):
+            self._steps.clear()
+
+
+def _restarts(node: Node, cluster: Cluster) -> dict[tuple[str, str], Step]:
+    """Plan the restarts that no guard refuses."""
+    steps = {}
+    if (reset := without_finding("kubelet_backoff_reset", node, cluster)) and not reset.args["unheld"]:
+        for pod in CONTROL_PLANE:
+            steps[_KUBELET, pod] = replace(reset, title=f"restart the kubelet to end the back-off of {pod}")
+    if restart := without_finding("controller_restart", node, cluster, _plan_scheduler):
+        steps[_SCHEDULER, _SCHEDULER] = restart
+    return steps
+
+
+def _plan_scheduler(node: Node, cluster: Cluster, findings: tuple[Finding, ...]) -> Planned[Any]:
+    title = "restart kube-scheduler, which would wait up to a minute before it asks the API server again"
+    return Planned(title, restart_args(node, cluster, (_SCHEDULER,)))
 
 
 def _api_service(work: StepBase) -> str:

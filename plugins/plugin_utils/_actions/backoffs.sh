@@ -1,35 +1,32 @@
 # shellcheck shell=sh
 # For settle.sh: what only waits for its next attempt, although a repair has removed the cause of its failure.
-# KR_ARG_RESETTABLE: the static pods whose back-off the controller would end.
+# KR_ARG_RESETTABLE: the static pods for which the control machine would restart the kubelet.
+# KR_ARG_RESTARTS_SCHEDULER: set if it would restart the scheduler.
 # KR_ARG_API_SERVICE: the address of the Service kubernetes.
-# Optional: api_service resettable
+# Needs: backoff.sh
+# Optional: api_service resettable restarts_scheduler
 
-# kr_backoff_left COMPONENT: print the seconds until the kubelet starts that static pod's container again, if it has
-# announced a back-off since the container's last log line. Its messages spell the delay as 40s or 2m40s.
-kr_backoff_left() {
-  ! kr_own_process "$1" static >/dev/null || return 1
-  kr_pod_log "$1"
-  kr_ended=$(stat -L -c %Y "$KR_LOG" 2>/dev/null) && kr_kubelet_began=$(kr_started kubelet) || return 1
-  [ "$kr_ended" -gt "$kr_kubelet_began" ] || return 1 # a new kubelet knows no back-off
-  kr_log_end 5 kubelet 2000 "$((kr_ended + 1))" bare | awk -v name="$1" -v past="$(($(date +%s) - kr_ended))" '
-    match($0, "ack-off [0-9ms]+ restarting failed container=" name " pod=" name "-[^ ]*_kube-system[(][0-9a-f]+[)]") {
-      split(substr($0, RSTART, RLENGTH), word, " ")
-      delay = split(word[2], part, "m") > 1 ? 60 * part[1] + part[2] : part[1] + 0
-    }
-    END { if (delay > past) print delay - past; else exit 1 }'
-}
-
-# kr_long_backoff: print a static pod that a new kubelet would start sooner, and when this kubelet was started. A new
-# one needs up to 20 s while no API server answers. A controller would only exit again until its API server is ready.
+# kr_long_backoff: print what has to be restarted to end a back-off, since when that runs, and for which static pod.
+# A controller would only exit again until its API server is ready.
 kr_long_backoff() {
   for kr_pod in ${KR_ARG_RESETTABLE:-}; do
-    case $kr_pod in etcd | kube-apiserver) kr_least=20 ;; *) kr_least=5 ;; esac
-    kr_left=$(kr_backoff_left "$kr_pod") && [ "$kr_left" -gt "$kr_least" ] || continue
+    kr_backs_off "$kr_pod" || continue
     case $kr_pod in etcd | kube-apiserver) ;; *) kr_ready_at 3 "$KR_URL" || continue ;; esac
-    echo "$kr_pod $(kr_started kubelet)"
+    echo "kubelet $(kr_started kubelet) $kr_pod"
     return 0
   done
-  return 1
+  kr_scheduler_sleeps && echo "kube-scheduler $kr_its_start kube-scheduler"
+}
+
+# kr_scheduler_sleeps: succeed if no scheduler leads, and this one has never read the cluster because it started long
+# before its API server. It has a dozen lists to read, and pauses up to a minute before it tries each again.
+kr_scheduler_sleeps() {
+  [ -n "${KR_ARG_RESTARTS_SCHEDULER:-}" ] || return 1
+  case " ${KR_STALE:-}" in *" kube-system/kube-scheduler "*) ;; *) return 1 ;; esac
+  kr_own_process kube-scheduler static >/dev/null && kr_its_start=$(kr_started kube-scheduler) &&
+    kr_api_start=$(kr_started kube-apiserver) && [ $((kr_api_start - kr_its_start)) -gt 20 ] || return 1
+  kr_pod_log kube-scheduler
+  [ -s "$KR_LOG" ] && ! grep -qi 'attempting to acquire leader lease' "$KR_LOG"
 }
 
 # kr_forget_unanswered: a pod that has connected to the API before kube-proxy had its rules gets no answer for 30 s,

@@ -75,9 +75,9 @@ kr_read() {
 # kr_code_in RESPONSE: print the first HTTP code or error of curl in the response.
 kr_code_in() { printf '%s\n' "$1" | grep -E '^(@code=|curl: )' | head -n 1; }
 
-# kr_look: set KR_WAITS to the first thing that does not work yet, or to nothing.
+# kr_look: set KR_WAITS to the first thing that does not work yet, or to nothing, and KR_STALE to the old leases.
 kr_look() {
-  KR_WAITS=
+  KR_WAITS='' KR_STALE=''
   if [ -n "$KR_ARG_HEALTHZ" ] && ! kr_get /dev/null 3 "http://$KR_ARG_HEALTHZ/healthz" | grep -qx '@code=200'; then
     KR_WAITS="its kubelet to be healthy"
     return
@@ -89,8 +89,8 @@ kr_look() {
   kr_why=$(kr_list_failure "$KR_LEASES")
   [ -z "$kr_why" ] || { KR_WAITS="the leases to be readable from its kube-apiserver ($kr_why)"; return; }
   [ -n "$KR_SEEN" ] || KR_SEEN=$KR_LEASES
-  kr_old=$({ kr_wanted; printf '%s\n@now\n%s\n' "$KR_SEEN" "$KR_LEASES"; } | kr_not_fresh)
-  if [ -n "$kr_old" ]; then KR_WAITS="these leases to be renewed: ${kr_old% }"; return; fi
+  KR_STALE=$({ kr_wanted; printf '%s\n@now\n%s\n' "$KR_SEEN" "$KR_LEASES"; } | kr_not_fresh)
+  if [ -n "$KR_STALE" ]; then KR_WAITS="these leases to be renewed: ${KR_STALE% }"; return; fi
   [ -n "$KR_ARG_LEADERS" ] || return 0
   kr_table=$(kr_list "$KR_CONF" 9 "/api/v1/nodes?includeObject=None" | kr_rows node)
   kr_why=$(kr_list_failure "$kr_table")

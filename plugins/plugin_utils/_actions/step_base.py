@@ -66,7 +66,7 @@ class _OtherLost(AnsibleConnectionFailure):
 
 
 class StepBase(ActionBase):
-    """A repair. A subclass sets its KIND and implements apply."""
+    """A repair. A subclass sets its KIND, and may replace apply."""
 
     KIND: str = ""
     # Seconds that one script may take on the node, since its last progress.
@@ -172,8 +172,8 @@ class StepBase(ActionBase):
             )
 
     def apply(self, step: Step) -> Iterator[Part]:
-        """Apply the step, and yield the result of each part (see outcome)."""
-        raise NotImplementedError
+        """Apply the step, and yield the result of each part (see outcome). By default, run the kind's scripts."""
+        yield self.outcome(self.pipe(KINDS[self.KIND].scripts, step.args), step.title)
 
     @property
     def batch(self) -> list[str]:

@@ -4,6 +4,7 @@ from __future__ import annotations
 
 from collections.abc import Iterable, Iterator, Sequence
 from dataclasses import fields, replace
+from typing import Any
 
 from .._diagnose.common.node_gates import clock_problem, exclusion, is_blank
 from .._diagnose.etcd.etcd_split import wrong_cluster
@@ -42,10 +43,14 @@ def plan(cluster: Cluster, findings: tuple[Finding, ...]) -> tuple[tuple[Step, .
     return tuple(kept), (*refusals, *refused, *skipped)
 
 
-def without_finding(kind: str, node: Node, cluster: Cluster) -> Step | None:
-    """Plan a step that no finding asks for, with all the guards of a planned one. Return None if one refuses it."""
+def without_finding(kind: str, node: Node, cluster: Cluster, plan_it: registry.Plan[Any] | None = None) -> Step | None:
+    """Plan a step that no finding asks for, with all the guards of a planned one. Return None if one refuses it.
+
+    plan_it takes the place of the kind's own function.
+    """
     registry.load()
-    step = _decide_bound(registry.KINDS[kind], node, cluster, ())
+    own = registry.KINDS[kind]
+    step = _decide_bound(replace(own, plan=plan_it or own.plan), node, cluster, ())
     kept = skip_futile_steps(cluster, (), [step], ())[0] if isinstance(step, Step) else []
     return next(iter(kept), None)
 

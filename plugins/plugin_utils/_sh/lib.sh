@@ -448,13 +448,18 @@ kr_urge_kubelet() {
   kr_patience=$1 kr_purpose=$2 kr_urged=$3
   shift 3
   ! kr_wait "$kr_patience" "the kubelet to start a new $kr_urged" "$@" || return 0
+  kr_restart_kubelet_to "$kr_purpose" "$kr_urged"
+}
+
+# kr_restart_kubelet_to PURPOSE NAME: restart the kubelet for that static pod, and report that.
+kr_restart_kubelet_to() {
   kr_journal "restart kubelet"
-  KR_URGED=$kr_urged
-  kr_start_kubelet restart && kr_did "restarted the kubelet to $kr_purpose $kr_urged"
+  KR_URGED=$2
+  kr_start_kubelet restart && kr_did "restarted the kubelet to $1 $2"
 }
 
 # kr_urge_back: restart the kubelet after a manifest was rolled back, if the new manifest had needed a restart.
-kr_urge_back() { [ -z "${KR_URGED:-}" ] || kr_urge_kubelet 0 "return to the earlier" "$KR_URGED" false; }
+kr_urge_back() { [ -z "${KR_URGED:-}" ] || kr_restart_kubelet_to "return to the earlier" "$KR_URGED"; }
 
 kr_reload_units() {
   kr_limit 60 systemctl daemon-reload </dev/null >/dev/null 2>&1 || kr_fail "systemctl daemon-reload failed"

@@ -5,9 +5,9 @@
 # containerd | docker | crio; KR_ARG_SOCKET; KR_ARG_ADDRESS, KR_ARG_PORT, KR_ARG_CA: of this node's kube-apiserver,
 # KR_ARG_CERT, KR_ARG_KEY: as in kr_health. With KR_ARG_UNSERVED, a component that is not listening is only stopped, so
 # that it reloads its files, and not waited for.
-# Needs: api.sh
+# Needs: backoff.sh
 # Requires: components runtime
-# Optional: address port started units unserved
+# Optional: address may_reset port started units unserved
 
 # kr_running NAME: print the IDs of the component's running containers in kube-system, except pods that the API made.
 kr_running() {
@@ -116,11 +116,16 @@ kr_begin() {
   KR_BEGUN="$KR_BEGUN $1|$kr_before|$3"
 }
 
+kr_is_new_or_late() { kr_newer "$1" "$2" || kr_backs_off "$1"; }
+
 # kr_await NAME|BEFORE|UNIT: wait until a process newer than BEFORE works. After several restarts a container is in
 # back-off for up to five minutes, which a restart of the kubelet clears.
 kr_await() {
   kr_name=${1%%|*} kr_from=${1%|*} kr_unit=${1##*|}
-  [ "$kr_unit" != - ] || kr_urge_kubelet 25 "reset the back-off of" "$kr_name" kr_newer "$kr_name" "${kr_from#*|}"
+  if [ "$kr_unit" = - ] && [ -n "${KR_ARG_MAY_RESET:-}" ]; then
+    kr_wait 25 "the kubelet to start a new $kr_name" kr_is_new_or_late "$kr_name" "${kr_from#*|}"
+    kr_newer "$kr_name" "${kr_from#*|}" || kr_restart_kubelet_to "reset the back-off of" "$kr_name"
+  fi
   if ! kr_wait 120 "a newer $kr_name" kr_newer "$kr_name" "${kr_from#*|}"; then
     [ "$kr_unit" = - ] && kr_fail "the kubelet has not started a new $kr_name within $KR_WAITED s"
     kr_fail "systemd has not started a new $kr_name within $KR_WAITED s: $(kr_unit_log "$kr_unit" 1 | cut -c1-300)"

@@ -57,7 +57,7 @@ def waited(tmp_path, monkeypatch, cluster, host="m1", *, found=(), state="done",
 
 
 def test_the_kubelet_is_restarted_once_for_each_pod_as_a_step_of_the_run(tmp_path, monkeypatch):
-    result, calls, store = waited(tmp_path, monkeypatch, healthy(), found=["etcd 100", "kube-scheduler 200"])
+    result, calls, store = waited(tmp_path, monkeypatch, healthy(), found=["kubelet 100 etcd", "kubelet 200 kube-scheduler"])
     assert [given["resettable"] for script, given in calls if script == "settle.sh"] == [ALL, ALL[1:], ALL[1:3]]
     assert [given["kubelet_started"] for script, given in calls if script != "settle.sh"] == [100, 200]
     assert [(step.kind, step.host, step.state) for step in store.steps()][1:] == 2 * [
@@ -66,15 +66,29 @@ def test_the_kubelet_is_restarted_once_for_each_pod_as_a_step_of_the_run(tmp_pat
     assert (result["changed"], result["settled"], calls[0][1]["api_service"]) == (True, True, "10.96.0.1")
 
 
-@pytest.mark.parametrize("found", ["coredns 100", "etcd $(reboot)", "etcd"])
+@pytest.mark.parametrize("found", ["kubelet 100 coredns", "kubelet $(reboot) etcd", "etcd", "sshd 1 etcd"])
 def test_an_answer_that_was_not_asked_for_restarts_nothing(tmp_path, monkeypatch, found):
     result, calls, _ = waited(tmp_path, monkeypatch, healthy(), found=[found])
     assert [(script, given["resettable"]) for script, given in calls] == [("settle.sh", ALL), ("settle.sh", [])]
     assert not result["changed"]
 
 
+def test_the_scheduler_is_restarted_once(tmp_path, monkeypatch):
+    _, calls, store = waited(tmp_path, monkeypatch, healthy(), found=["kube-scheduler 100 kube-scheduler"])
+    before, restart, after = (given for _, given in calls)
+    assert (before["restarts_scheduler"], after["restarts_scheduler"], after["resettable"]) == (True, False, ALL)
+    assert (restart["components"], restart["started"]) == (["kube-scheduler"], 100)
+    assert list(store.steps())[-1].kind == "controller_restart"
+
+
+def test_a_scheduler_that_could_not_start_again_keeps_running(tmp_path, monkeypatch):
+    certs = (replace(c, state="empty") if c.name == "scheduler.conf" else c for c in healthy().node("m1").pki.certs)
+    _, calls, _ = waited(tmp_path, monkeypatch, changed(healthy(), "m1", "pki", certs=tuple(certs)))
+    assert [given["restarts_scheduler"] for _, given in calls] == [False]
+
+
 def test_a_restart_that_has_failed_is_not_repeated(tmp_path, monkeypatch):
-    _, calls, store = waited(tmp_path, monkeypatch, healthy(), found=["etcd 100"], reset="@failed it hangs")
+    _, calls, store = waited(tmp_path, monkeypatch, healthy(), found=["kubelet 100 etcd"], reset="@failed it hangs")
     assert (calls[-1][1]["resettable"], list(store.steps())[-1].state) == ([], "failed")
 
 
@@ -103,7 +117,7 @@ def with_lost_member():
     ],
 )
 def test_no_kubelet_is_restarted_if(tmp_path, monkeypatch, cluster, how):
-    result, calls, _ = waited(tmp_path, monkeypatch, cluster(), found=["etcd 100"], **how)
+    result, calls, _ = waited(tmp_path, monkeypatch, cluster(), found=["kubelet 100 etcd"], **how)
     assert {(script, len(given["resettable"])) for script, given in calls} == {("settle.sh", 0)}
     assert not result["changed"]
 
@@ -122,6 +136,7 @@ def message(name, delay, uid=UID, space="kube-system"):
         ([message("etcd", "5m0s").replace("back-off", "Back-off")], {"ended": 200}, "etcd"),
         ([message("kube-apiserver", "40s")], {}, "kube-apiserver"),
         ([message("kube-scheduler", "20s")], {}, "kube-scheduler"),
+        ([message("kube-scheduler", "10s")], {"ended": 0}, ""),
         ([message("etcd", "20s")], {}, ""),  # over before a new kubelet would start it
         ([message("etcd", "2m40s")], {"ended": 150}, ""),
         ([message("kube-scheduler", "5m0s")], {"ready": "false"}, ""),
@@ -143,6 +158,32 @@ def test_only_a_long_back_off_of_a_static_pod_is_reported(shell, tmp_path, journ
     kr_pod_log() {{ KR_LOG={log}; }}
     kr_started() {{ echo {started}; }}
     kr_log_end() {{ printf '%s\\n' {shlex.join(["other", *journal])}; }}"""
+    text = confined("\n".join([stand_ins, sh_text("backoff.sh"), sh_text("backoffs.sh"), "kr_long_backoff"]), tmp_path)
+    done = subprocess.run([*shell, "-s"], input=text, capture_output=True, text=True, check=False, timeout=60)
+    assert (done.stdout, done.returncode) == ((f"kubelet {started} {expected}\n", 0) if expected else ("", 1)), done.stderr
+
+
+@pytest.mark.parametrize(
+    ("stale", "api_started", "logged", "is_restarted"),
+    [
+        ("kube-system/kube-scheduler ", 1100, "Failed to watch *v1.Pod", True),
+        ("kube-system/kube-controller-manager kube-system/kube-scheduler ", 1021, "failed to list", True),
+        ("kube-system/kube-controller-manager ", 1100, "Failed to watch *v1.Pod", False),  # another one leads
+        ("", 1100, "Failed to watch *v1.Pod", False),
+        ("kube-system/kube-scheduler ", 1005, "Failed to watch *v1.Pod", False),
+        ("kube-system/kube-scheduler ", 1100, "attempting to acquire leader lease kube-system/kube-scheduler", False),
+        ("kube-system/kube-scheduler ", 1100, '"Attempting to acquire leader lease..."', False),
+        ("kube-system/kube-scheduler ", 1100, "", False),
+    ],
+)
+def test_only_a_scheduler_that_has_never_read_the_cluster_is_reported(
+    shell, tmp_path, stale, api_started, logged, is_restarted
+):
+    (tmp_path / "0.log").write_text(logged)
+    stand_ins = f"""KR_ARG_RESTARTS_SCHEDULER=true KR_STALE='{stale}'
+    kr_own_process() {{ :; }}
+    kr_pod_log() {{ KR_LOG={tmp_path}/0.log; }}
+    kr_started() {{ if [ "$1" = kube-apiserver ]; then echo {api_started}; else echo 1000; fi; }}"""
     text = confined("\n".join([stand_ins, sh_text("backoffs.sh"), "kr_long_backoff"]), tmp_path)
     done = subprocess.run([*shell, "-s"], input=text, capture_output=True, text=True, check=False, timeout=60)
-    assert (done.stdout, done.returncode) == ((f"{expected} {started}\n", 0) if expected else ("", 1)), done.stderr
+    assert done.stdout == ("kube-scheduler 1000 kube-scheduler\n" if is_restarted else ""), done.stderr

@@ -100,6 +100,7 @@ def test_a_component_in_back_off_is_started_by_a_new_kubelet(shell: list[str], t
     text = sh_text("component_restart.sh")
     text = text[text.index("kr_await() {") : text.index("\nkr_alone ")]
     stand_ins = """kr_wait() { case $2 in "the kubelet to start"*) return 1 ;; esac; }
+    kr_newer() { false; }
     kr_serves() { :; }
     kr_limit() { shift; echo "ran $*"; }"""
     script = f"{stand_ins}\n{text}\nkr_await 'kube-scheduler|5|-'\nkr_await 'x|5|unit'"

@@ -33,7 +33,7 @@ PLUGINS = Path(_sh.__file__).parents[2]
 HEAD = ["KR_RUN=run1", "KR_STEP=try@here", "KR_LIMIT=9", "KR_GRACE=9"]
 # Who may send a text to a node at all.
 SENDERS = {"plugin_utils/_transport/channel.py", "plugin_utils/_actions/step_base.py", "plugin_utils/_actions/look.py"}
-OF_THE_KINDS = {"action/step.py", "plugin_utils/_actions/precheck.py"}  # send what the entry of a kind of step names
+OF_THE_KINDS = {"plugin_utils/_actions/step_base.py", "plugin_utils/_actions/precheck.py"}  # send what the entry of a kind of step names
 # A function that sets a variable its caller still needs, but to the same value.
 SAME = {
     ("kr_health", "kr_ca"),  # handed on to kr_get, which keeps it under the same names
@@ -406,7 +406,7 @@ def test_a_script_declares_the_scripts_whose_functions_it_calls_and_no_other(scr
 def test_a_script_comes_once_and_after_what_it_needs() -> None:
     assert with_needs("rbac_absent.sh component_restart.sh") == (
         *("api.sh", "x509.sh", "admin.sh"),
-        *("rbac_absent.sh", "component_restart.sh"),
+        *("rbac_absent.sh", "backoff.sh", "component_restart.sh"),
     )
 
 
