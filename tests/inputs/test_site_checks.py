@@ -75,13 +75,13 @@ def test_a_finding_reaches_report_page_exit_code_and_metrics_but_no_repair(play,
     assert sorted((tmp_path / "ssh.site").read_text().split()) == ["m2", "w1"]
     page = (tmp_path / "report.html").read_text()
     for text in (done.stdout, page, json.dumps(report)):
-        assert "advice: call the storage team" in text
+        assert "by hand: call the storage team" in " ".join(text.split())
         assert "{{ 6 * 7 }}" in text
         assert "hunter2" not in text
         assert "\033" not in text
     assert "&lt;script&gt;x" in page
     assert ">site</th>" in page
-    assert "by hand: site.disk on w1: call the storage team" in done.stdout
+    assert "Solve problem 1 by hand: call the storage team" in done.stdout
     assert "Did you mean" not in done.stderr
     exported = metrics.of_cluster(Result("job", "lab", "broken", "", 0, 1, report=reports.read(tmp_path, 1))).decode()
     (line,) = (line for line in exported.splitlines() if 'code="site.disk"' in line)
