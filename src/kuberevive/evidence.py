@@ -44,7 +44,7 @@ def diagnose_archive(request: Request) -> dict[str, Any]:
     except Exception as error:  # values of the right types can still contradict each other
         why = f"{type(error).__name__}: {str(error)[:200]}"
         raise UsageError(
-            plain(f"{path}: its facts cannot be judged ({why}). If nobody edited it, report this bug")
+            plain(f"{path}: its facts cannot be diagnosed ({why}). If nobody edited it, report this bug")
         ) from None
     note = (
         f"This is the cluster as it was at {report.cluster.now:%Y-%m-%d %H:%M:%S %Z}, from the archive {path}. "
@@ -68,7 +68,7 @@ def _report_directory(request: Request) -> str:
     ]
     if unused:
         raise UsageError(
-            f"--evidence judges the archive with the nodes and the settings that it has: leave out {unused[0]}. "
+            f"--evidence diagnoses the archive with the nodes and the settings that it has: leave out {unused[0]}. "
             f"Only -v and --json go with it, and -i or -e {_DIRECTORY}=DIR for the place of the reports"
         )
     return str(variables[_DIRECTORY] or "") if _DIRECTORY in variables else report_directory(request)

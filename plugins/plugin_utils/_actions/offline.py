@@ -18,8 +18,6 @@ from .reporting import Report, completed
 
 __all__ = ["facts_to_save", "judge_archive"]
 
-_NAMED = 3  # missing facts in one sentence
-
 
 def facts_to_save(work: Reader, store: RunStore, scope: Scope) -> dict[str, str]:
     """Return the files with the facts behind the run's last report. Without such a report, make a diagnosis first."""
@@ -60,11 +58,7 @@ def _never_made(archive: Archive, known: Known) -> Iterator[tuple[Read[Any], Any
 
 def _with_lacking(judgement: Judgement, archive: Archive) -> Judgement:
     """Add "could not tell" for each host of which checks read facts that are newer than the archive."""
-    outcomes = []
-    for host, lacking in archive.lacking.items():
-        names = sorted(set(lacking))
-        more = f" and {len(names) - _NAMED} more" if len(names) > _NAMED else ""
-        why = f"the archive lacks facts that this version reads: {', '.join(names[:_NAMED])}{more}"
-        vital = "the checks of these facts may be wrong"
-        outcomes.append(Outcome("read.facts", host, "could_not_tell", why, vital, has_run=False))
+    why = "an earlier version of Kuberevive has saved the archive, without some facts that this version reads"
+    vital = "the checks of these facts may be wrong"
+    outcomes = [Outcome("read.facts", host, "could_not_tell", why, vital, has_run=False) for host in archive.lacking]
     return replace(judgement, unknown=(*judgement.unknown, *outcomes), outcomes=(*judgement.outcomes, *outcomes))

@@ -113,7 +113,7 @@ def without_layer(files):
     ("change", "why"),
     [
         (lambda files: edited(files, CLUSTER, lambda all_: all_["cluster"].pop("asked")), "the answers of the pods"),
-        (lambda files: edited(files, M1, lambda node: node["host"].pop("disks")), "HostFacts.disks"),
+        (lambda files: edited(files, M1, lambda node: node["host"].pop("disks")), "an earlier version"),
         (lambda files: {name: text for name, text in files.items() if name != M1}, "has no facts of this host"),
         (without_layer, "in the archive"),
     ],
