@@ -33,6 +33,8 @@ scheduled_renewal_timers:
     randomized_delay: 4h
 # Variables of backup.yml, at least kuberevive_backup_recipients. If there are any, a daily job "backup" is added (docs/backup.md).
 scheduled_renewal_backup: {}
+# The directories and buckets that the clusters' settings name for backups. If there are any, the job "backup" is added and uses these settings.
+scheduled_renewal_backup_locations: []
 # Add a daily job "check-reboot", which asks whether the nodes and the cluster would come back after a reboot (docs/reboot.md).
 scheduled_renewal_check_reboot: false
 # Add the job "recover", which runs without consents whenever this machine boots (docs/shutdown.md).

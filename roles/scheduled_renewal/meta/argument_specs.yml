@@ -73,6 +73,14 @@ argument_specs:
         description: Variables of C(backup.yml), at least C(kuberevive_backup_recipients). If there are any, a daily job C(backup) is added.
         type: dict
         default: {}
+      scheduled_renewal_backup_locations:
+        description:
+          - The directories and buckets that the clusters' settings name in C(kuberevive_backup). The role lets the jobs write there.
+          - If there are any, the daily job C(backup) is added. It takes from each cluster's settings what C(scheduled_renewal_backup) does not set,
+            so that variable needs no public keys then.
+        type: list
+        elements: str
+        default: []
       scheduled_renewal_check_reboot:
         description: Whether to add a daily job C(check-reboot).
         type: bool

@@ -58,7 +58,7 @@
     name: boto3==1.45.10
     virtualenv: "{{ scheduled_renewal_home }}/venv"
     umask: "0022"
-  when: __scheduled_renewal_backup_location.startswith('s3://')
+  when: __scheduled_renewal_backup_places | select('match', 's3://') | list | length > 0
 
 - name: Package the collection
   ansible.builtin.command:

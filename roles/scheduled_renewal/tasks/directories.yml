@@ -31,9 +31,11 @@
     loop_var: scheduled_renewal_item
     label: "{{ scheduled_renewal_item.path }}"
 
-- name: Create the directory of the backups
+- name: Create the directories of the backups
   ansible.builtin.command:
     # Not the module file: an existing one, such as a mount point, keeps its owner and mode.
-    argv: [install, -d, -m, "700", -o, "{{ scheduled_renewal_user }}", "{{ __scheduled_renewal_backup_location }}"]
-    creates: "{{ __scheduled_renewal_backup_location }}"
-  when: scheduled_renewal_backup | length > 0 and __scheduled_renewal_backup_location.startswith('/')
+    argv: [install, -d, -m, "700", -o, "{{ scheduled_renewal_user }}", "{{ scheduled_renewal_item }}"]
+    creates: "{{ scheduled_renewal_item }}"
+  loop: "{{ __scheduled_renewal_backup_places | select('match', '/') | list }}"
+  loop_control:
+    loop_var: scheduled_renewal_item

@@ -55,15 +55,15 @@
 - name: Assert that the backup job has a public key, and no private one
   ansible.builtin.assert:
     that:
-      - scheduled_renewal_backup.kuberevive_backup_recipients | default('') | length > 0
+      - scheduled_renewal_backup.kuberevive_backup_recipients | default('') | length > 0 or scheduled_renewal_backup_locations | length > 0
       - "'kuberevive_backup_key' not in scheduled_renewal_backup"
       - scheduled_renewal_backup | to_json is not search('AGE-SECRET-KEY|PRIVATE KEY')
-      - __scheduled_renewal_backup_location is match('/|s3://')
+      - __scheduled_renewal_backup_places | reject('match', '/|s3://') | list | length == 0
     fail_msg: >-
       Nothing was done: scheduled_renewal_backup needs public keys in kuberevive_backup_recipients, and must not contain a private key.
-      Its kuberevive_backup is an absolute path or s3://BUCKET/PREFIX
+      Its kuberevive_backup, and each of scheduled_renewal_backup_locations, must be an absolute path or s3://BUCKET/PREFIX
     quiet: true
-  when: scheduled_renewal_backup | length > 0
+  when: __scheduled_renewal_has_backup | bool
 
 - name: Validate the timer schedules
   ansible.builtin.command:

@@ -2,12 +2,19 @@
 # Where the collection is, and in it the command's own code.
 __scheduled_renewal_collection: "{{ scheduled_renewal_home }}/collections/ansible_collections/kuberevive/cluster"
 __scheduled_renewal_units: /etc/systemd/system
+__scheduled_renewal_has_backup: "{{ scheduled_renewal_backup | length > 0 or scheduled_renewal_backup_locations | length > 0 }}"
+# The job's variables override a cluster's settings. So the job has no default location if the clusters' locations are prepared.
+__scheduled_renewal_backup_vars: >-
+  {{ ({} if scheduled_renewal_backup_locations else {'kuberevive_backup': scheduled_renewal_state_dir ~ '/backups'})
+     | combine(scheduled_renewal_backup) }}
+__scheduled_renewal_backup_places: >-
+  {{ ([__scheduled_renewal_backup_vars.kuberevive_backup] if 'kuberevive_backup' in __scheduled_renewal_backup_vars else [])
+     + scheduled_renewal_backup_locations if __scheduled_renewal_has_backup else [] }}
 # The operator's jobs and timers, with the optional ones. A job or timer of the operator with the same name has precedence.
-__scheduled_renewal_backup_location: "{{ scheduled_renewal_backup.kuberevive_backup | default(scheduled_renewal_state_dir ~ '/backups') }}"
 __scheduled_renewal_backup_job:
   backup:
     playbook: kuberevive.cluster.backup
-    extra_vars: "{{ scheduled_renewal_backup | combine({'kuberevive_backup': __scheduled_renewal_backup_location}) }}"
+    extra_vars: "{{ __scheduled_renewal_backup_vars }}"
 __scheduled_renewal_backup_timer:
   backup: {on_calendar: daily, randomized_delay: 1h}
 __scheduled_renewal_reboot_job:
@@ -23,10 +30,10 @@ __scheduled_renewal_recover_job:
 __scheduled_renewal_recover_timer:
   recover: {at_boot: true}
 __scheduled_renewal_jobs: >-
-  {{ (__scheduled_renewal_backup_job if scheduled_renewal_backup else {})
+  {{ (__scheduled_renewal_backup_job if __scheduled_renewal_has_backup else {})
      | combine(__scheduled_renewal_reboot_job if scheduled_renewal_check_reboot | bool else {})
      | combine(__scheduled_renewal_recover_job if scheduled_renewal_recover_at_boot | bool else {}, scheduled_renewal_jobs) }}
 __scheduled_renewal_timers: >-
-  {{ (__scheduled_renewal_backup_timer if scheduled_renewal_backup else {})
+  {{ (__scheduled_renewal_backup_timer if __scheduled_renewal_has_backup else {})
      | combine(__scheduled_renewal_reboot_timer if scheduled_renewal_check_reboot | bool else {})
      | combine(__scheduled_renewal_recover_timer if scheduled_renewal_recover_at_boot | bool else {}, scheduled_renewal_timers) }}

@@ -109,7 +109,7 @@ def test_a_role_outside_a_collection_is_not_packed(tmp_path: Path) -> None:
         packer()(tmp_path / "roles/x")
 
 
-def play(path: Path, hardened: bool) -> dict[str, Any]:
+def play(path: Path, hardened: bool, **more: object) -> dict[str, Any]:
     """The play that writes the role's templates below that directory."""
     files = {name: name for name in ("ansible.cfg", "jobs.yml", "kuberevive-run@.service")}
     files |= {"kuberevive-run": "bin/kuberevive-run", "kuberevive-run.timer": "kuberevive-run@renew.timer"}
@@ -135,7 +135,7 @@ def play(path: Path, hardened: bool) -> dict[str, Any]:
         "vars_files": [str(ROLE / "defaults/main.yml"), str(ROLE / "vars/main.yml")],
         "vars": {"ansible_python_interpreter": sys.executable},
         "tasks": [
-            {"ansible.builtin.set_fact": chosen},
+            {"ansible.builtin.set_fact": chosen | more},
             {"ansible.builtin.template": write, "loop": [{"key": k, "value": v} for k, v in files.items()]},
         ],
     }
@@ -218,6 +218,36 @@ def test_the_recovery_at_boot_gets_no_consent_of_the_other_jobs(both):
     assert job.attempts == 3
 
 
+KEY = {"kuberevive_backup_recipients": "age1public"}
+
+
+@pytest.mark.parametrize(
+    ("backup", "locations", "of_the_job", "writable"),
+    [
+        (KEY, [], {**KEY, "kuberevive_backup": "STATE/backups"}, ["STATE/backups"]),
+        ({}, ["/srv/a b", "s3://bucket/prod"], {}, ["/srv/a b"]),
+        (KEY, ["/srv/a"], KEY, ["/srv/a"]),
+        ({"kuberevive_backup": "/srv/all"}, ["/srv/a"], {"kuberevive_backup": "/srv/all"}, ["/srv/all", "/srv/a"]),
+    ],
+    ids=["the job's default", "the clusters' settings", "only the job's key", "the job names a location"],
+)
+def test_the_backup_job_leaves_the_location_to_clusters_whose_locations_are_listed(
+    tmp_path, backup, locations, of_the_job, writable
+):
+    (tmp_path / "bin").mkdir()
+    made = play(tmp_path, True, scheduled_renewal_backup=backup, scheduled_renewal_backup_locations=locations)
+    (tmp_path / "play.yml").write_text(yaml.safe_dump([made]), encoding="utf-8")
+    done = ansible_playbook("-i", "localhost,", str(tmp_path / "play.yml"))
+    assert done.returncode == 0, done.stdout + done.stderr
+    written, service = (
+        (tmp_path / name).read_text(encoding="utf-8").replace(f"{tmp_path}/state", "STATE")
+        for name in ("jobs.yml", "kuberevive-run@.service")
+    )
+    assert yaml.safe_load(written)["jobs"]["backup"]["extra_vars"] == of_the_job
+    assert re.findall(r'ReadWritePaths="-(.*)"', service) == writable
+    assert jobs.parse(jobs.read(tmp_path / "jobs.yml"), tmp_path / "jobs.yml", "backup")[1].name == "backup"
+
+
 def test_the_command_starts(rendered: Path) -> None:
     text = (rendered / "bin/kuberevive-run").read_text(encoding="utf-8")
     assert text.startswith(f"#!{rendered}/venv/bin/python -I\n")
@@ -237,7 +267,7 @@ def test_every_job_has_a_playbook_of_the_collection() -> None:
     assert set(DEFAULTS["scheduled_renewal_timers"]) <= set(DEFAULTS["scheduled_renewal_jobs"])
 
 
-def tasks(place: Path, name: str, user: str, directory: Path, **tools: str) -> str:
+def tasks(place: Path, name: str, user: str, directory: Path, given: dict[str, Any] | None = None, **tools: str) -> str:
     """One file of the role's tasks on this machine, with pretended tools; what the tools were asked."""
     (place / "bin").mkdir(exist_ok=True)
     for tool, body in tools.items():
@@ -249,6 +279,7 @@ def tasks(place: Path, name: str, user: str, directory: Path, **tools: str) -> s
         "scheduled_renewal_metrics_dir": str(directory),
         "scheduled_renewal_state": "present",
         "ansible_facts": {"service_mgr": "systemd", "os_family": "Debian"},
+        **(given or {}),
     }
     files = [str(ROLE / "defaults/main.yml"), str(ROLE / "vars/main.yml")]
     run = {"ansible.builtin.include_tasks": f"{ROLE}/tasks/{name}.yml"}
@@ -289,3 +320,22 @@ def test_a_systemd_that_would_not_load_the_service_is_refused(tmp_path: Path, ve
     output = tasks(tmp_path, "preflight", "root", tmp_path, systemctl=f"echo 'systemd {version}'; echo '+PAM'")
     assert ("is too old: restarting a failed job (Type=oneshot" in " ".join(output.split())) is refused, output
     assert "systemctl --version" in output
+
+
+@pytest.mark.parametrize(
+    ("backup", "locations", "refused"),
+    [
+        ({}, ["/srv/a", "s3://bucket"], False),
+        (KEY, [], False),
+        ({"kuberevive_backup": "/srv/a"}, [], True),
+        ({}, ["/srv/a", "backups"], True),
+        ({"kuberevive_backup_key": "/root/key"}, ["/srv/a"], True),
+    ],
+    ids=["the clusters' keys", "the job's key", "no key", "a relative path", "a private key"],
+)
+def test_a_backup_job_that_cannot_work_is_refused(tmp_path, backup, locations, refused):
+    given = {"scheduled_renewal_backup": backup, "scheduled_renewal_backup_locations": locations}
+    tools = {"systemctl": "echo 'systemd 257 (257.8)'", "systemd-analyze": ""}
+    output = tasks(tmp_path, "preflight", "root", tmp_path, given, **tools)
+    assert ("needs public keys" in " ".join(output.split())) is refused, output
+    assert ("systemd-analyze calendar daily" in output) is not refused, output
