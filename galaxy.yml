@@ -1,7 +1,7 @@
 ---
 namespace: kuberevive
 name: cluster
-version: 1.3.0
+version: 2.0.0
 readme: README.md
 authors:
   - The Kuberevive engineers

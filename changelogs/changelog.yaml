@@ -4,37 +4,25 @@ releases:
   1.0.0:
     changes:
       breaking_changes:
-        - Alerts are renamed; each name begins with ``Kuberevive``. ``CertificateEnding``,
-          ``ClientCertificateEnding``, ``KubeletCertificateEnding`` and ``ServingCertificateEnding``
-          now end in ``Expiring``. ``EtcdMemberCutOff`` is ``EtcdMemberIsolated``,
-          ``EtcdMemberGone`` is ``EtcdMemberMissing``, ``NobodyLeads`` is ``ControllerNoLeader``,
-          ``NotWatched`` is ``TargetMissing``, ``RbacObjectsFell`` is ``RbacObjectsDecreased``,
-          and ``RbacObjectsGone`` is ``RbacObjectsMissing``.
-        - The command ``lab birth-objects`` is now ``lab default-objects``.
-        - The finding ``kubelet.restart_needed`` is removed; the plan adds ``kubelet_start``
-          after a repair that stops the kubelet.
-        - The finding ``kubelet.serving_csr_strange`` is now ``kubelet.serving_csr_unexpected``.
+        - Rename these alerts in your routes and silences; each name begins with ``Kuberevive``.
+          ``CertificateEnding``, ``ClientCertificateEnding``, ``KubeletCertificateEnding``
+          and ``ServingCertificateEnding`` now end in ``Expiring``. ``EtcdMemberCutOff``
+          is ``EtcdMemberIsolated``, ``EtcdMemberGone`` is ``EtcdMemberMissing``,
+          ``NobodyLeads`` is ``ControllerNoLeader``, ``NotWatched`` is ``TargetMissing``,
+          ``RbacObjectsFell`` is ``RbacObjectsDecreased``, and ``RbacObjectsGone``
+          is ``RbacObjectsMissing``.
         - The findings ``host.port_blocked`` and ``host.kubelet_port_blocked`` are
           now ``network.blocked`` and ``network.kubelet_blocked``, and the consent
           ``host.port_blocked`` is ``network.open_ports``.
-        - The key ``side_by_side`` in jobs.yml is now ``parallel``.
+        - The key ``side_by_side`` in jobs.yml is now ``parallel``; the old key is
+          still read.
         - The module ``etcd_peer`` is removed; use ``etcd_member_replace``, ``etcd_learner_promote``
           or ``etcd_stale_remove``.
-        - The options ``do`` and ``part`` of repair modules are removed; one call
-          runs the whole repair.
-        - 'The repair modules no longer have the options ``at``, ``member_id``, ``initial_cluster``,
-          ``csr``, ``cert``, ``now``, ``seen``, ``again``, ``api``, ``did`` and ``request``,
-          nor the results ``request``, ``seen``, ``api`` and ``missing``. ``step_failed``
-          has lost ``step`` and ``result``, and ``show: findings`` of ``judge`` is
-          now ``show: diagnosis``. The roles no longer have a task file for each repair.'
-      known_issues:
-        - A playbook can hang if its output is closed early, as by ``| head``. Redirect
-          it to a file instead.
-        - '``--check`` still lists ``node.not_ready`` for a node whose stopped kubelet
-          the run would start.'
+        - The repair modules no longer have options for the parts of a repair, such
+          as ``do`` and ``part``, nor the results of these parts. Replace such tasks
+          by one call of the module, which runs the whole repair.
+        - The upgrade steps of 2.0.0 list the other names of 0.1.0 that are gone.
       major_changes:
-        - 'Backups: overwritten files stay on the node, and ``runs`` lists them. ``rollback``
-          undoes a renewal of certificates, and some other repairs if you name them.'
         - 'Certificates: ``renew-certificates`` renews them on a stopped or a running
           cluster, and ``certificate-report`` lists them by expiry date. Wrong or
           damaged CAs and service account keys are restored.'
@@ -59,17 +47,19 @@ releases:
         - 'Scheduled jobs: ``schedule-renewal`` installs ``kuberevive-run``, which
           runs playbooks on a schedule for many clusters, with metrics and notifications.
           There are alert rules for Prometheus.'
+        - 'Undo: overwritten files stay on the node, and ``runs`` lists them. ``rollback``
+          undoes a renewal of certificates, and some other repairs if you name them.'
         - 'Your own playbooks: each repair is also a module. ``ansible-doc -t module
           -l kuberevive.cluster`` lists them.'
         - 'etcd: lost members are replaced one at a time, alarms are repaired, and
           a lost quorum is restored with your consent. ``restore-etcd`` restores a
-          snapshot. External etcd is not inspected or repaired.'
+          snapshot.'
       release_summary: The first release. ``diagnose`` reports the problems of a cluster
         over SSH, root causes first, also while the API server is down. If a vital
         check has no result, the verdict is ``not proven healthy``. ``recover-power-loss``
         repairs all problems in order of dependency and verifies the result with test
         pods. ``--check`` shows the plan. Smaller playbooks repair one layer. The
-        porting guide is for those who used a checkout of 0.1.0.
+        upgrade steps are for those who used a checkout of 0.1.0.
     fragments:
       - 1.0.0.yml
       - api-server.yml
@@ -104,85 +94,41 @@ releases:
     release_date: '2026-12-30'
   1.1.0:
     changes:
+      breaking_changes:
+        - 'If repairs run unattended: a file that was edited by hand is only replaced
+          with the consent ``config.revert``. Missing, empty and cut-off files need
+          no consent.'
+        - If you have installed the wheel ``kuberevive_run``, uninstall it before
+          you install the wheel ``kuberevive``. Both contain ``kuberevive-run``.
+        - If you use the collection without the wheel, install the Python packages
+          google-crc32c and, for backups, pyrage (``docs/install.md``).
+        - 'If your playbooks call the modules: remove unknown options, which are now
+          an error.'
       bugfixes:
-        - A containerd that does not start with its configuration is no longer said
-          to use its defaults.
-        - A file that was edited by hand is no longer replaced with that of another
-          node unless you allow ``config.revert``. Files that are missing, empty or
-          cut off are still restored without asking. The same holds for an invalid
-          encryption configuration that is not empty.
-        - A lost etcd member that runs as a unit no longer starts on an empty directory
-          when its full disk is cleaned up.
-        - A recreated ``admin.conf`` gets the group that has rights in the cluster,
-          whichever version of kubeadm is installed.
-        - A recreated ``kubeadm-config`` keeps ``dns.disabled``.
+        - A cluster is no longer called healthy if it is empty, if the data of etcd
+          is in no volume, or if each control plane node runs an etcd of its own.
+        - A list, a snapshot or a database that could not be read completely is reported
+          as unread. It no longer counts as missing, healthy or damaged.
         - A renewal no longer shortens a certificate that was valid for more than
           a year.
-        - A renewal of certificates is no longer refused while the API server restarts
-          again and again because its etcd is down.
-        - A repair that an earlier step makes possible is part of the plan, and no
-          longer listed as refused.
-        - A restarted scheduler or controller manager that logs ``Unauthorized`` no
-          longer counts as repaired.
-        - An API server that rejects anonymous health requests does not count as working
-          while its etcd is down.
-        - An empty cluster is no longer healthy if its CA is less than an hour old,
-          and no kubelet is registered with it. An etcd whose data is in no volume,
-          or was deleted while it runs, is critical (``etcd.data_not_kept``).
-        - An etcd member whose write-ahead log or database has a record that cannot
-          be decoded counts as one with lost data, and so does an only member whose
-          log ends before its database. They were only reported as unreachable.
-        - Control plane nodes that each run an etcd of their own are critical, and
-          the report shows how the clusters differ.
-        - Diagnoses are correct on machines with memory pages of 64 KiB, and find
-          the latest errors in the logs of systemd before 254.
-        - Every module rejects an unknown option. Before, ``do`` or ``part`` beside
-          ``step`` was ignored, and the whole repair was run.
-        - Healthy clusters are no longer reported as broken if their patch release
-          has other default roles, or if etcd has authentication enabled or no JSON
-          gateway.
-        - Members of etcd on workers count for the quorum, and a working member outside
-          the inventory is not offered for removal.
-        - 'Names of 0.1.0 work again: ``side_by_side`` in jobs.yml, finding codes,
-          the options and results of ``judge``, ``step_failed`` and ``encryption_proof``,
-          and the task files of the roles. A second file of rules has its alert names.
-          See ``docs/compatibility.md``.'
-        - One node's loopback or own address is no longer written into ``cluster-info``,
-          ``kubeadm-config`` or the kubelets' ConfigMap.
-        - The command that undoes a run is only printed if it would undo something.
-        - The kubelet no longer kills etcd during a long defragmentation, and a full
-          disk is cleaned up far enough for a new etcd member.
-        - The manual no longer promises that ``rollback.yml`` undoes a whole run,
-          or that everything irreversible needs a consent. ``docs/undo.md``, the catalogue
-          and each runbook say which repairs can be undone.
-        - What could not be read completely or in time (a list of the API, a hash,
-          a snapshot, an etcd database) is reported as such. It no longer counts as
-          missing, healthy or damaged.
-        - With containerd and Docker, ``upgrade_undo`` is also offered while the pull
-          of the new image hangs.
-        - '``rollback.yml`` undoes runs of 0.1.0. It used to say that their files
-          had been changed since, and did not see their renewal of certificates.'
-        - firewall_open - also opens the ports if the rule that closes them is in
-          a chain that the first one leads to.
-      known_issues:
-        - A misspelt key in the configuration of containerd is not always repaired.
-        - A problem that only shows after its layer was repaired needs another run.
-          After a power cut that damaged files, expect several runs.
       major_changes:
         - A damaged database of etcd is salvaged from its whole pages and its write-ahead
           log. The report says what is saved and what is lost.
         - The only control plane node, or with ``host.addresses_move`` the whole cluster,
           can be moved to new addresses, also by ``restore-cluster.yml``. Other nodes
           and the ConfigMaps follow.
+        - The repair ``config_revert`` takes back a bad edit of a manifest, a unit,
+          or the configuration of the kubelet or the container runtime. The report
+          shows what has changed on a node shortly before its problem.
         - With ``kuberevive_backup_key``, repairs take lost keys, manifests, settings
           and, with consent, the data of etcd from that backup. ``restore-cluster.yml``
           restores a cluster that has lost all its control plane machines.
         - With ``pki.old_keys`` or ``pki.new_keys``, a cluster whose CA was made anew
           or lost returns to a copy of it, or moves to new keys.
-        - With the consent ``node.rebuild=HOST``, a worker, master or etcd host that
-          was reset or installed again joins the cluster again.
+        - With the consent ``node.rebuild=HOST``, a worker, control plane node or
+          etcd host that was reset or installed again joins the cluster again.
         - '``backup.yml`` makes an encrypted backup of etcd and of the files of each
-          host, in a directory or in S3, and proves it with a trial etcd. ``list-backups.yml``
+          host, in a directory or in S3, and proves it with a test restore. ``list-backups.yml``
           and ``verify-backup.yml`` go with it. ``scheduled_renewal_backup`` adds
           a daily job, with a metric and an alert.'
         - '``pip install``, pipx and uv install the collection, Ansible, ``kuberevive-run``
@@ -190,104 +136,20 @@ releases:
           the other nodes by itself. On a terminal, ``kuberevive recover`` shows its
           plan and asks first.'
       minor_changes:
-        - A Docker that hangs at its start or starts no container because of its database
-          of networks is repaired, and so is one that has lost a layer of an image
-          or of a container. A failing file system is named as the cause of pods that
-          do not start.
-        - A Ready node on which pods cannot start is critical, with the kubelet's
-          reason (``kubelet.pods_stuck``, ``node.essential_pod_down``, ``node.takes_no_pods``).
-          An application's own crash or wrong image is not reported.
-        - A cause is listed before its consequences, and has their severity.
-        - A component that does not run is reported with the reason, and with the
-          file and line of its configuration that it is about.
-        - A consent is only asked for if the repair could then run; otherwise the
-          report names the obstacle.
-        - A damaged etcd member with more than 1 GiB of data is replaced without consent,
-          too, if the quorum has its history.
-        - A diagnosis says when the last proven backup was made.
-        - A run no longer waits if nothing was repaired and nothing is starting, nor
-          for a unit that exits at once. It skips steps whose prerequisite has failed
-          or was refused, and says so.
-        - A snapshot that is cut off can be salvaged, too, with the consent ``etcd.snapshot_damaged``.
-        - Clusters without ``admin.conf``, CAs with a key called ``ca-key.pem``, etcd
-          with ``--config-file``, and load balancers on each node are handled.
-        - Every report of a cluster that is not healthy ends with the next step and
-          its command.
-        - If the unpacked layers of containerd were deleted, ``runtime_database``
-          gives it a new store with the images of its pods.
-        - Large etcd members are also compared in ``recover-power-loss.yml``, and
-          within a day after a member has started. If that cannot be finished, the
-          cluster is not proven healthy, and the exit code is 2.
-        - New finding ``pki.certs_copied``, for a control plane node that has the
-          certificates of another.
-        - 'New variables: ``kuberevive_time_factor`` multiplies all time limits, ``kuberevive_fresh_snapshot``
-          names an etcd snapshot of your own, and ``kuberevive_etcd_compare`` compares
-          the data of the etcd members at any size.'
-        - 'On a node with a problem, the report shows what changed shortly before:
-          files, packages and boots, with a short diff against the last configuration
-          that worked, a backup or a healthy peer. Secrets stay on the node. ``report.html``
-          has a timeline, and ``report.json`` the new key ``changes``.'
-        - Repairs work with gigabytes in etcd, and diagnoses with thousands of Nodes,
-          roles and signing requests. Long work shows its progress, and goes on while
-          it makes some. ``docs/limits.md`` has all limits.
-        - SELinux labels are restored after a file is written.
-        - The Python package google-crc32c is a new dependency.
-        - The Python package pyrage is a new dependency. Only backups need it.
-        - The directory of a run on a node names its format. One of a newer version
-          is neither undone nor removed.
-        - The image of kube-proxy, CoreDNS or the network plugin is copied from another
-          node if it cannot be pulled.
-        - The inventories of Kubespray, kubeasz and their like work as they are, and
-          a host may be in several groups. ``kuberevive_control_plane_groups``, ``kuberevive_worker_groups``
-          and ``kuberevive_etcd_groups`` name other groups; the lookup ``hosts`` lists
-          their hosts.
-        - The kubelet's record of an interrupted pull does not block a copied image.
-        - The lab takes Kubernetes from conda-forge, so ``make demo`` and ``make test``
-          no longer compile it. Both use the new profile ``v1.31``. There are profiles
-          from 1.18 to 1.37; ``legacy`` is now 1.20.1. ``make unit`` needs only Python.
-        - The module ``judge`` now connects to nodes with a problem, and to a peer
-          of each, to read their configuration. It changes nothing there.
-        - The new repair ``config_revert`` takes back a bad edit of a manifest, a
-          unit, or the configuration of the kubelet or the container runtime, also
-          on a single control plane node. Its consent ``config.revert`` shows the
-          diff. If the component does not come up, the files are restored.
-        - The page ``report.html`` shows the nodes by layer, their versions and the
-          etcd members. ``refs`` of a finding are its runbooks.
-        - The playbook ``runs.yml`` prints one table for each run.
-        - The playbooks ``repair-host.yml`` and ``repair-access.yml`` are named after
-          all that they repair; their former names keep working.
-        - The report has whole sentences at the width of the terminal, says what each
-          consent means, and repeats nothing of the plan at the end of a run. Log
-          lines are printed without their prefixes and IDs.
-        - The verdict counts against the nodes of the cluster, and names those that
-          were not inspected (``not_in_inventory`` in ``report.json``). One that is
-          not Ready is a warning (``node.unlisted_not_ready``).
-        - The wheel ``kuberevive`` replaces the wheel ``kuberevive_run``. Uninstall
-          that one first, because both contain ``kuberevive-run``.
-        - There is a way on, with consent, after a failed join, after a restore on
-          each node alone, for a ``--data-dir`` outside its volume, and if no data
-          of etcd is left.
+        - Repairs work with gigabytes in etcd, and diagnoses with thousands of Nodes.
+          ``kuberevive_time_factor`` multiplies all time limits.
+        - The inventories of Kubespray, kubeasz and similar installers work as they
+          are. External etcd, CRI-O and dual-stack clusters are supported.
+        - The report says why a component does not run, and gives the next step with
+          its command. With ``--check``, ``findings`` in ``report.json`` only has
+          what would be left after a run; the rest is in ``expected``.
         - Variables can be written as text, such as ``-e kuberevive_allow=a,b`` or
           ``-e kuberevive_renew_within=90d``. A value that cannot be read stops the
-          run at its start. A misspelt variable or consent is named, with the right
-          one.
-        - With CRI-O, images are copied and pinned by podman. Dual-stack clusters
-          are handled; ``host.ipv6_forward_off`` is new.
-        - With ``--check``, the report says what a run should clear, what only the
-          run can show, and what would be left. Only the last counts for the verdict
-          and is in ``findings`` of ``report.json``; the rest is in ``expected``.
-        - '``etcd.unit_damaged`` names a lost or cut unit or environment file of etcd.'
-        - '``pki.ca_renew_same_key`` also renews a CA that has expired.'
-        - etcd on workers or on machines of its own is inspected and repaired, and
-          its certificates are renewed. ``make-inventory`` finds such hosts. ``host.role_differs``
-          and ``etcd.hosts_unlisted`` say where the inventory and the machines disagree.
-        - 'jobs.yml accepts numbers in quotes, units (``time_limit: 2h``, ``min_free_mb:
-          2GB``), and text in place of a list.'
+          run at its start.
       release_summary: Kuberevive works on large clusters and on those of other installers,
         makes and restores backups, and takes back bad edits. With a single control
         plane node and no backup, it salvages the database of etcd, renews or replaces
-        the CAs, and moves the cluster to new addresses. To upgrade, install the new
-        Python dependencies too (``docs/install.md``).
+        the CAs, and moves the cluster to new addresses.
     fragments:
       - 1.1.0.yml
       - backups.yml
@@ -350,223 +212,53 @@ releases:
     release_date: '2027-01-01'
   1.2.0:
     changes:
+      breaking_changes:
+        - 'If a job acts on the exit code: a diagnosis now ends with 2 if a health
+          test fails, or if no pod can send test requests. The report names the cause.'
+        - 'If you have backups of 1.1.0, make a new one: they lack some settings of
+          the container runtime and the load balancers. Retention keeps them until
+          you delete them.'
+        - If you replace a CA or keys unattended, add the consent ``addon.replace_pods``.
+          Without it, only the pods of kube-proxy and CoreDNS are replaced.
+        - 'If you restore etcd unattended: a restore after which Kubernetes may delete
+          objects also needs the consent ``etcd.objects_unprotected``.'
       bugfixes:
-        - addons - an IPv6 server in the kubeconfig of kube-proxy is tried, and replaced
-          whole.
-        - apiserver - a webhook whose pods could not be read is no longer said to
-          have no ready pod.
-        - apiserver - after a dead webhook is ignored, the rejected pods are created
-          at once, not up to 17 minutes later.
-        - apiserver - an aggregated API that does not answer is a consequence of a
-          broken pod network or add-on, not a second root cause.
-        - apiserver - the probes of a hardened API server are also repaired if the
-          kubelet restarts it just then.
-        - backup - S3 uploads have the checksums that Object Lock needs, and parts
-          of equal size.
-        - backup - ``kuberevive list-backups`` needs no inventory.
-        - backup - a manifest is not restored from the backup of another patch release,
-          nor with ``--force-new-cluster``.
-        - backup - a restore drill or a clone in the same location does not remove
-          or replace the backups of the original. Backups of 1.1.0 do not record their
-          machines, so they stay until you delete them.
-        - backup - a restore starts Kubespray's etcd for events again, empty. The
-          proof names any other etcd of ``--etcd-servers-overrides``, and each file
-          of settings that was left out.
-        - backup - an archive has all settings of the container runtime, keepalived,
-          haproxy and nginx, and the files that they name, such as ``cri-base.json``,
-          ``certs.d`` and check scripts. Make a new backup, because those of 1.1.0
-          lack them.
-        - backup - the trial of a snapshot above 2 GiB no longer exceeds the default
-          quota of etcd.
-        - canary - DNS is tested correctly on nodes with uutils.
-        - canary - a network policy excuses a failure only if one applies to the pod.
-          The name of the network plugin is no excuse.
-        - certificate report - a host of an external etcd that has no kubelet is no
-          longer reported as unknown.
-        - command - on a terminal, it asks for a consent even if no other repair is
-          due.
-        - config_revert - a change to a running component is taken back if its findings
-          stay.
-        - diagnose - the pods of a node are also judged if the name of the API server
-          has several addresses.
-        - diagnose - the reason why systemd cannot start a program is also found if
-          journald has not assigned that message to the unit.
-        - encryption - Kubespray's configuration file, with mode 0640 and the group
-          ``kube-cert``, is no longer reported as exposed.
-        - encryption - a record that is rewritten directly in etcd keeps its lease.
-        - etcd - a database that could not be read to its end stays a source of a
-          restore, and is read again.
-        - etcd - a salvage also keeps encrypted volumes and workloads from being deleted
-          (aescbc, aesgcm, secretbox, KMS).
-        - etcd - a salvage replaces a value that does not parse with its copy in the
-          log, or lists it as a loss.
-        - etcd - a salvage reports the losses behind the end of a write-ahead log
-          that is cut off.
-        - etcd - a snapshot of a database file that lacks its last pages fails with
-          that reason, instead of filling the node's memory.
-        - etcd - a snapshot without a checksum is examined for damage before it replaces
-          the data of a running cluster.
-        - etcd - a whole snapshot is preferred to a damaged database whose salvage
-          ends before that snapshot.
-        - etcd - backups and restores work if ``/var`` or the disk of etcd is mounted
-          with ``noexec``.
-        - etcd - if the write-ahead log of the last member ends before its database,
-          the quorum is restored from that database.
-        - etcd - on nodes with uutils, copies to other nodes and the data for a salvage
-          are complete, and the revision of a large database is read in time.
-        - etcd - the zeros in the bitmap of Service addresses no longer make a whole
-          database or snapshot look damaged.
-        - host - ``host.bridge_unfiltered`` is critical if the node's pods use a bridge
-          and kube-proxy runs, because Services then fail.
-        - host - a log that causes DiskPressure is found also after the kubelet has
-          deleted images.
-        - host - a unit that systemd calls disabled although ``multi-user.target``
-          starts it, as on Flatcar, is neither reported nor enabled.
-        - host - swap with ``noauto``, with a masked unit or with a masked ``swap.target``
-          does not count as on at boot.
-        - image_copy - an image that no other node has no longer keeps the other images
-          from being copied.
-        - image_copy - on containerd, images are found if a pod names them with both
-          a tag and a digest, or without a registry or a tag.
-        - keys - nodes encrypt keys for the transfer with RSA-OAEP, which OpenSSL
-          also allows in FIPS mode.
-        - kubelet - Kubespray's ``kubelet-config.yaml`` is not compared with the ConfigMap
-          ``kubelet-config``, which lacks Kubespray's settings.
-        - kubelet - a repair also restarts a kubelet that has reached systemd's start
-          limit.
-        - kubelet - its version is also known while no API server answers, so a lost
-          manifest comes from the backup, not from kubeadm's defaults.
-        - kubelet - masked drop-ins, flags with underscores and relative paths are
-          read as systemd and the kubelet read them.
-        - modules - ``phases`` of ``judge`` and ``also`` of ``run_undo`` accept text
-          such as ``a,b``.
-        - modules - the text ``false`` is no longer true for ``pack`` of ``evidence``
-          and ``wait`` of ``encryption_proof``.
-        - network - an error in an additional network of Multus counts as the pod's
-          own.
-        - network - if containerd looks for CNI programs in another directory than
-          they are in, as Debian's does, the finding says so.
-        - network - the way from the control plane to the kubelets is also tested
-          with Kubespray's order of address types.
-        - node_rebuild - a virtual IP on ``lo``, on a VRRP interface or beside a node's
-          own /32 is not replaced with the address of the new node.
-        - pki - a cluster with kube-vip no longer stays down after its expired certificates
-          were renewed. The new finding ``pki.virtual_ip_lost`` names the cause, and
-          a kube-vip that holds no address is restarted without consent.
-        - pods - all repairs evict pods one by one, within their disruption budgets.
-          Storage drivers and pods with local data are only named, also in kube-system
-          and by ``network_pod``.
-        - rbac - a malformed ``--service-cluster-ip-range`` on one API server no longer
-          keeps ``kubeadm_config`` from being planned.
-        - recover - on nodes with uutils, saving or restoring a link leaves the mode
-          of its target alone, and saved files keep their mode.
-        - repairs - a configuration, unit or manifest of another node is not used
-          if it names a file that this node lacks.
-        - repairs - a running kubelet, container runtime, etcd or control plane component
-          is not restarted while it lacks something to start.
-        - report - "still starting" is only said while something makes progress; a
-          young failure is "not proven yet".
-        - report - a wrapped error is shown by its innermost cause, and no manifest
-          is blamed for a runtime without runc.
-        - report - if a repair lacks a backup, the next step is the command that restores
-          it.
-        - runtime - a containerd without its CRI plugin is also found if the kubelet
-          has kept running.
-        - 'settings - booleans and numbers are read in every spelling that YAML and
-          Go flags allow. Swap stays on a node with Kubespray''s ``failSwapOn: False``.'
-        - verify - a run waits for a kube-proxy or network agent that is still starting,
-          also if all functions work already.
+        - A cluster with kube-vip no longer stays down after its expired certificates
+          were renewed.
+        - A restore drill or a clone in the same location no longer removes the backups
+          of the original. Backups work with S3 Object Lock, and with databases above
+          2 GiB.
+        - A running component is not restarted while it lacks something to start again.
+          Pods are evicted one by one, within their disruption budgets.
+        - Kubespray's settings and nodes with uutils are handled correctly.
       major_changes:
-        - diagnose - tests the pod network, a Service, DNS and logs from running pods,
-          with questions that only read. A failure is critical.
-        - recover - always ends with canaries, which also prove volumes and garbage
-          collection, and repairs what they reveal.
-        - report - a table says whether each function of the cluster works, fails
-          or was not tested (``functions`` in report.json).
+        - A diagnosis tests the pod network, a Service, DNS and logs from running
+          pods, and a recovery ends with test pods. The report says whether each health
+          test has passed (``functions`` in ``report.json``).
+        - A failed connection is followed through routes, tunnels, firewall rules,
+          proxy settings and load balancers to the place where it ends. With consent,
+          that setting is corrected.
+        - '``kuberevive_checks`` adds your own checks, each a command or a pattern
+          for a log.'
       minor_changes:
-        - addons - if DNS, kube-proxy, the network plugin, a storage driver, a virtual
-          IP or metrics fail, the finding names the line of a ConfigMap, the field
-          of a workload or Service, or the last words of a pod. ``object_change``
-          corrects the object with the consent ``object.change=OBJECT``.
-        - address_move - the report names the ConfigMaps and workloads that still
-          have the old address, such as those of Cilium and Calico.
-        - apiserver - an APIService whose Service is gone is deleted with consent.
-        - backup - on a terminal, ``kuberevive backup`` offers to make the key.
-        - backup - the question before a restore names other plausible backups, such
-          as the last one before a mass deletion.
-        - diagnose - ``kuberevive_checks`` in the inventory adds your own checks,
-          each a command or a pattern for a log. Their findings begin with ``site.``,
-          and count in the reports, the exit code and the metrics.
-        - etcd - a restore after which Kubernetes may delete objects, for example
-          because their key is missing, needs the further consent ``etcd.objects_unprotected``.
-        - etcd - if a salvage loses any change, all volumes get the reclaim policy
-          ``Retain``. The label ``kuberevive-reclaim-policy`` has the earlier policy
-          of those whose claim is not lost.
-        - etcd - the consent ``etcd.start_empty`` includes CoreDNS and kube-proxy.
-        - host - ``free-disk-space.yml`` and ``repair-host.yml`` also make the repairs
-          of controllers, so that pods start again at once.
-        - host - a control plane node whose ``/etc/kubernetes`` was deleted is one
-          finding, ``host.directory_lost``, with the repair ``directory_restore``.
-        - inspection - if sudo demands a terminal (``requiretty``), the report names
-          the line for sudoers.
-        - modules - Ansible's validator checks the types of options, and that required
-          ones are given, before anything is done.
-        - modules - the examples use the results.
-        - network - ``firewall_open`` also opens the UDP port of the network plugin's
-          VXLAN or Geneve tunnel.
-        - network - a CNI file that shadows the right one, has a wrong subnet or belongs
-          to a removed plugin is named. ``network_revert`` corrects it with the consent
-          ``config.revert``.
-        - network - a VXLAN tunnel that sends from an earlier address of its node
-          is found, and repaired with the consent ``network.open_path``.
-        - network - a failed connection is followed through the interfaces, routes,
-          sysctls, tunnels and firewall rules of both nodes (``network.packets_lost``,
-          ``network.service_rules_missing``). The repair ``packet_path`` opens the
-          path with the consent ``network.open_path``.
-        - network - a failing connection is followed the way that its client goes.
-          The report names the proxy variable, line of ``/etc/hosts``, balancer backend
-          or ``clusterDNS`` at which it ends, and draws the path. The consent ``config.connection``
-          corrects that setting.
-        - nodes - Pending and evicted pods are shown by their reason, as are denied
-          pods and stuck namespaces.
-        - nodes - any pod of a DaemonSet that stays down is a warning, and a CSI driver
-          that is not registered is a finding.
-        - nodes - cordons and taints that leave pods no node are critical, and are
-          removed with consent for each node.
-        - pki - the new repair ``static_pod_restart`` restarts static pods that mount
-          a renewed certificate, one node at a time, with the new consent ``pki.loaded_before_renewal``.
-        - pods - the consents for a new CA or new keys only replace the pods of kube-proxy
-          and CoreDNS. The report then lists the other pods, which need the new consent
-          ``addon.replace_pods``.
-        - report - what a run keeps on a node is called saved files. Only the encrypted
-          archive is called a backup; keys and consents keep their names.
-        - roles - each README lists all repairs of the role.
-        - ssh - a run warns if the SSH plugin of ansible-core does not allow streaming.
+        - Cordons and taints that leave pods no node are found, and removed with consent.
+        - If DNS, kube-proxy, the network plugin or a storage driver fails, the finding
+          names the line or field at fault. The consent ``object.change=OBJECT`` corrects
+          it.
+        - If a salvage of etcd loses any change, all volumes get the reclaim policy
+          ``Retain``.
       release_summary: A cluster is healthy only if its pods start, reach each other
         and resolve names. Kuberevive finds and repairs faults of the pod network,
-        of add-ons and of scheduling, and runs your own checks. It is tested with
-        Cilium, flannel's VXLAN, a CSI driver, and Debian 13 with uutils. After the
-        upgrade, make a new backup, because those of 1.1.0 lack some settings. A diagnosis
-        may now end with exit code 2 on a cluster that 1.1.0 called healthy, if a
-        function fails or no pod can be asked. Replacing pods other than those of
-        kube-proxy and CoreDNS after a new CA or new keys needs the new consent ``addon.replace_pods``.
+        of add-ons and of scheduling, and runs your own checks.
       security_fixes:
-        - config_revert - a guess only changes settings that are known to be harmless,
-          so it cannot weaken authentication, authorization, admission, audit or TLS.
-          An older backup or another node no longer takes back a hardening that the
-          component does not complain about.
-        - pki - no file is written into a directory. A ``super-admin.conf`` that is
-          one gets no key, and the finding names the pod that mounts it.
-        - repairs - the errors of other tools in a failed or refused step are redacted.
-        - report - diffs, quoted log lines and incident logs pass through one redactor.
-          It also hides passwords with any character in URLs, paths and queries of
-          URLs, arguments of unknown programs, and secret settings that are numbers,
-          lists or maps.
-        - runtime - a configuration with a secret in a URL, a header or a setting
-          that is commented out stays on its node.
-        - secrets - ``kubeadm-config``, the manifests from which it is reconstructed,
-          and generated manifests leave a node encrypted. That needs ``openssl``.
-          A change of ``kubeadm-config`` shows in no process list.
+        - A correction by ``config_revert`` cannot weaken authentication, authorization,
+          admission, audit or TLS by a guess, and no longer takes back a hardening
+          that works.
+        - Diffs, log lines, errors of other tools and saved logs pass through one
+          redactor, which also hides passwords in URLs and in the arguments of programs.
+        - '``kubeadm-config`` and manifests leave a node encrypted, which needs ``openssl``.
+          A configuration of the container runtime that contains a secret stays on
+          its node.'
     fragments:
       - 1.2.0.yml
       - addons.yml
@@ -621,233 +313,49 @@ releases:
     release_date: '2027-01-04'
   1.3.0:
     changes:
+      breaking_changes:
+        - 'If a job acts on the exit code: a run now ends with 2 (``not_proven``)
+          if a health test has passed on no node, or if no test pod has started. The
+          report says why.'
+        - 'If repairs run unattended: unless the disk is full, freeing the logs of
+          applications, security logs and crash dumps needs the consent ``host.delete_files``.'
       bugfixes:
-        - addons - a correction of the Corefile changes only the bad word or brace,
-          and never drops a zone, a record, an acl or a working name server.
-        - addons - a revision or ConfigMap with which another pod is ready is not
-          blamed or rolled back for the failure of one node, and the template of a
-          storage driver with a ready pod is never edited.
-        - addons - a team's own workload that is called coredns is no longer taken
-          for the cluster's DNS.
-        - addons - kube-proxy gets the server of the kubelets also if only the workers
-          cannot use the one in its ConfigMap.
-        - addons - the warning with which calico-node ends is named as its error,
-          and a rejected login is not blamed on its image.
-        - addons - with NodeLocal DNS, a deleted Service of DNS, its missing TCP port,
-          and an outdated address in the cache's Corefile are found and repaired.
-        - apiserver - a repair that meets an API server or a kubelet in the middle
-          of a restart waits for it, and goes on.
-        - apiserver - a webhook whose pod is ready, but whose calls fail, can be ignored
-          with consent.
-        - canaries - the pod of a killed run is also deleted if it was never scheduled.
-        - command - a yes in ``kuberevive recover`` only covers what was shown, on
-          those hosts. If the run finds more, it asks again. A consent that is given
-          by name in advance covers what it did before.
-        - consents - each value of ``consent`` in report.json can be passed back as
-          it is, also if it has several names or none.
-        - edits - a guess only removes the entries of ``--feature-gates`` and ``--runtime-config``
-          that the component rejects by name.
-        - edits - an edit with which a component has since started a pod is no longer
-          shown as a suspect, or offered for a revert.
-        - firewalls - ``firewall_open`` removes its rules again if none of the failed
-          connections is made with them.
-        - host - ``ip_forward`` and ``bridge_netfilter`` outlast a sysctl file whose
-          name sorts after their own. ``bridge_netfilter`` no longer claims to outlast
-          a reboot if modprobe.d bans the module.
-        - host - a right clock is no longer blamed because half of the nodes have
-          a wrong one. A wrong clock explains a node that is not Ready, and the failures
-          of etcd and the control plane.
-        - host - buffers of log shippers, and an audit log on the standard output
-          of kube-apiserver, are never freed. A lack of inodes or a full image disk
-          empties no log.
-        - host - ext4 is also known to be read-only on kernels that only say so in
-          their log.
-        - host - the logs that have filled a disk go before the history of others,
-          nothing is deleted unless that can help, and the step fails if its finding
-          stays.
-        - host - under DiskPressure on a disk that has room, only the logs that the
-          finding names are emptied, and a log that a program has open is refused
-          with that program's name.
-        - kubelet - a start that must fail no longer runs before the repair of its
-          cause, and a cause that a failed start shows is repaired in the same run.
-        - network - Calico's drops of unknown interfaces and tunnel peers are no longer
-          blamed on a network policy.
-        - network - ``firewall_open`` does not open etcd for workers, lists the rules
-          that it skips, and keeps those that close a port on purpose.
-        - network - ``packet_path`` and the commands for ufw and firewalld open only
-          the needed port of a node for pods, instead of all ports.
-        - network - a CNI file that the runtime does not use no longer gives the name
-          of the bridge or a network of pods.
-        - network - a bridge whose MTU was lowered gets that of its pods back.
-        - network - a correction of a CNI file keeps the plugins that were chained
-          into it. A chained plugin that fails is named.
-        - network - a node's way to a load balancer outside the inventory is followed
-          if other nodes reach it, as is the way on to a firewall of the control plane.
-        - network - a port of BGP or Typha that is closed between two nodes is named.
-        - network - a rule that a comment marks as deliberate, or that CrowdSec or
-          SSHGuard manages, is named and not changed.
-        - "network - an exception of ``packet_path`` skips only the blamed rule, which\
-          \ moves into a chain ``KUBEREVIVE-\u2026``, so later rules stay in force."
-        - network - an undo puts a firewall rule back beside its neighbours, tries
-          every change, and fails with what is NOT taken back.
-        - network - on an overloaded node, a question of a pod is no longer reported
-          as unanswered because the programs that ask it started slowly.
-        - network - with IPVS, a firewall that lets pods reach only the ports of the
-          API and of DNS is found.
-        - network - with IPVS, an exception in a firewall lets pods reach all Services,
-          not only the two that were asked.
-        - network - with iptables 1.8.7 or older, the ports and marks of newer rules
-          are taken from ``nft``. Their absence had hidden a rule that drops.
-        - network policies - Calico's policies in ``projectcalico.org/v3`` and ClusterNetworkPolicies
-          are read, so what they deny is no longer a critical finding.
-        - network policies - a policy excuses a failed question only if its rules
-          can deny that question, so a global policy that allows everything no longer
-          makes a node without a pod network healthy.
-        - node - no taint or cordon is removed while an ordinary worker is down, and
-          ``node.kubernetes.io/out-of-service`` is never removed.
-        - pki - the name of the load balancer is added to a certificate of the API
-          server that a kubelet refuses without it.
-        - recovery - a kubelet or runtime whose fault did not show in its own phase
-          is still started in the same run.
-        - repairs - a change on trial is also taken back if it fails half-way, loses
-          its connection or cannot be tested. Each part is tried, and the step says
-          "NOT taken back" with what is left.
-        - report - a step whose unit does not start quotes why systemd could not start
-          the program.
-        - report - after a run that has solved nothing, the next step says what has
-          failed or was not tried, instead of "Run the planned repairs".
-        - runtime - ``SystemdCgroup = false`` beside a kubelet with the driver systemd
-          is found on real machines, and is critical.
-        - runtime - a containerd that runs but does not answer is no longer called
-          healthy, and is restarted.
-        - runtime - a pause image that the kubelet has pruned is copied in the run
-          whose canary lacks it.
-        - verdict - a node whose pods get no answer or cannot be asked, a function
-          that is excused and works nowhere, and a run in which no canary pod starts
-          are ``not_proven`` (exit code 2) and no longer ``healthy``.
-        - waiting - a run that has repaired nothing waits only while something advances,
-          such as a boot, a pull or etcd loading its data. An error that repeats is
-          never called "still starting".
-        - 'webhooks - an ignored webhook only gets ``failurePolicy: Fail`` again after
-          each API server has got an answer from it, and that is taken back if it
-          breaks admission.'
-        - webhooks - the error of a webhook in the log of a controller or a kubelet
-          no longer counts as a failed connection to the API server.
+        - A change that is taken back unless it helps is also taken back if it fails
+          half-way or cannot be tested.
+        - A containerd that runs but does not answer is no longer called healthy,
+          nor is a node without a pod network whose network policies allow everything.
+        - 'Corrections change as little as possible: only the bad word of a Corefile,
+          the rejected feature gate, or the port that a firewall must open. A firewall
+          rule that is marked as deliberate stays.'
+        - Freeing disk space begins with the logs that have filled the disk, and keeps
+          audit logs on standard output and the buffers of log shippers.
+      major_changes:
+        - '``kuberevive check-reboot`` says whether each node would come back after
+          a reboot, and the cluster after a power cut. With ``--repair``, it makes
+          what works now last. ``scheduled_renewal_check_reboot`` adds a daily job.'
+        - '``kuberevive_accept`` accepts a known finding, with a reason and an optional
+          last day. The finding then starts no repair and changes no exit code.'
       minor_changes:
-        - addons - a request that is denied to an add-on leads to its missing default
-          role, or with consent to a rule for that request.
-        - backup - a run also names the last backup before a clear drop of objects,
-          such as a deleted namespace.
-        - consents - a question says how many pods will restart, and names Helm, Flux,
-          Argo CD, the addon manager or an operator that will undo the edit. The end
-          of the run names them again.
-        - consents - each refusal and step in report.json has a ``bound_consent``,
-          which allows only that repair, on that host, as it was shown.
-        - diagnosis - the error that a running component or add-on keeps logging is
-          followed to its cause. If nothing explains it, the error is in the finding's
-          summary, and the next step shows that log.
-        - edits - if an ``ExecCondition``, ``ExecStartPre`` or ``ExecStartPost`` fails,
-          or an ``EnvironmentFile`` is missing, ``config_revert`` changes only that
-          line.
-        - encryption - an API server that has lost ``--encryption-provider-config``,
-          as in an upgrade, gets it back with the consent ``apiserver.encryption_flag``.
-          Key files are also searched where earlier manifests name them.
-        - etcd - a salvage lists the large values that no checksum covers as ``unverified``.
-        - host - a mount of a file server or of FUSE that does not answer is named
-          (``host.mount_hangs``), and so is XFS that was shut down.
-        - host - a wrong clock is set, together with the hardware clock, with the
-          consent ``host.clock_set`` and if another node or a time server confirms
-          the controller's time.
-        - host - the consent ``host.delete_files`` lets a run free logs of applications,
-          security logs, crash dumps and the only record of logins. Unless the disk
-          is full, they no longer go without it.
-        - host - the kernel's log and limits now explain a failure - OOM kills, I/O
-          errors, blocked tasks, denials of AppArmor and SELinux, a missing module,
-          a full conntrack or neighbour table, a full ``/run``, too few PIDs, files,
-          keys or inotify instances, and the values that ``protectKernelDefaults``
-          demands.
-        - host - with consent, ``kernel_setting`` and ``unit_limit`` raise such a
-          limit and ``module_load`` loads a blacklisted module, also after a reboot;
-          ``run_enlarge`` enlarges ``/run``. containerd is restarted if it could not
-          load its CRI plugin because of that limit.
-        - inventory - ``kuberevive_accept`` accepts a known finding by its code and
-          hosts, with a reason and an optional last day. The finding stays in the
-          report, but starts no repair, raises no alert and changes no exit code.
-        - lab - the layouts ``ipvs``, ``nftables`` and ``nodelocaldns`` have those
-          modes of kube-proxy, and NodeLocal DNS.
-        - network - ``firewall_open`` also opens the ports of BGP, Typha and WireGuard
-          if the network plugin uses them.
-        - network - ``network.address_taken`` names a Service that has the address
-          of the API server, of etcd, of a kubelet or of the DNS. With consent, the
-          address is taken off.
-        - network - a failed connection is followed through IPVS, kube-proxy's nftables
-          mode, reverse path filters, and from NodeLocal DNS to CoreDNS.
-        - network - a flushed nftables table or IPVS table of kube-proxy is ``network.service_rules_missing``,
-          and ``packet_path`` repairs it.
-        - network - a node whose pods ask NodeLocal DNS, but that has no such cache,
-          is named (``network.dns_cache_missing``). So is a deleted DaemonSet of the
-          cache.
-        - network - a node without ``nft`` or ``ipset`` lists its rules with the program
-          of kube-proxy or calico-node, or the path names the missing program.
-        - network - existing NodePorts are tried from another node (``node.node_port_closed``),
-          and the forwarders of CoreDNS are asked (``addon.dns_forwarders_failing``,
-          a warning).
-        - network - if Calico lacks a route, a pod or a tunnel peer, a rule that closes
-          the port of BGP or Typha is named.
-        - network - large packets between pods of two nodes are tested. The finding
-          ``node.large_packets_lost`` names the size that passes, and its cause names
-          the rule or the interface.
-        - network - with the consent ``network.open_firewall``, firewalld, ufw or
-          nftables.service allows all that the cluster needs, also after a reboot.
-        - network policies - after an excused failure, pods that no policy selects
-          are asked.
-        - node - a control plane node that has registered anew gets the label and
-          the taint of kubeadm back, whatever restarted its kubelet (``node.role_lost``,
-          ``node_mark``).
-        - node - a node whose unrelated pods keep losing their sandbox, or being killed,
-          is not healthy (``node.pods_killed``).
-        - node - the repairs of pods and add-ons no longer need ``kubectl`` on a node.
-        - rbac - the role and the binding of CoreDNS are recreated while CoreDNS runs
-          with the service account that needs them.
-        - reboot - ``check-reboot --repair`` (``repair-reboot.yml``) makes what works
-          now last, and restarts nothing. Edits need the new consent ``boot.edit``.
-        - reboot - ``check-reboot`` derives each node's state after its next boot
-          from units, fstab, modules, sysctl files, saved firewall rules, the network's
-          files, the hardware clock, and the settings, programs and images that a
-          start needs.
-        - reboot - ``kuberevive check-reboot`` (``check-reboot.yml``) says whether
-          each node would come back after a reboot, and the cluster after a power
-          cut. It finds webhooks, API addresses and registries that wait for themselves.
-          With ``--limit``, it also says whether etcd keeps its quorum.
-        - repairs - if a correction does not help alone, a second one for the same
-          failure is tried together with it, also of another kind or on another node.
-          Each needs its consent, and all are taken back unless they help together.
-        - report - a repair ends with the number of ready workloads, and the reason
-          of each one that is not ready (``workloads`` in ``report.json``).
-        - report - a run whose repair only lasts until the next boot ends with the
-          warning ``cold.repair_not_lasting``, which names ``check-reboot``.
-        - report - the table of functions names the nodes on which a function is not
-          proven; report.json has them in ``excused`` and ``unproven``.
-        - runtime - if the kubelet and containerd have different cgroup drivers, the
-          one that differs from the other nodes is corrected, with the consent ``runtime.cgroup_driver``.
-        - scheduled jobs - ``scheduled_renewal_check_reboot`` adds a daily job, with
-          the metric ``kuberevive_reboot_answer`` and the alert ``KubereviveWouldNotComeBack``.
-        - speed - Python keeps the bytecode of the collection, so a run no longer
-          compiles it anew.
+        - A failed connection is also followed through IPVS, kube-proxy's nftables
+          mode and NodeLocal DNS. NodePorts and large packets are tested.
+        - A yes at a prompt only covers what was shown. ``bound_consent`` in ``report.json``
+          gives the same narrow consent in advance.
+        - An API server that has lost ``--encryption-provider-config`` in an upgrade
+          gets it back, with consent.
+        - OOM kills, I/O errors, denials of AppArmor and SELinux, missing modules
+          and exhausted kernel limits are named as causes. With consent, a run raises
+          such a limit, loads a module, sets a wrong clock, or corrects a cgroup driver.
+        - With the consent ``network.open_firewall``, a run allows what the cluster
+          needs in firewalld, ufw or nftables.service.
       release_summary: '``check-reboot`` says before a power cut whether each node
         and the cluster would come back. Kuberevive finds and repairs faults of the
         kernel''s limits, of the clock, of cgroup drivers, and of firewalld, ufw and
         nftables, also with kube-proxy in IPVS or nftables mode. A known finding can
-        be accepted in the inventory. After the upgrade, a run that 1.2.0 called healthy
-        may end as ``not_proven``, with exit code 2, if a function was only excused
-        or no canary pod started. Unless the disk is full, freeing the logs of applications,
-        security logs and crash dumps needs the new consent ``host.delete_files``.
-        A yes in ``kuberevive recover`` only covers what was shown.'
+        be accepted in the inventory.'
       security_fixes:
-        - addons - keys in the configuration of FRR and similar programs (``key-string``,
-          ``md5``) no longer leave the node.
-        - site checks - the text of a command is no longer on a command line of the
+        - Keys in the configuration of FRR and similar programs no longer leave the
           node.
+        - The text of a check of your own no longer shows in the node's process list.
     fragments:
       - 1.3.0.yml
       - accept.yml
@@ -879,7 +387,7 @@ releases:
         name: boot_restore
         namespace: ''
       - description: Set the clock of a node, and its hardware clock, to the time
-          of the controller
+          of the control machine
         name: clock_set
         namespace: ''
       - description: Give an API server :literal:`\-\-encryption\-provider\-config`
@@ -912,3 +420,335 @@ releases:
         name: unit_limit
         namespace: ''
     release_date: '2027-01-05'
+  2.0.0:
+    changes:
+      breaking_changes:
+        - "**Step 1. If repairs run without a terminal: give the new consents.** A\
+          \ repair now needs a consent unless it only changes what belongs to\nKubernetes.\
+          \ Without its consent, a repair is refused and its problem stays. To let\
+          \ these repairs run as before, add their consents to\n``kuberevive_allow``,\
+          \ to ``--allow``, or to a module's option ``allow``. ``docs/consents.md``\
+          \ says what each one risks.\n\n- ``repair.apply=swap_off``: change ``/etc/fstab``\
+          \ and swap units. Without it, swap is only turned off until the next boot,\
+          \ and a warning stays.\n- ``repair.apply=ip_forward`` and ``repair.apply=bridge_netfilter``:\
+          \ set these kernel settings.\n- ``repair.apply=hosts_entry`` and ``repair.apply=host_name``:\
+          \ change ``/etc/hosts`` or the host name.\n- ``repair.apply=service_start``:\
+          \ start a time service, a load balancer or systemd-resolved. The units of\
+          \ Kubernetes need no consent.\n- ``repair.apply=apiserver_probes``: from\
+          \ Kubernetes 1.32 on, open the API server's health endpoints to anonymous\
+          \ requests.\n- ``host.delete_files``: free rotated logs, syslog, the journal,\
+          \ logs of pods and package caches on a disk that is low but not full. A\
+          \ disk is\n  full if less than 2 % or 100 MB is free.\n- ``boot.edit``:\
+          \ let ``check-reboot --repair`` enable sshd or a unit of your own, make\
+          \ their programs executable, set the hardware clock, or\n  copy a program\
+          \ from a node with another distribution or version.\n- ``node.end_pods``:\
+          \ restart a kubelet after a restore of etcd, if that ends a pod whose volume\
+          \ has data.\n- ``volume.wrong_disk=HOST:VOLUME``: let a pod start although\
+          \ the mount of its local volume or hostPath is missing. It is safer to mount\
+          \ the disk."
+        - "**Step 2. If a job or an alert acts on the exit code: run each of your\
+          \ commands once by hand.** These cases now end with exit code 2.\n\n- A\
+          \ workload has been down since an outage, or because of its node. So does\
+          \ a pod without a controller that its node has shut down or evicted.\n \
+          \ Repair or delete it, or add its finding to ``kuberevive_accept``.\n- One\
+          \ of the new checks finds a critical problem, such as a pod whose disk is\
+          \ not mounted, or a kubelet that has missed a restore of etcd.\n  The report\
+          \ names the repair.\n- ``check-reboot`` finds a risk that the last boot\
+          \ has not survived, or the boot would not mount the disk of a pod. The example\n\
+          \  ``patch-nodes.yml`` then stops. Remove the risk, or reboot that node\
+          \ yourself. A known risk, such as a leased address, still gives 0.\n- ``check-reboot``\
+          \ cannot evaluate a network file, a crypttab, or a file of RAID, LVM, multipath\
+          \ or the boot loader that has changed since the\n  boot. Check that file\
+          \ yourself, and reboot the node while you can reach its console.\n- Ansible\
+          \ has read only a part of the inventory or of a ``kuberevive_*`` variable.\
+          \ The run used to go on with the rest; now it names the file\n  and the\
+          \ line. Correct that line. If the inventory is a directory, move other files\
+          \ out of it, or name the inventory files with ``-i``.\n- ``rollback`` is\
+          \ given a run that no node has, or an unknown name in ``kuberevive_undo``.\
+          \ It lists the names that exist."
+        - "**Step 3. If you make backups: make one by hand, and correct what it names.**\
+          \ The test restore now starts etcd and the API server of each\ncontrol plane\
+          \ node from the archive alone. A backup that fails this test is stored as\
+          \ not proven, and the run ends with exit code 2.\n\n- The test fails if\
+          \ a file that a flag names is gone, a KMS plugin does not answer, no API\
+          \ server runs, or a second etcd stores more than events\n  and leases. It\
+          \ also fails unless a majority of the etcd members has the snapshot's data.\n\
+          - Control plane nodes need ``unshare``, ``nsenter``, ``flock``, and memory\
+          \ for a second API server. With external etcd, one of them also needs\n\
+          \  free space for twice the database.\n- **If you have several recipients,\
+          \ check that each one can open your earlier backups.** A recipient that\
+          \ followed an SSH key could be dropped,\n  and a key in a comment could\
+          \ be used. Each item and each line of ``kuberevive_backup_recipients`` must\
+          \ now be one whole key or a file of keys.\n- Earlier backups are kept and\
+          \ used as before. ``list-backups`` shows them as ``etcd proven``, and ``verify-backup``\
+          \ gives them the new test."
+        - "**Step 4. If a script or another user reads the output or the reports:\
+          \ read JSON, and copy the files.**\n\n- The terminal report and ``report.md``\
+          \ have another order and other headings. ``No problems found``, ``To repair\
+          \ it`` and\n  ``Functions of the cluster`` are gone. Read ``report.json``\
+          \ or the output of ``--json``.\n- All reports, also ``certificates.json``,\
+          \ ``certificates.csv`` and ``backup.json``, have mode 600, because they\
+          \ quote the nodes. For a web\n  server, copy them with ``install -m 644``\
+          \ after the run. The metrics of scheduled jobs stay readable.\n- The prompt\
+          \ for a consent ends with ``Allow A? Type yes or no:`` instead of ``Allow\
+          \ it?``. Let a script wait for ``Type yes or no:``.\n- In ``report.json``,\
+          \ what a restore loses has moved from ``refused[].reason`` to ``refused[].choices``;\
+          \ show both to a person.\n  ``workloads`` is also filled by a diagnosis,\
+          \ and counts pods without a controller. Take a ``bound_consent`` from a\
+          \ report of this version.\n- The answer of ``check-reboot`` for the cluster\
+          \ is ``would not come back`` if no node that runs applications would come\
+          \ back. Before, only\n  the answers for the nodes said so.\n- Pages of the\
+          \ manual were merged, so some ``refs`` of findings have changed. To correct\
+          \ a link to a runbook, look its error message up in\n  ``docs/runbooks/index.md``.\
+          \ ``connections.md`` is now part of ``causes.md``; ``limits.md`` and ``comparison.md``\
+          \ are part of ``clusters.md``."
+        - "**Step 5. If you have scheduled jobs: install them again, and validate\
+          \ each.** They have their own copy of Kuberevive. Run\n``kuberevive schedule-renewal``\
+          \ with the same variables as before, and then ``kuberevive-run --validate\
+          \ JOB``.\n\n- A job's ``extra_vars`` and ``notify`` now add to those of\
+          \ ``defaults`` instead of replacing them. Move entries that only some jobs\
+          \ should\n  get, above all consents, from ``defaults`` to those jobs.\n\
+          - In the jobs file, ``010`` now means ten. A repeated key and a time such\
+          \ as ``1:30`` are refused; write ``90s`` or ``90m``.\n- If cron starts ``python\
+          \ -m kuberevive_run`` with ``PYTHONPATH=roles/scheduled_renewal/files``,\
+          \ change that to ``PYTHONPATH=src``."
+        - "**Step 6. If your inventory has Kuberevive's variables: check its relative\
+          \ paths.**\n\n- A relative path in the inventory, its ``group_vars`` or\
+          \ its ``host_vars`` now starts from the inventory's directory, not from\
+          \ the current one.\n  This applies to ``kuberevive_report_dir``, ``kuberevive_backup``,\
+          \ ``kuberevive_backup_recipients``, ``kuberevive_backup_key`` and\n  ``kuberevive_kubeconfig``.\
+          \ If you start runs in another directory, make the path absolute. Paths\
+          \ that you give with ``-e`` are unchanged.\n- If the inventory of your ``ansible.cfg``\
+          \ lists the address that you give to ``kuberevive``, the command now uses\
+          \ that inventory with its\n  settings and consents, and says so. To have\
+          \ the nodes found from the address instead, start the command in another\
+          \ directory.\n- A host can have at most 200 checks of your own. If one has\
+          \ more, merge some of them."
+        - "**Step 7. If you restore etcd or remove nodes unattended: give the further\
+          \ consents.**\n\n- A restore that would start a pod with an empty or earlier\
+          \ volume needs ``etcd.claims_emptied``. One that would start a pod which\
+          \ may still run\n  on an unreachable node needs ``etcd.pods_unseen``.\n\
+          - A restore from a snapshot without a checksum, or from a member's database,\
+          \ that the run could not examine needs ``etcd.objects_unprotected``.\n \
+          \ The module ``etcd_quorum_restore`` now asks for that consent and for ``etcd.snapshot_damaged``,\
+          \ as a recovery does.\n- ``node.gone=HOST`` no longer deletes a silent Node\
+          \ that has an attached volume or a pod of a StatefulSet, because the machine\
+          \ may still be\n  writing. Set ``kuberevive_fence_command`` for the host,\
+          \ or add the ``bound_consent`` of the refusal. The finding for such a node\
+          \ is now\n  ``node.pods_stranded``, not ``node.pods_terminating``."
+        - '**Step 8. If you use check-reboot --repair: make some corrections yourself.**
+          The repair no longer makes the following changes, because a wrong
+
+          guess could lock you out or hide data. The finding names the file and the
+          cause.
+
+
+          - It edits no network file, udev rule, route or file of sshd. It no longer
+          writes ``kuberevive-routes.service``; an existing one keeps working.
+
+          - It enables no one-time unit of yours, and edits no line of yours with
+          which the node has booted.
+
+          - It adds no line to ``/etc/fstab`` for an encrypted or a network device,
+          and makes no mount optional that may carry data.'
+        - "**Step 9. If you have your own playbooks, alert routes or queries: replace\
+          \ the names that are gone.** These are mostly the aliases from 0.1.0.\n\n\
+          - The module ``firewall_open``: call ``firewall_allow`` with the same ``allow``\
+          \ list. Rules of earlier runs stay.\n- ``tasks_from: step``, and task files\
+          \ that are named after a repair, such as ``swap_off``: call the module,\
+          \ such as ``kuberevive.cluster.swap_off``.\n- The modules ``judge``, ``settle``,\
+          \ ``step``, ``step_failed``, ``preflight`` and ``run_end``, and task files\
+          \ that a role's README does not list,\n  are now internal: use the roles\
+          \ and the repair modules. Until then, write ``show: diagnosis`` for ``show:\
+          \ findings``, ``unknown`` for ``blind``\n  and ``cannot_settle`` for ``hopeless``\
+          \ with ``judge``, and call ``step_failed`` without ``step`` and ``result``.\n\
+          - The options ``host`` and ``do`` of ``encryption_proof``, and ``tasks_from:\
+          \ proof`` of the role ``survey``: drop these tasks. The repairs make\n \
+          \ that proof themselves.\n- The alert rules in ``extras/prometheus/names-0.1``:\
+          \ load ``extras/prometheus/kuberevive.rules.yml``, and rename the ten alerts\
+          \ that the\n  upgrade steps of 1.0.0 list, in your routes and silences.\n\
+          - The finding code ``kubelet.serving_csr_strange``, in the filter ``findings``\
+          \ and the metric ``kuberevive_findings``: use\n  ``kubelet.serving_csr_unexpected``.\
+          \ For ``kubelet.restart_needed``, use ``kubelet.checkpoint_broken``, ``kubelet.config_missing``,\n\
+          \  ``kubelet.kubeconfig_missing``, ``kubelet.embedded_admin_credential``\
+          \ and ``kubelet.client_cert_*``. The label ``alias_of`` is gone; a query\n\
+          \  with ``alias_of=\"\"`` still matches.\n- ``lab/lab birth-objects``: use\
+          \ ``lab/lab default-objects``."
+      bugfixes:
+        - '**Backups.** A snapshot is never taken from an etcd member whose data differs
+          from that of the majority. An unproven backup removes no proven one. The
+          files that the admission and webhook configurations name are saved. An interrupted
+          backup leaves no test restore running, and ``list-backups`` calls an archive
+          that was cut off ``damaged``.'
+        - '**Disks and clocks.** ``disk_space`` frees only the files that its plan
+          lists. The control machine no longer confirms its own clock, and nothing
+          is signed while most nodes contradict that clock.'
+        - '**Input.** A check of your own whose command begins with ``!`` without
+          quotes is refused; YAML dropped the ``!``, which inverted the check. Settings
+          with a template such as ``{{ inventory_dir }}`` work. A yes at a prompt
+          no longer drops the consents of a group.'
+        - '**Interrupted repairs.** If a run is interrupted while it tests a change,
+          the next recovery tests that change, and takes it back unless it has helped.'
+        - '**Keys.** The control plane nodes are searched for a copy of a lost key
+          before a new one is made, even if ``pki.new_keys`` was allowed in advance.'
+        - '**Modules.** A repair that is called as a module uses the same facts as
+          a recovery, and so inspects every host of its play. ``boot_edit``, ``boot_restore``
+          and the ``encryption_*`` modules work as their examples show.'
+        - '**Overloaded API servers and webhooks.** A repair sends a request again
+          if the API server rejects it with 429. A webhook that fails for all resources
+          no longer makes repairs refuse for lack of an administrator''s rights.'
+        - '**Reboots.** ``check-reboot`` lets netplan, NetworkManager, haproxy, keepalived,
+          sshd and iptables test their own files, which ends several false alarms.
+          It finds cloud-init rewriting the host name, and a kubelet 1.35 on cgroup
+          v1. A repaired line of ``/etc/fstab`` keeps its options.'
+        - '**Volumes.** No repair lets a pod start while the disk of its local volume
+          is not mounted, and a pod that already runs on the empty mount point is
+          reported.'
+        - '**Wrong diagnoses of etcd.** A member that started before its disk was
+          mounted was taken for a cluster without data. After a restore by hand, a
+          cluster whose kubelets or API servers saw no more changes was called healthy.
+          A member that has skipped entries of its log was not found.'
+      major_changes:
+        - '**Applications.** Every diagnosis and repair lists the Deployments, StatefulSets,
+          DaemonSets and single pods that do not run. It says since when, and whether
+          the cluster, an outage or the application is at fault. A recovery waits
+          for them while they make progress. ``kuberevive_required_workloads`` and
+          ``kuberevive_required_urls`` name what must work, and ``kuberevive_accept``
+          can name workloads.'
+        - '**Consents.** A repair that needs a consent shows your choices side by
+          side, each with what it loses, keeps and risks, and with its command. For
+          a restore of etcd, the newest known backup is one of the choices. If etcd
+          has no quorum, ``restore-etcd`` with ``backup.restore=TIME`` returns to
+          that backup even if a node has newer data.'
+        - '**Manual.** It was rewritten for a reader who is new to the project. It
+          has a walk-through of a first recovery, a page for the morning after a power
+          cut, the safety contract on one page, and a glossary. Each runbook says
+          how to confirm the cause, and what to do if the repair is refused.'
+        - '**Report.** It begins with what is broken, what that means for the applications,
+          and the command to run next (``summary`` in ``report.json``). It describes
+          each problem once, and ends with all that is left for you to do. A diagnosis
+          also shows the Kubernetes version, the first expiry of a certificate and
+          the fullest disk. The reports of the last 30 runs stay in ``kuberevive-runs``,
+          in the report directory.'
+        - '**Settings.** ``kuberevive make-inventory ADDRESS -o DIRECTORY/`` writes
+          an inventory, an ``ansible.cfg`` and a file for the cluster''s settings.
+          In that directory, commands need no options. ``-i`` and scheduled jobs take
+          such a directory, too. Without a setting, a backup uses ``kuberevive-backup.key.pub``
+          in the current directory. If the private key that the inventory names is
+          absent, a repair only warns.'
+        - '**Shutdown.** ``kuberevive shutdown`` stops applications, storage, the
+          control plane and etcd in order, and switches all machines off. Before planned
+          work, it checks the next boot and makes a backup. With ``--within``, all
+          machines are off before a deadline; ``extras/ups`` has hooks for NUT and
+          apcupsd. The next recovery waits for late machines and for the workloads
+          that ran before.'
+      minor_changes:
+        - '**After a power cut.** With consent, a recovery repairs the damaged files
+          of an image, stuck volumes and stale VolumeAttachments, failed pods without
+          a controller, and Secrets whose token was signed with a lost key. It names
+          a file system that needs fsck.'
+        - '**Dead nodes.** A recovery frees the pods and volumes of a dead node once
+          it is proven that the node writes no more: by SSH, by your ``kuberevive_fence_command``,
+          or by the consent ``node.is_off=HOST``. It removes the out-of-service taint
+          after the node''s next boot.'
+        - '**Evidence.** ``kuberevive diagnose --save-evidence`` saves all facts of
+          a diagnosis, and ``kuberevive diagnose --evidence FILE`` diagnoses such
+          an archive without the cluster. ``evidence.yml`` saves the same facts, so
+          it now also sends test requests and runs your own checks.'
+        - '**Failures without a known cause.** A run tests each API server, etcd member,
+          admission step and endpoint by itself, and compares the node with working
+          nodes and with the last healthy run. If it still finds no cause, it shows
+          what it has ruled out and which log lines are new, and saves its evidence.
+          ``kuberevive_evidence=false`` turns the saving off.'
+        - '**Input.** Durations may have several units, such as ``1h30m``. Your own
+          checks accept more spellings, and their templates can use ``hostvars``.
+          A warning names an unknown tag, a misspelt group, and an accepted finding
+          that none of your checks defines.'
+        - '**Network policies.** Only the rules of a NetworkPolicy are evaluated.
+          A policy of Calico, Cilium or Antrea, or a cluster-wide policy, is assumed
+          to be able to deny any test request of a pod that it selects. If it selects
+          all pods, a failed test gives "not proven" instead of a finding.'
+        - '**New findings.** These include a slow admission webhook, an undecodable
+          or stale key in etcd, one dead endpoint of DNS or of the API, pods that
+          share an address, a file that was replaced under a running component, and
+          exhausted open files, mounts or local ports.'
+        - '**Restores of etcd.** The prompt lists the pods and volumes that the snapshot
+          lacks. Pods that have moved since the snapshot are stopped first, so that
+          no volume gets two writers. The revision is also raised where ``etcdutl``
+          cannot do that.'
+        - '**Scheduled jobs.** ``scheduled_renewal_recover_at_boot`` runs a recovery
+          without consents whenever the control machine boots. With ``scheduled_renewal_backup_locations``,
+          the daily backup uses each cluster''s own settings. A job can have several
+          ``attempts``, and ``--validate`` also checks the inventory and the variables.'
+        - '**Waiting.** After a repair, a run ends the back-off of the control plane''s
+          pods by restarting their kubelet or a scheduler, and lists these restarts.
+          It stops waiting when nothing makes progress. After a boot, CoreDNS works
+          sooner on nodes that have ``conntrack``.'
+        - '**Your own playbooks.** A role prints what it has found, refused and done.
+          The lookup ``kuberevive.cluster.place`` returns the path of a setting.'
+      release_summary: The report now begins in plain words with what is broken and
+        what to run next, and it accounts for your applications. Kuberevive can shut
+        a cluster down in order, and it repairs more of what a power cut leaves behind.
+        Some repairs now need a consent, and some runs that ended with exit code 0
+        now end with 2. If you run Kuberevive unattended, read the upgrade steps first.
+        The most likely ones come first.
+      security_fixes:
+        - '``check-reboot`` no longer fetches netplan''s files, which may contain
+          the keys of WireGuard. A node only sends known settings of its network files.
+          If a prompt or a report of 1.3.0 has shown such a key, replace the key.'
+    fragments:
+      - 2.0.0.yml
+    modules:
+      - description: Delete single keys of etcd that are undecodable or stale
+        name: etcd_key_delete
+        namespace: ''
+      - description: Stop a kubelet that would start a pod whose volume is not mounted
+        name: kubelet_hold
+        namespace: ''
+      - description: Restore the damaged images with which pods fail
+        name: layer_restore
+        namespace: ''
+      - description: Free the pods and volumes of a node that is proven to write no
+          more
+        name: node_fence
+        namespace: ''
+      - description: Let a node take pods again whose pods were freed
+        name: node_unfence
+        namespace: ''
+      - description: Make the pods without a controller again that their node has
+          turned away, shut down or evicted
+        name: pod_again
+        namespace: ''
+      - description: Restart a kube\-proxy that has a stale view of the API
+        name: proxy_relist
+        namespace: ''
+      - description: Check that the nodes have the earlier runs which the operator
+          has named
+        name: run_names
+        namespace: ''
+      - description: Stop a whole cluster in order, and switch its machines off
+        name: shutdown
+        namespace: ''
+      - description: Give a new token to the Secrets whose service account key is
+          lost
+        name: stored_token
+        namespace: ''
+      - description: Test the change of an interrupted trial, and take it back unless
+          it has helped
+        name: trial_close
+        namespace: ''
+      - description: Delete a VolumeAttachment that does not tell the truth about
+          a living node
+        name: volume_attach
+        namespace: ''
+      - description: Let the kubelet release or mount a volume that is stuck on its
+          node
+        name: volume_release
+        namespace: ''
+    plugins:
+      lookup:
+        - description: A setting that names a place on the control machine, as the
+            playbooks use it
+          name: place
+          namespace: null
+    release_date: '2027-01-08'

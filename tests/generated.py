@@ -31,7 +31,7 @@ from scenarios.index import scenario_index
 __all__ = ["files"]
 
 ROOT = Path(__file__).resolve().parents[1]
-_NEXT_RELEASE = "2.0.0"  # the version_added of a module or an option that is generated for the first time
+_NEXT_RELEASE = "2.1.0"  # the version_added of a module or an option that is generated for the first time
 _MODULE = '''#!/usr/bin/python
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 """Generated from the entry of this kind in plugins/plugin_utils/_repair: change it there, then `make generated`."""

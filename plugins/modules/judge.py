@@ -45,14 +45,14 @@ options:
     default: false
     version_added: 2.0.0
   report_dir:
-    description: Directory on the controller to write C(report.json) into; none by default.
+    description: Directory on the control machine to write C(report.json) into; none by default.
     type: path
   saves_evidence:
     description: Whether the playbook saves an archive in O(report_dir) if RV(evidence) asks for it. The report then
       names that archive.
     type: bool
     default: false
-    version_added: 1.4.0
+    version_added: 2.0.0
 attributes:
   check_mode:
     description: Evaluates the predicted state in check mode.
@@ -169,7 +169,7 @@ evidence:
   description: With O(saves_evidence), the archive to save because no cause was found; otherwise empty.
   type: str
   returned: always
-  version_added: 1.4.0
+  version_added: 2.0.0
 awaits_restore:
   description: Whether the cluster stays down until etcd is restored.
   type: bool
