@@ -1,6 +1,6 @@
 #!/usr/bin/python
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""Documentation of the action of the same name; the work is done on the controller and in sh."""
+"""Documentation of the action of the same name; the work is done on the control machine and in sh."""
 
 from __future__ import annotations
 
@@ -29,7 +29,7 @@ options:
     choices: [make, check, list, open, verify]
     default: make
   location:
-    description: A directory of the controller, or C(s3://BUCKET/PREFIX). To read a backup, also a single archive.
+    description: A directory of the control machine, or C(s3://BUCKET/PREFIX). To read a backup, also a single archive.
     type: str
     required: true
   endpoint:
@@ -60,7 +60,7 @@ options:
     type: bool
     default: true
   report_dir:
-    description: Directory on the controller for C(backup.json). If empty, no file is written.
+    description: Directory on the control machine for C(backup.json). If empty, no file is written.
     type: str
 attributes:
   check_mode:

@@ -12,8 +12,8 @@ description:
   - Renews the control plane certificates and kubeconfigs of one node with its own kubeadm. If kubeadm cannot renew a
     file (other directories, no kubeadm, an empty kubeconfig, a key that does not match), openssl signs a new
     certificate with the CA key.
-  - Needs neither the API server nor etcd. Refused if the clocks of the node and the controller differ by more than 30
-    seconds.
+  - Needs neither the API server nor etcd. Refused if the clocks of the node and the control machine differ by more than
+    30 seconds.
   - All files are saved on the node before they are overwritten. Afterwards, each certificate must match its key, be
     signed by its CA, be valid long enough and have all its previous alternative names. Otherwise, all old files are
     restored.

@@ -6,12 +6,12 @@ from __future__ import annotations
 
 DOCUMENTATION = r"""
 module: clock_set
-short_description: Set the clock of a node, and its hardware clock, to the time of the controller
+short_description: Set the clock of a node, and its hardware clock, to the time of the control machine
 version_added: 1.3.0
 description:
-  - "Needs the consent C(host.clock_set); the question shows both times. Refused in a container, whose clock belongs to
-    its host, and unless a witness confirms the controller's clock: a node that is not the controller's own machine, or
-    the controller's time service (Linux). Without one, or against a majority of the clocks or a node that is
+  - "Needs the consent C(host.clock_set); the prompt shows both times. Refused in a container, whose clock belongs to
+    its host, and unless a witness confirms the control machine's clock: a node that is not the control machine itself,
+    or the control machine's time service (Linux). Without one, or against a majority of the clocks or a node that is
     synchronized, a time server must confirm it that chrony, ntpd or systemd-timesyncd of a node is configured to use."
   - The hardware clock needs C(hwclock), which Debian and Ubuntu have in the package util-linux-extra.
   - With a dead battery, the clock is wrong again after the next power cut, unless a time server answers.
@@ -27,7 +27,7 @@ extends_documentation_fragment:
 """
 
 EXAMPLES = r"""
-- name: Set the clock of a node, and its hardware clock, to the time of the controller
+- name: Set the clock of a node, and its hardware clock, to the time of the control machine
   kuberevive.cluster.clock_set:
   register: repair
 

@@ -11,7 +11,7 @@ version_added: 0.1.0
 description:
   - Fetches the configuration from the control plane node whose keys decrypt the records, encrypted for a temporary
     certificate. Saves the old file, writes the new one with the same mode and owner, and restarts kube-apiserver.
-  - Keys are only kept in the memory of this process, never in a result, an argument or a file on the controller.
+  - Keys are only kept in the memory of this process, never in a result, an argument or a file on the control machine.
   - "C(rollback.yml) never undoes this repair: an API server with the earlier configuration could not decrypt all
     records."
 options:

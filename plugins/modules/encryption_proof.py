@@ -1,6 +1,6 @@
 #!/usr/bin/python
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""Documentation of the action of the same name; the work is done on the controller and in sh."""
+"""Documentation of the action of the same name; the work is done on the control machine and in sh."""
 
 from __future__ import annotations
 
@@ -32,7 +32,7 @@ attributes:
     support: full
 notes:
   - Needs C(openssl) and C(curl) on the control plane nodes, and Python's cryptography 44 or newer and PyNaCl on the
-    controller.
+    control machine.
   - Never reports a change, never fails. If there is no proof, the result gives the reason.
 extends_documentation_fragment:
   - kuberevive.cluster.action

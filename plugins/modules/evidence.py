@@ -1,6 +1,6 @@
 #!/usr/bin/python
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""Documentation of the action of the same name; the work is done on the controller and in sh."""
+"""Documentation of the action of the same name; the work is done on the control machine and in sh."""
 
 from __future__ import annotations
 
@@ -10,14 +10,14 @@ short_description: Collect logs and facts of the nodes, without secrets
 version_added: 1.0.0
 description:
   - Copies the logs of the last day (kubelet, container runtime, control plane, kernel), disks and processes of a node
-    to the controller.
+    to the control machine.
   - The archive also gets the facts behind the run's last report, so that C(kuberevive diagnose --evidence) can judge
     it. Without such a report, O(pack) first reads what a diagnosis would read after M(kuberevive.cluster.node_info).
   - Keys, tokens, passwords and credentials in URLs are replaced on the node. Read the files before you give them to
     others, because a log can contain secrets of an unusual form.
 options:
   directory:
-    description: Directory on the controller.
+    description: Directory on the control machine.
     type: path
     required: true
   hosts:

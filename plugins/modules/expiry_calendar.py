@@ -12,7 +12,7 @@ description:
   - Names every node, and every part of one, that could not be inspected.
 options:
   report_dir:
-    description: Directory on the controller to write C(certificates.json) and C(certificates.csv) into; none by
+    description: Directory on the control machine to write C(certificates.json) and C(certificates.csv) into; none by
       default.
     type: path
   quiet:

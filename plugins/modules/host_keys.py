@@ -1,6 +1,6 @@
 #!/usr/bin/python
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""Documentation of the action of the same name; the work is done on the controller."""
+"""Documentation of the action of the same name; the work is done on the control machine."""
 
 from __future__ import annotations
 
@@ -14,7 +14,7 @@ description:
     different key, the login is refused.
 options:
   path:
-    description: The file on the controller. Keys are added to it.
+    description: The file on the control machine. Keys are added to it.
     type: path
     required: true
 attributes:

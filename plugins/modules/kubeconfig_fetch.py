@@ -1,18 +1,18 @@
 #!/usr/bin/python
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""Documentation of the action of the same name; the work is done on the controller and in sh."""
+"""Documentation of the action of the same name; the work is done on the control machine and in sh."""
 
 from __future__ import annotations
 
 DOCUMENTATION = r"""
 module: kubeconfig_fetch
-short_description: Copy an administrator's kubeconfig to the controller
+short_description: Copy an administrator's kubeconfig to the control machine
 version_added: 1.0.0
 description:
   - Reads C(admin.conf) of the first control plane node that has one. It is encrypted on the node, and never part of a
     result.
-  - As the server, it uses the first API server that responds to the controller with a valid certificate, the one in
-    C(admin.conf) first.
+  - As the server, it uses the first API server that responds to the control machine with a valid certificate, the one
+    in C(admin.conf) first.
   - M(kuberevive.cluster.node_info) must have inspected the nodes in this run.
 options:
   path:

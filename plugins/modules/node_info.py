@@ -7,7 +7,7 @@ module: node_info
 short_description: Inspect a Kubernetes node over SSH without changing it
 version_added: 0.1.0
 description:
-  - Pipes one POSIX sh probe over the connection and parses its answer on the controller.
+  - Pipes one POSIX sh probe over the connection and parses its answer on the control machine.
   - Needs no Python, no temporary file and no free disk space on the node.
   - An unreachable host is reported in the result; the task does not fail.
   - A worker in the variable C(kuberevive_expected_down) is not inspected.

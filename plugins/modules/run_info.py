@@ -1,6 +1,6 @@
 #!/usr/bin/python
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""Documentation of the action of the same name; the work is done on the controller and in sh."""
+"""Documentation of the action of the same name; the work is done on the control machine and in sh."""
 
 from __future__ import annotations
 

@@ -233,6 +233,6 @@ StepKind[SyncArgs](
 Fetches the configuration from the control plane node whose keys decrypt the records, encrypted for a temporary
 certificate. Saves the old file, writes the new one with the same mode and owner, and restarts kube-apiserver.
 
-Keys are only kept in the memory of this process, never in a result, an argument or a file on the controller.
+Keys are only kept in the memory of this process, never in a result, an argument or a file on the control machine.
 """,
 ).register()

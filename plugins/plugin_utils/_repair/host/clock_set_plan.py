@@ -58,7 +58,7 @@ def _plan(node: Node, cluster: Cluster, findings: tuple[Finding, ...]) -> Planne
     if _CONSENT not in cluster.allow:
         times = (cluster.now + timedelta(seconds=node.clock_skew or 0), cluster.now)
         own, correct = (f"{time:%Y-%m-%d %H:%M:%S} UTC" for time in times)
-        reason = f"this would set the clock from {own} to {correct}, the time of the controller and of {witness}"
+        reason = f"this would set the clock from {own} to {correct}, the time of the control machine and of {witness}"
         raise Refuse(reason if has_hwclock else f"{reason}, but not the hardware clock; {_NO_HWCLOCK}", _CONSENT)
     title = "set the clock and the hardware clock" if has_hwclock else f"set only the system clock ({_NO_HWCLOCK})"
     skew = round(asked.clock_skew or 0)
@@ -78,12 +78,12 @@ StepKind[ClockArgs](
     precheck_at=lambda args: args["asked"],
     limit=60,
     undo=Undoing("never", "the clock would be wrong again"),
-    doc="""Set the clock of a node, and its hardware clock, to the time of the controller.
+    doc="""Set the clock of a node, and its hardware clock, to the time of the control machine.
 
-Needs the consent C(host.clock_set); the question shows both times. Refused in a container, whose clock belongs to its
-host, and unless a witness confirms the controller's clock: a node that is not the controller's own machine, or the
-controller's time service (Linux). Without one, or against a majority of the clocks or a node that is synchronized, a
-time server must confirm it that chrony, ntpd or systemd-timesyncd of a node is configured to use.
+Needs the consent C(host.clock_set); the prompt shows both times. Refused in a container, whose clock belongs to its
+host, and unless a witness confirms the control machine's clock: a node that is not the control machine itself, or the
+control machine's time service (Linux). Without one, or against a majority of the clocks or a node that is synchronized,
+a time server must confirm it that chrony, ntpd or systemd-timesyncd of a node is configured to use.
 
 The hardware clock needs C(hwclock), which Debian and Ubuntu have in the package util-linux-extra.
 

@@ -335,7 +335,7 @@ Renews the control plane certificates and kubeconfigs of one node with its own k
 (other directories, no kubeadm, an empty kubeconfig, a key that does not match), openssl signs a new certificate with
 the CA key.
 
-Needs neither the API server nor etcd. Refused if the clocks of the node and the controller differ by more than 30
+Needs neither the API server nor etcd. Refused if the clocks of the node and the control machine differ by more than 30
 seconds.
 
 All files are saved on the node before they are overwritten. Afterwards, each certificate must match its key, be

@@ -169,7 +169,7 @@ def test_the_question_shows_both_times_and_the_witnesses():
     (question,) = result.refusals
     assert (result.steps, question.consent) == ((), "host.clock_set")
     assert f"from {now.year - 1}-" in question.reason
-    assert f"to {now:%Y-%m-%d %H:%M:%S} UTC, the time of the controller and of m1, m2, m3" in question.reason
+    assert f"to {now:%Y-%m-%d %H:%M:%S} UTC, the time of the control machine and of m1, m2, m3" in question.reason
 
 
 @pytest.mark.parametrize(
