@@ -4,8 +4,8 @@ Prints a Markdown table; run.py calls it.
 
 PYTHONPATH=collections:tests .venv/bin/python tests/bench/repairs.py RUNS PROFILE recovery|incident|renewal
 
-A recovery has two finish lines (wait_well.sh). Leases: nodes and leaders renew them; Kuberevive runs without canary
-pods. DNS: CoreDNS answers, too; Kuberevive runs as it does by default, with canary pods. Either run waits for CoreDNS.
+A recovery ends when CoreDNS answers, a renewal when nodes and leaders renew their leases (wait_well.sh). Kuberevive runs
+as it does by default, and its time includes its own verification.
 """
 
 from __future__ import annotations
@@ -30,13 +30,12 @@ from bench.run import (
 )
 
 Repair = Callable[[Path, Path], object]  # with the inventory and the configuration of ssh
-Times = dict[tuple[str, str], list[float]]  # by contender and finish line
+Times = dict[str, list[float]]  # by contender
 _LIMITED = ("timeout", "600")  # the yardsticks would wait for ever
-_LINES = {"leases": (), "DNS": ("dns",)}
 
 
 def timed(fault: str, contenders: dict[str, Repair], folder: Path, runs: int, profile: str, *, is_alive: bool) -> Times:
-    """Time each contender from the fault to each finish line.
+    """Time each contender from the fault to the finish line.
 
     With is_alive, start the clock when the cluster is healthy again, DNS included.
     """
@@ -51,28 +50,21 @@ def timed(fault: str, contenders: dict[str, Repair], folder: Path, runs: int, pr
                 run([HERE / "wait_well.sh", config, 600, "dns"])
             start = time.monotonic()
             repair(path, config)
-            for finish in ["leases"] if is_alive else _LINES:
-                run([HERE / "wait_well.sh", config, 600, *_LINES[finish]])
-                took.setdefault((name, finish), []).append(time.monotonic() - start)
-                print(f"{name}, {finish}: {took[name, finish][-1]:.1f} s", file=sys.stderr, flush=True)
+            run([HERE / "wait_well.sh", config, 600, "" if is_alive else "dns"])
+            took.setdefault(name, []).append(time.monotonic() - start)
+            print(f"{name}: {took[name][-1]:.1f} s", file=sys.stderr, flush=True)
     return took
 
 
 def recovery(folder: Path, runs: int, profile: str) -> list[str]:
     """Of incident.power_loss."""
-    book, no_pods = "recover_power_loss.yml", ("-e", "kuberevive_canary_pods=false")
     contenders: dict[str, Repair] = {
-        "DNS": lambda path, config: playbook(path, book, folder),
-        "leases": lambda path, config: playbook(path, book, folder, *no_pods),
+        "ours": lambda path, config: playbook(path, "recover_power_loss.yml", folder),
         "oracle": lambda path, config: run([*_LIMITED, HERE / "oracle.sh", config]),
         "by the book": lambda path, config: run([*_LIMITED, HERE / "by_the_book.sh", config]),
     }
     took = timed("incident.power_loss", contenders, folder, runs, profile, is_alive=False)
-    return [
-        line(f"recovery, {profile}, until {finish}", took[finish, finish], took[name, finish], name)
-        for finish in _LINES
-        for name in ("oracle", "by the book")
-    ]
+    return [line(f"recovery, {profile}", took["ours"], took[name], name) for name in ("oracle", "by the book")]
 
 
 def incident(folder: Path, runs: int, profile: str) -> list[str]:
@@ -83,7 +75,7 @@ def incident(folder: Path, runs: int, profile: str) -> list[str]:
         "former": lambda path, config: former(path, book),
     }
     took = timed("incident.power_loss", contenders, folder, runs, profile, is_alive=False)
-    return [line(f"recovery, {profile}", took["ours", "DNS"], took["former", "DNS"], f"that of {LAST_RELEASE}")]
+    return [line(f"recovery, {profile}", took["ours"], took["former"], f"that of {LAST_RELEASE}")]
 
 
 def renewal(folder: Path, runs: int, profile: str) -> list[str]:
@@ -93,9 +85,7 @@ def renewal(folder: Path, runs: int, profile: str) -> list[str]:
         "oracle": lambda path, config: run([*_LIMITED, HERE / "oracle_renewal.sh", config]),
     }
     took = timed("pki.certs_near_expiry", contenders, folder, runs, profile, is_alive=True)
-    return [
-        line(f"renewal of a running cluster, {profile}", took["ours", "leases"], took["oracle", "leases"], "oracle")
-    ]
+    return [line(f"renewal of a running cluster, {profile}", took["ours"], took["oracle"], "oracle")]
 
 
 def main() -> None:

@@ -239,7 +239,7 @@ def healthy(folder: Path, runs: int, profile: str) -> list[str]:
 
 
 def functions(folder: Path, runs: int, profile: str) -> list[str]:
-    """Time what the proof of a healthy cluster's functions costs. The targets are 0.9 and 3."""
+    """Time what the proof of a healthy cluster's functions costs."""
     lab("down")
     lab("up", "--profile", profile, "--masters", "1", "--workers", "1")
     path = inventory(folder, 2)

@@ -33,10 +33,22 @@ kr_said() {
   [ -z "$KR_LOG" ] || tail -n 10 "$KR_LOG" | kr_redact
 }
 
-# kr_accepted NAME UNIT: succeed if the component has run for 8 s and its last log lines show no rejection.
+# kr_is_candidate NAME: succeed if the static pod has read from the API server what it needs to start, and has asked for
+# its lease without an error.
+kr_is_candidate() {
+  kr_pod_log "$1"
+  [ -n "$KR_LOG" ] && awk '
+    tolower($0) ~ /attempting to acquire leader lease/ { has_asked = 1 }
+    /Unauthorized/ || (has_asked && / E[0-9][0-9][0-9][0-9] /) { has_failed = 1 }
+    END { exit !has_asked || has_failed }' "$KR_LOG"
+}
+
+# kr_accepted NAME UNIT: succeed if the component has run for 8 s, or for 3 s as a candidate for its lease, and its last
+# log lines show no rejection.
 kr_accepted() {
   kr_since=$(kr_started "$1") || return 1
-  [ $(($(date +%s) - kr_since)) -ge 8 ] || return 1
+  kr_age=$(($(date +%s) - kr_since))
+  [ "$kr_age" -ge 8 ] || { [ "$kr_age" -ge 3 ] && [ "$2" = - ] && kr_is_candidate "$1"; } || return 1
   ! kr_said "$1" "$2" | grep -q Unauthorized
 }
 

@@ -110,6 +110,34 @@ def test_a_component_in_back_off_is_started_by_a_new_kubelet(shell: list[str], t
     assert "@did restarted the kubelet to reset the back-off of kube-scheduler" in done.stdout
 
 
+ASKS = "2027-01-08T12:00:00Z stderr F I0108 12:00:00.1 1 leaderelection.go:254] attempting to acquire leader lease"
+ERROR = "2027-01-08T12:00:00Z stderr F E0108 12:00:00.2 1 leaderelection.go:436] error retrieving resource lock: "
+
+
+@pytest.mark.parametrize(
+    ("age", "log", "is_accepted"),
+    [
+        (4, ASKS, True),
+        (4, ASKS.replace("attempting", '"Attempting'), True),
+        (1, ASKS, False),
+        (4, "Serving securely", False),
+        (4, f"{ASKS}\n{ERROR}Unauthorized", False),
+        (4, f"{ASKS}\n{ERROR}connection refused", False),
+        (9, "Serving securely", True),
+        (9, f"{ASKS}\n{ERROR}Unauthorized", False),
+    ],
+)
+def test_a_restarted_controller_is_accepted_once_it_asks_for_its_lease(shell, tmp_path, age, log, is_accepted):
+    (tmp_path / "1.log").write_text(f"{log}\n")
+    text = sh_text("component_restart.sh")
+    stand_ins = f"""date() {{ echo {1000 + age}; }}
+    kr_started() {{ echo 1000; }}
+    kr_pod_log() {{ KR_LOG={tmp_path}/1.log; }}"""
+    script = f"{stand_ins}\n{text[text.index('kr_said() {') : text.index('kr_api_loaded() {')]}"
+    done = run(shell, tmp_path, "lib.sh", f"{script}\nkr_accepted kube-scheduler - && echo accepted")
+    assert ("accepted" in done.stdout) is is_accepted, done
+
+
 def test_a_key_gets_its_mode_unless_somebody_was_there_before(shell: list[str], tmp_path: Path) -> None:
     paths = [tmp_path / name for name in ("a.key", "b.key", "gone.key")]
     for path in paths[:2]:
