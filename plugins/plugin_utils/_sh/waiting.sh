@@ -21,7 +21,7 @@ kr_tick() {
 # POSIX does not require fractions, but the sleep of every node takes them.
 # shellcheck disable=SC2120 # it is optional
 kr_between_polls() {
-  if [ "${1:-9}" -lt 9 ]; then sleep 0.1; else sleep 0.5; fi 2>/dev/null || sleep 1
+  if [ "${1:-20}" -lt 20 ]; then sleep 0.1; else sleep 0.5; fi 2>/dev/null || sleep 1
 }
 
 # kr_progress [DONE TOTAL TEXT]: restart the step's time limit, here and on the controller (see watchdog.sh). The
