@@ -181,20 +181,22 @@ def test_each_generated_part_has_an_end() -> None:
     assert [path for path, text in texts.items() if text.count("<!-- generated") != text.count("<!-- end -->")] == []
 
 
-def test_the_figures_of_interrupted_repairs_are_those_of_the_recorded_runs() -> None:
-    with (ROOT / "tests" / "results" / "chaos.csv").open(encoding="utf-8", newline="") as table:
-        rows = list(csv.DictReader(table))
-    runs = {run["seed"]: run for run in reversed(rows)}.values()  # the first of each seed
-    latest = {run["seed"]: run["result"] for run in rows}
-    result, data, keys, quorum = (Counter(run[name] for run in runs) for name in ("result", "data", "keys", "quorum"))
+def _first_tries(name: str) -> list[dict[str, str]]:
+    """Return the first row of each outage of a series."""
+    with (ROOT / "tests" / "results" / name).open(encoding="utf-8", newline="") as table:
+        rows = [row for row in csv.DictReader(table) if row["broken"] == "True"]
+    return list({row["number"]: row for row in reversed(rows)}.values())
+
+
+def test_the_figures_of_the_series_are_those_of_the_recorded_runs() -> None:
+    shop, causes = _first_tries("applications.csv"), _first_tries("causes.csv")
+    of_shop, of_causes = (Counter(key for row in rows for key in row if row[key] == "True") for rows in (shop, causes))
     page = (ROOT / "docs" / "testing.md").read_text(encoding="utf-8")
-    assert set(latest.values()) == {"healthy", "refused"}
-    assert set(result) <= {"healthy", "refused", "unexplained"}
-    ends = f"{result['healthy']} ended healthy, {result['refused']} refused, and {result['unexplained']} unexplained"
-    assert f"of {len(runs)} runs, {ends}" in page
-    assert f"| {data['kept']} kept; {data['not readable']} not readable" in page
-    assert f"| {keys['kept']} kept |" in page
-    assert f"| {quorum['kept']} kept; {quorum['restored']} restored" in page
+    assert f"Of {len(shop)} outages, {of_shop['named']} got their cause" in page
+    assert f"served again after {of_shop['serves']}. None was" in page
+    assert of_shop["called_healthy"] == of_shop["second_writer"] == sum(int(row["lost_lines"]) for row in shop) == 0
+    assert f"Of {len(causes)} outages, {of_causes['named']} got their cause, and {of_causes['called_healthy']} " in page
+    assert f"took {max(int(row['seconds']) for row in causes)} s" in page
 
 
 @pytest.mark.parametrize(
