@@ -172,9 +172,7 @@ class ActionModule(StepBase):
                 problems = (*index.proof.problems, *file_problems(index.machines, contents))
                 if not problems and not index.proof.kinds:
                     problems = ("no API server was ever started from it",)
-                lines = [
-                    "The test restore was not repeated: it needs a working etcd and API server, and no --check."
-                ]
+                lines = ["The test restore was not repeated: it needs a working etcd and API server, and no --check."]
             else:
                 stage(self, unpacker, index.snapshot, f"{place}/snapshot.db", hosts.master)
                 proof = proof_of(self, hosts, f"{place}/snapshot.db", index.machines, contents, index.prefix)

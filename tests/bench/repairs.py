@@ -4,8 +4,8 @@ Prints a Markdown table; run.py calls it.
 
 PYTHONPATH=collections:tests .venv/bin/python tests/bench/repairs.py RUNS PROFILE recovery|incident|renewal
 
-A recovery ends when CoreDNS answers, a renewal when nodes and leaders renew their leases (wait_well.sh). Kuberevive runs
-as it does by default, and its time includes its own verification.
+A recovery ends when CoreDNS answers, a renewal when nodes and leaders renew their leases (wait_well.sh). Kuberevive
+runs as it does by default, and its time includes its own verification.
 """
 
 from __future__ import annotations

@@ -57,7 +57,9 @@ def waited(tmp_path, monkeypatch, cluster, host="m1", *, found=(), state="done",
 
 
 def test_the_kubelet_is_restarted_once_for_each_pod_as_a_step_of_the_run(tmp_path, monkeypatch):
-    result, calls, store = waited(tmp_path, monkeypatch, healthy(), found=["kubelet 100 etcd", "kubelet 200 kube-scheduler"])
+    result, calls, store = waited(
+        tmp_path, monkeypatch, healthy(), found=["kubelet 100 etcd", "kubelet 200 kube-scheduler"]
+    )
     assert [given["resettable"] for script, given in calls if script == "settle.sh"] == [ALL, ALL[1:], ALL[1:3]]
     assert [given["kubelet_started"] for script, given in calls if script != "settle.sh"] == [100, 200]
     assert [(step.kind, step.host, step.state) for step in store.steps()][1:] == 2 * [
@@ -123,10 +125,8 @@ def test_no_kubelet_is_restarted_if(tmp_path, monkeypatch, cluster, how):
 
 
 def message(name, delay, uid=UID, space="kube-system"):
-    return (
-        f'E0108 pod_workers.go:1301] "Error syncing pod, skipping" err="failed to \\"StartContainer\\" for \\"{name}\\" '
-        f'with CrashLoopBackOff: \\"back-off {delay} restarting failed container={name} pod={name}-m1_{space}({uid})\\""'
-    )
+    said = f"back-off {delay} restarting failed container={name} pod={name}-m1_{space}({uid})"
+    return f'E0108 pod_workers.go:1301] "Error syncing pod, skipping" err="… with CrashLoopBackOff: \\"{said}\\""'
 
 
 @pytest.mark.parametrize(
@@ -160,7 +160,9 @@ def test_only_a_long_back_off_of_a_static_pod_is_reported(shell, tmp_path, journ
     kr_log_end() {{ printf '%s\\n' {shlex.join(["other", *journal])}; }}"""
     text = confined("\n".join([stand_ins, sh_text("backoff.sh"), sh_text("backoffs.sh"), "kr_long_backoff"]), tmp_path)
     done = subprocess.run([*shell, "-s"], input=text, capture_output=True, text=True, check=False, timeout=60)
-    assert (done.stdout, done.returncode) == ((f"kubelet {started} {expected}\n", 0) if expected else ("", 1)), done.stderr
+    assert (done.stdout, done.returncode) == ((f"kubelet {started} {expected}\n", 0) if expected else ("", 1)), (
+        done.stderr
+    )
 
 
 @pytest.mark.parametrize(

@@ -33,7 +33,8 @@ PLUGINS = Path(_sh.__file__).parents[2]
 HEAD = ["KR_RUN=run1", "KR_STEP=try@here", "KR_LIMIT=9", "KR_GRACE=9"]
 # Who may send a text to a node at all.
 SENDERS = {"plugin_utils/_transport/channel.py", "plugin_utils/_actions/step_base.py", "plugin_utils/_actions/look.py"}
-OF_THE_KINDS = {"plugin_utils/_actions/step_base.py", "plugin_utils/_actions/precheck.py"}  # send what the entry of a kind of step names
+# These send what the entry of a kind of step names.
+OF_THE_KINDS = {"plugin_utils/_actions/step_base.py", "plugin_utils/_actions/precheck.py"}
 # A function that sets a variable its caller still needs, but to the same value.
 SAME = {
     ("kr_health", "kr_ca"),  # handed on to kr_get, which keeps it under the same names
