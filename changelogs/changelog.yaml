@@ -575,6 +575,8 @@ releases:
           \  with ``alias_of=\"\"`` still matches.\n- ``lab/lab birth-objects``: use\
           \ ``lab/lab default-objects``."
       bugfixes:
+        - '**Plans.** The title of a repair says what a consent adds to it, such as a higher
+          quota of etcd, or the replacement of a file that was edited by hand.'
         - '**Backups.** A snapshot is never taken from an etcd member whose data differs
           from that of the majority. An unproven backup removes no proven one. The
           files that the admission and webhook configurations name are saved. An interrupted

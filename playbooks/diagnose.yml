@@ -13,7 +13,7 @@
         tasks_from: inventory
         rolespec_validate: false
 
-- name: Run the canaries, only with --tags canary
+- name: Run the test pods, only with --tags canary
   hosts: "{{ query('kuberevive.cluster.hosts') }}"
   gather_facts: false
   tags: [never, canary]

@@ -112,4 +112,5 @@ def _packed(folder: Path, archive: Path) -> dict[str, Any]:
         for path in sorted(folder.iterdir()):
             packed.add(path, arcname=f"{folder.name}/{path.name}")
     size = archive.stat().st_size / 1024 / 1024
-    return {"changed": True, "path": str(archive), "msg": f"wrote {archive} with {len(files)} files ({size:.1f} MiB)"}
+    msg = f"saved the logs and facts of the nodes, for finding the cause later: {archive}"
+    return {"changed": True, "path": str(archive), "msg": f"{msg} ({len(files)} files, {size:.1f} MiB)"}

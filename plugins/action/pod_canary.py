@@ -40,7 +40,7 @@ class ActionModule(StepBase):
                 delete_canaries(self, self.store, self.store.pods())
                 return {"changed": False}
             if self._task.check_mode or node is None or not node.reachable or not self._is_wanted():
-                return {"changed": False, "skipped": True, "msg": "no canary pod is due on this node"}
+                return {"changed": False, "skipped": True, "msg": "no test pod is due on this node"}
             canary = self._canary(node)
         finally:
             self.leave()

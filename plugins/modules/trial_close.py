@@ -6,7 +6,7 @@ from __future__ import annotations
 
 DOCUMENTATION = r"""
 module: trial_close
-short_description: Test the change of an interrupted trial, and take it back unless it has helped
+short_description: Test the trial change of an interrupted run, and take it back unless it has helped
 version_added: 2.0.0
 description:
   - "The change stays if what failed before it works now. Otherwise it is undone from the journal of its run, as
@@ -14,7 +14,7 @@ description:
     removed."
   - If the node has rebooted or an hour has passed, the failure may have another cause. To take the change back then
     needs the consent C(host.trial_take_back).
-  - "C(rollback.yml) never undoes this repair: run the repair again, which puts its change on trial."
+  - "C(rollback.yml) never undoes this repair: run the repair again, which makes its change and tests it."
 options:
   allow:
     description:
@@ -26,7 +26,7 @@ extends_documentation_fragment:
 """
 
 EXAMPLES = r"""
-- name: Test the change of an interrupted trial, and take it back unless it has helped
+- name: Test the trial change of an interrupted run, and take it back unless it has helped
   kuberevive.cluster.trial_close:
   register: repair
 

@@ -538,6 +538,8 @@ class Refusal:
     covers: tuple[str, ...] = field(default=(), metadata=INTERNAL)
     # What the plan knows about this repair and its alternatives. _repair/choices/ completes the list.
     choices: tuple[Choice, ...] = field(default=(), metadata=INTERNAL)
+    # The title of the refused step, if its consent is repair.apply=KIND, whose terms do not say what changes.
+    change: str = field(default="", metadata=INTERNAL)
 
 
 @dataclass(frozen=True)

@@ -22,6 +22,7 @@ from ansible_collections.kuberevive.cluster.plugins.plugin_utils._report.choices
     as_lines,
     from_data,
     merged,
+    without_choice,
 )
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._report.terminal import plain, width
 from kuberevive import process
@@ -201,11 +202,11 @@ def _is_granted(names: Collection[str], requests: Collection[_Request], terminal
     """Show why the repairs need a consent and what the operator can choose, and ask."""
     terminal.say()
     terminal.say(f"This needs your consent: {', '.join(names)}")
+    listed = merged([each.choices for each in requests])
     for reason, diff in dict.fromkeys((each.reason, tuple(each.diff)) for each in requests):
-        terminal.say(reason, "  ")
+        terminal.say(without_choice(reason, listed), "  ")
         for line in diff:
             terminal.show(line)
-    listed = merged([each.choices for each in requests])
     # A yes takes the place of the repair's own command, whose consent would cover more than is shown.
     for row in as_lines([replace(each, command=()) if each.is_proposed else each for each in listed], width(), 2):
         terminal.show(row.text, "")

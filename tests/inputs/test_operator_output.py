@@ -120,7 +120,7 @@ def test_the_logs_of_the_night_are_kept_before_the_first_repair(tmp_path: Path) 
         assert {member.mode for member in packed if member.isfile()} == {0o600}
     assert {path.stat().st_mode & 0o777 for path in (archive, *tmp_path.glob("report.*"))} == {0o600}
     assert {Path(name).parts[1] for name in logs} == {"m1", "m2", "m3", "w1"}
-    assert any("wrote" in line for line in lines)
+    assert any("saved the logs and facts of the nodes" in line for line in lines)
     assert archive.name in (tmp_path / "report.html").read_text(encoding="utf-8")
     (tmp_path / "again").mkdir()
     play(tmp_path / "again", "free-disk-space", "--check", repair=repair)

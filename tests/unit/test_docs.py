@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import ast
 import csv
 import os
 import re
@@ -157,6 +158,17 @@ def _retired_in(text: str) -> list[str]:
 def test_the_pages_for_users_have_no_retired_word() -> None:
     found = {str(path.relative_to(ROOT)): _retired_in(path.read_text(encoding="utf-8")) for path in USER_PAGES}
     assert {name: words for name, words in found.items() if words} == {}
+
+
+def test_the_messages_have_no_retired_word() -> None:
+    retired = re.compile(r"(?<!tags )(?<!-)canary\b|on trial|the trial of|(on|to|from) the controller(?![ -]manager)")
+    found = []
+    for path in (*ROOT.glob("plugins/plugin_utils/**/*.py"), *ROOT.glob("plugins/action/*.py")):
+        nodes = list(ast.walk(ast.parse(path.read_text(encoding="utf-8"))))
+        docstrings = {node.value for node in nodes if isinstance(node, ast.Expr)}
+        texts = (str(node.value) for node in nodes if isinstance(node, ast.Constant) and node not in docstrings)
+        found += [text for text in texts if " " in text and (retired.search(text) or "the controller's" in text)]
+    assert found == []
 
 
 @pytest.mark.parametrize(

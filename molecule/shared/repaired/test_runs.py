@@ -49,6 +49,14 @@ def test_the_operator_saw_progress(story: Story) -> None:
     assert [pattern for pattern in story.shows if not re.search(pattern, screen)] == []
 
 
+@pytest.mark.only.with_args(lambda story: any("evidence" in pattern for pattern in story.shows))
+def test_the_evidence_that_the_screen_names_exists(story: Story) -> None:
+    screen = " ".join((story.out / "converge-1" / "output.txt").read_text(encoding="utf-8").split())
+    named = re.findall(r" evidence (/\S+\.tar\.gz)", screen)
+    assert named
+    assert [path for path in named if not Path(path).is_file()] == []
+
+
 @pytest.mark.only.with_args(lambda story: story.database)
 def test_every_member_has_all_the_ballast(story: Story) -> None:
     before = (story.out / "ballast.txt").read_text(encoding="utf-8")

@@ -32,7 +32,7 @@ class Bucket:
             errors = importlib.import_module("botocore.exceptions")
         except ImportError:
             raise BackupError(
-                f"{location} needs the Python package boto3 on the controller: pip install boto3"
+                f"{location} needs the Python package boto3 on the control machine: pip install boto3"
             ) from None
         self._expected = (errors.BotoCoreError, errors.ClientError)
         # Many other servers than Amazon's reject its newer checksums. The archive has its own.

@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 from collections.abc import Iterable, Iterator, Sequence
+from contextlib import suppress
 from dataclasses import fields, replace
 from typing import Any
 
@@ -120,9 +121,7 @@ def _decide_bound(
                     kind.kind, node.name, _codes(findings), **{f.name: getattr(no, f.name) for f in fields(no)}
                 )
         else:
-            # An earlier try of this step may have stopped on the node for a consent that no plan asks for.
-            names = sorted(for_host(cluster.bound, node.name))
-            if not (more := _covered((bind(name, kind.kind, node.name) for name in names), allowed)):
+            if not (more := _covered(_optional_forms(kind, node, allowed, findings), allowed)):
                 return replace(step, bound_consent=" ".join(used))
         used += more
 
@@ -141,6 +140,20 @@ def _forms(no: Refuse, kind: str, node: Node, cluster: Cluster) -> Iterator[str]
         yield from names_in(_bound(no, asking, node).bound_consent)
         # A consent to the step as such covers any reason, but no diff.
         yield from names_in("" if no.diff else bind(no.consent, asking, node.name))
+
+
+def _optional_forms(
+    kind: registry.StepKind, node: Node, cluster: Cluster, findings: tuple[Finding, ...]
+) -> Iterator[str]:
+    """Yield the bound consents with which a step that is possible without them would do more."""
+    for name in sorted(for_host(cluster.bound, node.name) - cluster.allow):
+        # An earlier try of this step may have stopped on the node for a consent that no plan asks for.
+        yield bind(name, kind.kind, node.name)
+        # A preview asks for the rest of a repair after it has predicted the part that needs no consent.
+        with suppress(Refuse):
+            whole = _planned(kind, node, cluster.allowing(frozenset((name,))), findings)
+            if name in names_in(whole.consent):
+                yield bind(name, kind.kind, node.name, whole.covers)
 
 
 def _covered(forms: Iterable[str], cluster: Cluster) -> list[str]:
@@ -187,6 +200,7 @@ def _with_consent(
         both = Refuse(f"{no.reason}; {then.reason}", f"{no.consent} {then.consent}", diff=(*no.diff, *then.diff))
         both.bound_consent = f"{no.bound_consent} {_bound(then, kind.kind, node).bound_consent}"
         both.wants_backup = no.wants_backup or then.wants_backup
+        both.change = no.change or then.change
         both.choices = (*no.choices, *then.choices)
         return _with_consent(both, kind, node, cluster, findings)
 
@@ -194,12 +208,7 @@ def _with_consent(
 def _decide(kind: registry.StepKind, node: Node, cluster: Cluster, findings: tuple[Finding, ...]) -> Step:
     """Plan one kind of repair on one node and return its step, or raise Refuse."""
     _check_allowed(kind, node, cluster)
-    try:
-        planned = kind.plan(node, cluster, findings)
-    except Refuse:
-        raise
-    except Exception as error:  # a bug in one repair must not hide the others
-        raise Refuse(f"{kind.kind} could not be planned: {type(error).__name__}: {error}") from error
+    planned = _planned(kind, node, cluster, findings)
     used = _given_consent(kind, planned, cluster, findings)
     used = " ".join(filter(None, (used, check_volumes(kind, node, cluster, findings, planned.args))))
     seen = node.seen_at.isoformat() if node.seen_at else ""
@@ -207,6 +216,16 @@ def _decide(kind: registry.StepKind, node: Node, cluster: Cluster, findings: tup
     args = {**planned.args, "keeps_kubelet": True} if cluster.asks_next_boot else planned.args
     step = Step(kind.kind, phase, node.name, planned.title, _codes(findings), args, used, seen, choices=planned.choices)
     return replace(step, warnings=edited_objects.warnings(cluster, step)) if kind.edits else step
+
+
+def _planned(kind: registry.StepKind, node: Node, cluster: Cluster, findings: tuple[Finding, ...]) -> registry.Planned:
+    """Call the kind's own plan. Raise Refuse, also for a bug in it, which must not hide the other repairs."""
+    try:
+        return kind.plan(node, cluster, findings)
+    except Refuse:
+        raise
+    except Exception as error:
+        raise Refuse(f"{kind.kind} could not be planned: {type(error).__name__}: {error}") from error
 
 
 def _given_consent(
@@ -218,7 +237,9 @@ def _given_consent(
         needed = [to_apply(kind.kind)]
     for name in (name for consent in needed for name in names_in(consent)):
         if name not in cluster.allow:
-            raise Refuse(f"{planned.title}: this needs consent", name, covers=planned.covers, choices=planned.choices)
+            no = Refuse(f"{planned.title}: this needs consent", name, covers=planned.covers, choices=planned.choices)
+            no.change = planned.title if name == to_apply(kind.kind) else ""
+            raise no
     return next(iter(needed), "")
 
 

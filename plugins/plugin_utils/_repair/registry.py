@@ -121,6 +121,7 @@ class Refuse(Exception):
     # the diff; without a diff, a yes only answers this very reason, and what the proposed choice says.
     covers: Collection[str] = ()
     choices: tuple[Choice, ...] = ()
+    change: str = ""
 
     def __post_init__(self) -> None:
         """Make the reason the exception's message, and fill in what a yes covers."""

@@ -42,7 +42,7 @@ def _close(work: Work, step: Step[CloseArgs], run: str, name: str) -> Iterator[P
     change = f'the change of run {run} ("{title}")'
     problem, untested = _tested(work, goal) if goal else Standing("its mark is damaged, so it cannot be tested")
     if untested:
-        yield Part(lines=(f"{change} stays on trial: {untested}",))
+        yield Part(lines=(f"{change} stays in force without a test: {untested}",))
         return
     if not problem:
         yield work.outcome(mark("stays"), step.title).then(

@@ -35,8 +35,8 @@ StepKind[CloseArgs](
     limit=1200,
     alone=True,
     is_partial=True,
-    undo=Undoing("never", "run the repair again, which puts its change on trial"),
-    doc="""Test the change of an interrupted trial, and take it back unless it has helped.
+    undo=Undoing("never", "run the repair again, which makes its change and tests it"),
+    doc="""Test the trial change of an interrupted run, and take it back unless it has helped.
 
 The change stays if what failed before it works now. Otherwise it is undone from the journal of its run, as
 C(rollback.yml) would: not if somebody has changed the same file or object since, and not what a reboot has removed.

@@ -17,7 +17,7 @@ kr_open_trial() {
   kr_mark_unfinished "$KR_ARG_NAME"
   if ! printf '%s\n%s\n' "$(kr_this_boot)" "$KR_ARG_NOTE" 2>/dev/null >"$KR_UNFINISHED"; then
     rm -f "$KR_UNFINISHED"
-    kr_refuse no_room "there is no space on this node to record the trial: free some space first"
+    kr_refuse no_room "there is no space on this node to record the trial change: free some space first"
   fi
   kr_journal "trial $KR_ARG_NAME open"
   kr_flush "$KR_UNFINISHED" "$KR_BACKUP/journal"

@@ -18,7 +18,7 @@ from ..codec import from_plain, to_plain
 from ..model import Choice, Cluster, Refusal, Step
 from .terminal import Line, command, filled
 
-__all__ = ["Listed", "as_data", "as_lines", "from_data", "in_one_line", "listed", "merged"]
+__all__ = ["Listed", "as_data", "as_lines", "from_data", "in_one_line", "listed", "merged", "without_choice"]
 
 _MARGIN = max(map(len, LABELS.values())) + len(": ")
 
@@ -80,6 +80,12 @@ def merged(lists: Collection[Sequence[Listed]]) -> tuple[Listed, ...]:
     every = (*before, _united(proposed), *after, _united([choices[-1] for choices in lists]))
     distinct = dict.fromkeys(replace(each, letter="") for each in every)
     return tuple(replace(each, letter=letter) for letter, each in zip(_letters(), distinct, strict=False))
+
+
+def without_choice(reason: str, choices: Iterable[Listed]) -> str:
+    """Return the reason of a refusal with the letter of the proposed choice in place of what that choice says."""
+    proposed = next((each for each in choices if each.is_proposed and each.does), None)
+    return reason.replace(f"{proposed.does}: this ", f"choice {proposed.letter} ", 1) if proposed else reason
 
 
 def _united(same: Sequence[Listed]) -> Listed:

@@ -13,7 +13,7 @@ from .._repair.step_report import StepReport
 from .._run import rerun
 from ..model import Cluster, Finding, Forecast, Judgement, Outcome, Refusal, Step
 from .alike import NodeMessage, Wording
-from .choices import Listed, listed
+from .choices import Listed, listed, without_choice
 from .node_ranges import NodeNames
 from .numbering import Numbering, Problem, numbered
 from .report import COULD_NOT_TELL, REFUSED, UNDECIDED, packages
@@ -212,10 +212,11 @@ class Writer:
             numbers = sorted({self.numbering.number(code, each.host) for each in every for code in each.codes} - {0})
             before = f"{numbered(numbers).capitalize()}, {_codes(same)}" if numbers else _codes(same)
             is_elsewhere = all(map(elsewhere, same))
-            said = ((each.host, elsewhere(each) if is_elsewhere else each.reason) for each in same)
+            choices = () if is_elsewhere else listed(same, self.cluster, self.again)
+            said = ((r.host, elsewhere(r) if is_elsewhere else without_choice(r.reason, choices)) for r in same)
             entry = self._entry(before, said, tone="warning")
             if not is_elsewhere:
-                entry = entry._replace(diff=self._diffs(same), choices=listed(same, self.cluster, self.again))
+                entry = entry._replace(diff=self._diffs(same), choices=choices)
             entries.append(entry)
         return Section(f"{REFUSED}:", entries) if entries else None
 

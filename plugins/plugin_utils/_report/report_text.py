@@ -31,6 +31,7 @@ from .what_changed import what_changed
 __all__ = ["as_text", "items_of"]
 
 _WORKLOADS = 10  # listed without -v
+_GOES_ON = "This run now makes its repairs, and then reports what is left."
 _TONES: dict[str, Tone] = {"critical": "critical", "warning": "warning"}
 
 
@@ -66,8 +67,9 @@ def as_text(
     is_end, now = show == "end", observed or (judgement, cluster)
     numbering = Numbering(judgement.findings, observed[0].findings if observed else None)
     writer = Writer(cluster, numbering, again, is_brief=True)
-    first = opening(judgement, cluster, numbering, done=done if is_end else None, observed=observed, is_check=is_check)
     body = _Body(writer, judgement, now, inside, told or Told(), prompted or ())
+    ended, old = (done, [each.number for each in body.old]) if is_end else (None, [])
+    first = opening(judgement, cluster, numbering, done=ended, observed=observed, is_check=is_check, old=old)
     is_again = prompted is not None and body.has_only_old_problems  # the same preview, with more consents
     parts = body.again(done) if is_again else body.at_the_end(done) if is_end else body.before(show == "plan")
     sections = [each for each in parts if each]
@@ -78,15 +80,16 @@ def as_text(
     else:
         middle = list(_all_lines(sections, columns))
     if show == "plan":
-        state = f"{first.state} This run now makes its repairs, and then reports what is left."
-        return printed([Line(""), *map(Line, filled(state, columns, rest="")), *middle, Line(""), Line("")], paint)
+        first = first.without_problems if body.has_only_old_problems else first
+        top = _opening(first, None, tone(judgement), columns, "Applications, before the repairs")
+        return printed([*top, *map(Line, filled(_GOES_ON, columns, rest="")), *middle, Line(""), Line("")], paint)
 
     steps = next_steps(
         judgement, cluster, done, inside, again, is_after_run=is_end and told is not None, numbering=numbering
     )
     offered = () if prompted is None else {*prompted, *(step.kind for step in done)}
     work = to_do(steps, chores(done, writer.names), sections, offered)
-    lines = list(_opening(Opening(first.state, (), "") if is_again else first, work, tone(now[0]), columns))
+    lines = list(_opening(first.without_problems if is_again else first, work.first, tone(now[0]), columns))
     if isinstance(judgement, RebootJudgement):
         lines += [Line(""), *reboot_text.as_lines(judgement.outlook)]
     lines += [*middle, *_all_lines([writer.accepted(judgement)], columns)]
@@ -166,6 +169,11 @@ class _Body:
         yield self._writer.refused(self._judgement.refusals, self._elsewhere)
 
     @property
+    def old(self) -> list[Problem]:
+        """Return the problems that an earlier report has described."""
+        return list(filter(self._is_told, self._writer.numbering.present))
+
+    @property
     def has_only_old_problems(self) -> bool:
         """Tell whether there are problems, and an earlier report has described all of them."""
         present = self._writer.numbering.present
@@ -182,7 +190,7 @@ class _Body:
 
     def _old_problems(self) -> Section | None:
         """Return the problems that an earlier report has described, by their number and code."""
-        old = [f"problem {p.number} ({p.roots[0].code})" for p in self._writer.numbering.present if self._is_told(p)]
+        old = [f"problem {p.number} ({p.roots[0].code})" for p in self.old]
         return Section("Still there, as described above:", [Entry("; ".join(old))]) if old else None
 
     def _changes(self) -> Section | None:
@@ -211,7 +219,7 @@ class _Body:
     def _repairs(self, done: Collection[StepReport]) -> Section:
         """Return the run's repairs. A planned step that succeeded shows its changes, not its title."""
         writer = self._writer
-        well = [step for step in done if not step.undone and step.changes and self._told.has(step)]
+        well = [step for step in done if not step.undone and step.changes and self._told.has_planned(step)]
         others = writer.done([step for step in done if step not in well])
         return Section(repairs_title(done), [*map(Entry, writer.changes(well)), *others, *writer.backups(done)])
 
@@ -230,7 +238,9 @@ class _Body:
         return "needs your consent, for which the prompt below asks" if is_prompted else ""
 
 
-def _opening(first: Opening, work: ToDo, colour: Tone, columns: int) -> Iterator[Line]:
+def _opening(
+    first: Opening, next_step: Entry | None, colour: Tone, columns: int, label: str = "Applications"
+) -> Iterator[Line]:
     """Yield the first lines of a report."""
     yield Line("")
     yield from (Line(text, colour) for text in filled(first.state, columns, rest=""))
@@ -238,15 +248,15 @@ def _opening(first: Opening, work: ToDo, colour: Tone, columns: int) -> Iterator
         mark = f"{each.number:2}" if each.number else ""
         yield from wrapped(each.text, _TONES.get(each.severity, ""), first=mark, columns=columns)
     if first.applications:
-        yield from map(Line, filled(f"Applications: {first.applications}", columns))
-    if work.first:
-        yield from map(Line, filled(f"{NEXT}: {work.first.text}", columns))
-        yield from command(work.first.command, columns)
+        yield from map(Line, filled(f"{label}: {first.applications}", columns))
+    if next_step:
+        yield from map(Line, filled(f"{NEXT}: {next_step.text}", columns))
+        yield from command(next_step.command, columns)
 
 
 def _left(work: ToDo) -> Section | None:
     """Return the list with which a report ends."""
-    first = [Entry("The next step, at the top of this report.", " -")] if work.first and work.first.command else []
+    first = [Entry(f"{work.first_task}: see the next step, at the top.", " -")] if work.first_task else []
     return Section(f"{LEFT}:", [*first, *work.rest]) if first or work.rest else None
 
 

@@ -21,11 +21,17 @@ class Told:
 
     def with_items(self, items: Iterable[Item]) -> Told:
         """Return the record with these items added."""
-        return Told(self.keys.union(map(_key, items)))
+        every = list(items)
+        repairs = ((each.host, each.kind) for each in every if isinstance(each, (Step, StepReport)))
+        return Told(self.keys.union(map(_key, every), repairs))
 
     def has(self, item: Item) -> bool:
         """Tell whether this item was printed in the same words."""
         return _key(item) in self.keys
+
+    def has_planned(self, step: StepReport) -> bool:
+        """Tell whether this repair of this node was printed, even with another title: earlier steps change titles."""
+        return (step.host, step.kind) in self.keys
 
 
 def _key(item: Item) -> tuple[str, ...]:

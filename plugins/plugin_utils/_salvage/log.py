@@ -119,7 +119,7 @@ def _extend() -> Callable[[int, bytes], int]:
         extend: Callable[[int, bytes], int] = importlib.import_module("google_crc32c").extend
     except ImportError:
         raise Unsalvageable(
-            "the controller lacks a Python package for its write-ahead log: pip install google-crc32c"
+            "the control machine lacks a Python package for its write-ahead log: pip install google-crc32c"
         ) from None
     return extend
 

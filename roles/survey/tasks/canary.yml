@@ -8,7 +8,7 @@
     seconds: 5
     canary: true
 
-- name: Run a canary pod on each node
+- name: Run a test pod on each node
   kuberevive.cluster.pod_canary:
     state: "{{ survey_canary_state | default('tested') }}"
     garbage: "{{ inventory_hostname == ansible_play_batch | first }}"

@@ -1,5 +1,5 @@
 ---
-- name: Delete the canary pods
+- name: Delete the test pods
   kuberevive.cluster.pod_canary:
     state: absent
   when: survey_judgement.has_canaries

@@ -18,7 +18,7 @@
   run_once: true
   changed_when: false # like the reports, it changes nothing in the cluster
 
-- name: Delete the canary pods
+- name: Delete the test pods
   ansible.builtin.import_tasks: canary_end.yml
 
 - name: Write certificates.json

@@ -1,6 +1,6 @@
 ---
 # The canaries stay until the report is made, so that a connection that fails can be followed from them.
-- name: Start the canary pods
+- name: Start the test pods
   kuberevive.cluster.pod_canary:
     state: started
     if_repaired: "{{ not survey_is_recovery | default(false) }}"

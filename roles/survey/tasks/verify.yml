@@ -6,7 +6,7 @@
     survey_look_age: "{{ survey_max_age }}" # reuses the first inspection if nothing was changed since
     survey_look_asks: false # repaired components may still be starting
 
-- name: Wait until the cluster has settled, and run the canary
+- name: Wait until the cluster is healthy, and run the health tests
   kuberevive.cluster.settle:
     seconds: "{{ kuberevive_settle_seconds | kuberevive.cluster.typed('seconds') | int if survey_judgement.may_change else 0 }}"
     canary: true
@@ -46,7 +46,7 @@
     - survey_judgement.evidence | length > 0
     - inventory_hostname in survey_judgement.keep_logs_of + ansible_play_batch[:1]
 
-- name: Delete the canary pods
+- name: Delete the test pods
   ansible.builtin.import_tasks: canary_end.yml
 
 - name: Release the cluster lock and remove old saved files

@@ -95,7 +95,7 @@ def proof_of(
             raise TrialFailed(f"the backup has no manifest or unit of {_API}")
         proof = replace(proof, kinds=max((kinds for kinds, __ in tried), default=0))
     except (AnsibleError, StepRefused, TrialFailed) as error:
-        problems.append(f"the trial on {stage.host} has failed: {error}")
+        problems.append(f"the test restore on {stage.host} has failed: {error}")
     with suppress(AnsibleError):  # the node ends the trial with the place
         work.pipe(WORK, {"do": "stop", "place": place, "all": True}, at=stage.host)
     return replace(proof, problems=tuple(problems))
@@ -176,7 +176,7 @@ def _servers(
                 listed_with.add(encryption)
                 yield len(kinds), [f"{who} {failure}" for failure in _failures(kinds, proof)]
         except TrialFailed as error:
-            yield 0, [f"the trial of {who} on {host} has failed: {error}"]
+            yield 0, [f"the test of {who} on {host} has failed: {error}"]
 
 
 def _failures(kinds: dict[str, Listed], proof: Proof) -> list[str]:

@@ -82,7 +82,7 @@ kr_trial_network() {
 
 # kr_trial_curl SECONDS CURL_ARG…
 kr_trial_curl() {
-  kr_trial_network || { echo "curl: (7) the trial's etcd has ended"; return 1; }
+  kr_trial_network || { echo "curl: (7) the etcd of the test restore has ended"; return 1; }
   kr_seconds=$1
   shift
   kr_limit $((kr_seconds * 3)) nsenter "$kr_net" curl -sSg --noproxy '*' -m $((kr_seconds * KR_FACTOR)) "$@"
@@ -116,7 +116,7 @@ kr_trial_etcd() {
   done
   KR_BYTES=$(stat -c %s "$KR_ARG_FILE") || kr_fail "$KR_ARG_FILE is gone"
   kr_disk=$(kr_df "$KR_TRIAL" 2)
-  kr_room "$KR_TRIAL" $((KR_BYTES / 1024 + 262144)) $((${kr_disk:-0} / 10)) "the trial of the snapshot"
+  kr_room "$KR_TRIAL" $((KR_BYTES / 1024 + 262144)) $((${kr_disk:-0} / 10)) "the test restore"
   chmod 700 "$KR_TRIAL"/bin/*
   kr_limit 20 "$KR_TRIAL/bin/trial" --version >/dev/null 2>&1 && kr_find_restorer ||
     kr_fail "the programs of etcd cannot be run on this node, outside of a container"
@@ -167,7 +167,7 @@ KR_ENTER='set -e
 kr_trial_api() {
   kr_trial_copy kube-apiserver trial-api
   mkdir -p "$KR_TRIAL/root" && printf %s "$KR_ARG_CERTIFICATE" >"$KR_TRIAL/ca" || kr_fail "$KR_TRIAL is full"
-  kr_trial_network || { kr_trial_check_memory; kr_fail "the trial's etcd has ended"; }
+  kr_trial_network || { kr_trial_check_memory; kr_fail "the etcd of the test restore has ended"; }
   set -f
   IFS=$NL
   # shellcheck disable=SC2086 # one flag in each line

@@ -37,7 +37,7 @@ kr_work_has_ended() { [ ! -e "$KR_TRIAL/$1.runs" ]; }
 # kr_work_halt NAME…: have these processes of the trial killed, and wait for that.
 kr_work_halt() {
   for kr_name; do rm -f "$KR_TRIAL/$kr_name.wanted"; done
-  for kr_name; do kr_wait 10 "the end of the trial's $kr_name" kr_work_has_ended "$kr_name"; done
+  for kr_name; do kr_wait 10 "the end of the test restore's $kr_name" kr_work_has_ended "$kr_name"; done
 }
 
 kr_work_stop() {

@@ -114,7 +114,7 @@ def _master(work: Work, store: RunStore, host: str) -> Node | None:
 
 def _values(work: Work, answer: Answer) -> dict[str, str]:
     """Return the values that a script reported, or raise if it failed."""
-    if failed := work.outcome(answer, "the canary").failed:
+    if failed := work.outcome(answer, "the test pod").failed:
         raise AnsibleError(failed)
     return answer.values
 

@@ -93,7 +93,7 @@ kr_canary_create() {
   esac
   kr_for_errors=$KR_ARG_SECONDS
   [ -z "${KR_ARG_IS_STILL:-}" ] || [ "$kr_for_errors" -le "$KR_AT_MOST" ] || kr_for_errors=$KR_AT_MOST
-  kr_wait "$kr_for_errors" "the canary pod to be accepted" kr_canary_posted
+  kr_wait "$kr_for_errors" "the test pod to be accepted" kr_canary_posted
   case $KR_CODE in
     201 | 409) ;;
     5??) kr_value error "$(kr_answered)"; return ;;
@@ -103,7 +103,7 @@ kr_canary_create() {
   kr_tick
   KR_OVERDUE=$((KR_TICK + KR_BRIEFLY * KR_FACTOR))
   [ -z "${KR_ARG_GARBAGE:-}" ] || kr_canary_garbage
-  kr_wait "$KR_ARG_SECONDS" "the canary pod to run" kr_canary_decided
+  kr_wait "$KR_ARG_SECONDS" "the test pod to run" kr_canary_decided
   kr_value pod "$KR_CELLS"
   case $KR_CELLS in *'"Running"'*) return ;; esac
   kr_canary_warnings

@@ -275,7 +275,7 @@ def canary_failed(node: Node, cluster: Cluster) -> Verdict:
         return CouldNotTell(f"a test write has no result: {message}")  # what leases and nodes show is judged elsewhere
     return Found(
         "critical",
-        "kube-apiserver answers, but the canary through it failed",
+        "kube-apiserver answers, but a test write through it failed",
         (f"{facts_of(node, ApiserverFacts).endpoint}: {message}",),
     )
 

@@ -142,11 +142,12 @@ def clock_problem(node: Node, cluster: Cluster) -> str:
     votes = clock_votes(cluster)
     is_doubted = votes.is_outvoted and not cluster.is_clock_synchronized
     if abs(node.clock_skew) > limit:
-        whose = f" ({'all' if together else 'most'} nodes agree, so the controller's clock may be wrong)"
-        problem = f"the clock of {node.name} is {_format_skew(node.clock_skew)} the controller's"
+        whose = f" ({'all' if together else 'most'} nodes agree, so the control machine's clock may be wrong)"
+        problem = f"the clock of {node.name} is {_format_skew(node.clock_skew)} the control machine's"
         return problem + whose if together or is_doubted else problem
     if is_doubted and _is_controller(node, cluster):
-        return f"the clock of {node.name} is the controller's own, and those of {briefly(votes.against)} contradict it"
+        others = briefly(votes.against)
+        return f"the clock of {node.name} is the control machine's own, and those of {others} contradict it"
     if abs(node.clock_skew - usual) > limit:
         return f"the clock of {node.name} is {_format_skew(node.clock_skew - usual)} the other nodes'"
     return ""

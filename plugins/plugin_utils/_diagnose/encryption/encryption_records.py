@@ -105,7 +105,7 @@ def _secretbox(key: bytes, nonce: bytes) -> bytes:
         from nacl.secret import SecretBox  # noqa: PLC0415  # only clusters with secretbox need it
     except ImportError:
         raise RuntimeError(
-            "the provider secretbox needs the Python package PyNaCl on the controller: pip install PyNaCl"
+            "the provider secretbox needs the Python package PyNaCl on the control machine: pip install PyNaCl"
         ) from None
     return bytes(SecretBox(key).encrypt(bytes(_BLOCK), nonce))
 

@@ -74,10 +74,10 @@ def _canary(node: Node, cluster: Cluster) -> Verdict:
     """
     canary = cluster.pod_canaries.get(node.name)
     if canary is None:
-        return NotApplicable("no canary pod was due on this node")
+        return NotApplicable("no test pod was due on this node")
     if canary.untried:
         vital = "" if _has_started_anywhere(cluster) else "it is unknown whether a new pod starts"
-        return CouldNotTell(f"the canary pod has no result: {canary.untried}", vital=vital)
+        return CouldNotTell(f"the test pod has no result: {canary.untried}", vital=vital)
     if canary.not_started:
         summary = f"a new pod does not start on {node.name}"
         return Found("critical", summary, (canary.not_started,), about=canary.lacks)

@@ -148,7 +148,7 @@ def _clock(node: Node, cluster: Cluster) -> Verdict:
         "critical",
         f"{why}; no certificate is signed on this node or for it until its clock is right",
         (
-            f"difference to the controller: {node.clock_skew:+.1f} s; usual among the nodes: "
+            f"difference to the control machine: {node.clock_skew:+.1f} s; usual among the nodes: "
             f"{usual_skew(cluster)[0]:+.1f} s",
             *states,
         ),

@@ -21,6 +21,6 @@ def _trial_open(node: Node, cluster: Cluster) -> Verdict:
     which = " and ".join(dict.fromkeys(f"{kind_on_trial(each)} of run {each.run}" for each in trials))
     return Found(
         "warning",
-        f"an untested change may be in force on {node.name}: the trial of {which} was interrupted",
+        f"an untested change may be in force on {node.name}: the test after {which} was interrupted",
         tuple(f"{each.path} describes the change; to keep it without a test, remove that file" for each in trials),
     )

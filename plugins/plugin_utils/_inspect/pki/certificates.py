@@ -117,7 +117,7 @@ def load_pems(text: str) -> tuple[x509.Certificate, ...]:
             except ValueError:
                 if _is_intact_with_serial_zero(block):
                     raise RuntimeError(
-                        "the Python package cryptography on the controller rejects the serial "
+                        "the Python package cryptography on the control machine rejects the serial "
                         "number 0 of kubeadm's CAs:"
                         " pip install 'cryptography<51'"
                     ) from None

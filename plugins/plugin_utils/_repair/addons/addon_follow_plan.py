@@ -68,6 +68,7 @@ def _plan(node: Node, cluster: Cluster, findings: tuple[Finding, ...]) -> Planne
         },
     }
     title = "update the ConfigMaps of the cluster, and replace the pods that have their earlier content"
+    title += "" if common["replaces"]["only_addons"] else ", also those of applications"
     return Planned(title, args, given[0], sh=sh)
 
 

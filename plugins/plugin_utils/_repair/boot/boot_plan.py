@@ -96,7 +96,7 @@ def _concrete(mend: Mend, machine: Machine) -> Iterator[Mend]:
     if mend.verb == "clock" and machine.boot.all("lacks_hwclock"):
         raise Refuse("the node has no hwclock: install the package util-linux-extra, or util-linux on RHEL")
     if mend.verb == "clock" and abs(machine.node.clock_skew or 0) >= _WRONG_CLOCK:
-        raise Refuse("the node's own time differs from the controller's: set that clock first")
+        raise Refuse("the node's own time differs from the control machine's: set that clock first")
     if mend.verb == "open":
         yield from openings(machine, mend.new)
     elif mend.verb in ("enable", "unmask") and mend.target.startswith(("kubelet.", "etcd")):

@@ -9,9 +9,9 @@ from ..._diagnose.common.node_gates import is_blank
 from ..._diagnose.common.sizes import grouped
 from ...model import Choice, Cluster, Refusal
 from ..binding import name_of, to_give
-from ..consents import names_in, terms_of
+from ..consents import APPLY, names_in, terms_of
 from .backup_choices import for_missing
-from .consent_terms import LABELS, Terms
+from .consent_terms import LABELS, TERMS, Terms
 
 __all__ = ["choices_for", "of_consent"]
 
@@ -32,7 +32,10 @@ def choices_for(refusals: Sequence[Refusal], cluster: Cluster) -> list[Choice]:
     if asked:
         described = [each for each in own if each.is_proposed]
         told = {name for each in described for name in names_in(each.consent)}
-        general = of_consent(" ".join(name for name in map(name_of, asked) if name not in told))
+        # Changes that differ between nodes stand beside their nodes, in the reasons.
+        changes = _distinct(each.change for each in refusals if each.change)
+        untold = " ".join(name for name in map(name_of, asked) if name not in told)
+        general = of_consent(untold, changes[0] if len(changes) == 1 else "")
         proposed = [replace(_together([*described, general]), is_proposed=True, consent=" ".join(asked))]
     codes = ", ".join(_distinct(code for each in refusals for code in each.codes))
     stays = (*(each.stays for each in own), *(each.stays for each, __ in terms), f"the problem stays ({codes})")
@@ -44,11 +47,11 @@ def choices_for(refusals: Sequence[Refusal], cluster: Cluster) -> list[Choice]:
     ]
 
 
-def of_consent(consent: str) -> Choice:
-    """Return the choice that gives these consents, as their general terms describe it."""
+def of_consent(consent: str, change: str = "") -> Choice:
+    """Return the choice that gives these consents, as their general terms describe it. change: see Refusal."""
     choices = [
         Choice(
-            _said(terms.does, values),
+            change if change and terms is TERMS[APPLY] else _said(terms.does, values),
             **{name: tuple(_said(text, values) for text in getattr(terms, name)) for name in LABELS},  # type: ignore[arg-type]
         )
         for terms, values in _terms(names_in(consent))

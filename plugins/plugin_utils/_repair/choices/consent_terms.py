@@ -545,7 +545,7 @@ TERMS = {
         stays="kubeadm join may fail for new nodes",
     ),
     "repair.apply=KIND": Terms(
-        does="make the change that is described for the repair {}",
+        does="make the change that the repair {} shows for each node",
         risks=(
             (
                 "this changes a file, service, kernel setting or access rule of your own, which may be as it is on "

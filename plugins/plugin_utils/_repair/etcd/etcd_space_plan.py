@@ -66,7 +66,8 @@ def _plan(node: Node, cluster: Cluster, findings: tuple[Finding, ...]) -> Planne
         ],
         "largest": f"{largest.path} ({human(largest.size)})" if largest else "",
     }
-    return Planned("compact and defragment etcd, and disarm its NOSPACE alarm", args)
+    more = "; raise its quota if its current data fills it" if args["raise"] else ""
+    return Planned(f"compact and defragment etcd, and disarm its NOSPACE alarm{more}", args)
 
 
 def _readers(node: Node, cluster: Cluster) -> list[Node]:

@@ -51,9 +51,9 @@ def _plan(node: Node, cluster: Cluster, findings: tuple[Finding, ...]) -> Planne
         witness = "its time server"
     else:
         asked = _with_time_service(node, cluster)
-        witness, doubt = f"a time server of {asked.name}", "no other machine confirms the controller's clock"
+        witness, doubt = f"a time server of {asked.name}", "no other machine confirms the control machine's clock"
         if len(votes.against) > 1:
-            doubt = f"the clocks of {briefly(votes.against)} agree with each other against the controller's"
+            doubt = f"the clocks of {briefly(votes.against)} agree with each other against the control machine's"
     has_hwclock = node.host is None or node.host.has_hwclock
     if _CONSENT not in cluster.allow:
         times = (cluster.now + timedelta(seconds=node.clock_skew or 0), cluster.now)

@@ -56,10 +56,10 @@ kr_clock_witness() {
       kr_tick
       kr_off=$((kr_time - kr_at_boot - KR_TICK))
       if [ "${kr_off#-}" -le "$KR_ARG_TOLERANCE" ]; then
-        kr_note "the time server $1 confirms the controller's clock"
+        kr_note "the time server $1 confirms the control machine's clock"
         return
       fi
-      kr_said="the time server $1 differs from the controller by ${kr_off#-} s"
+      kr_said="the time server $1 differs from the control machine by ${kr_off#-} s"
     fi
     shift 2
   done

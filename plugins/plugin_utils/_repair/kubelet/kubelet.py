@@ -63,9 +63,8 @@ def plan_kubeconfig(node: Node, cluster: Cluster, findings: tuple[Finding, ...])
                 "pem": kubelet.current_pem,
                 "may_replace": allows_unshown(cluster, CONSENT, "kubelet_kubeconfig", node.name),
             }
-            return Planned(
-                f"recreate {path} with the server and CA of {source} and this node's certificate", args, sh=sh
-            )
+            title = f"recreate {path} with the server and CA of {source} and this node's certificate"
+            return Planned(title + (", even if the file was edited by hand" if sh["may_replace"] else ""), args, sh=sh)
     raise Refuse("no other node has a kubelet kubeconfig to copy the server and CA from")
 
 

@@ -158,7 +158,8 @@ def _plan_config(node: Node, cluster: Cluster, findings: tuple[Finding, ...]) ->
         "others": others,
         "may_replace": CONSENT in cluster.allow,
     }
-    return Planned(f"reconstruct {path} from the other nodes, with the address range of {node.name}", args)
+    more = ", even if the file was edited by hand" if args["may_replace"] else ""
+    return Planned(f"reconstruct {path} from the other nodes, with the address range of {node.name}{more}", args)
 
 
 StepKind[NetworkConfigArgs](

@@ -207,10 +207,12 @@ def plan_database(node: Node, cluster: Cluster, findings: tuple[Finding, ...]) -
         "keeps": keeps,
         "kubelet_root": node.kubelet.root if node.kubelet is not None else "",
     }
+    more = ", even if containers that are not those of Kubernetes are lost" if args["shared"] else ""
     if keeps:
-        return Planned("start containerd with a new store, and import the images of its pods again", args)
+        return Planned(f"start containerd with a new store, and import the images of its pods again{more}", args)
     without = f"without {found.what}" if found.part else "with new databases"
-    return Planned(f"start {found.crash.unit} {without}, and copy lost images of kube-system from another node", args)
+    title = f"start {found.crash.unit} {without}, and copy lost images of kube-system from another node{more}"
+    return Planned(title, args)
 
 
 def _effect_database(node: Node, args: object) -> Node:

@@ -276,7 +276,7 @@ def _undoing(kind: str) -> registry.Undoing:
     if kind == _OPENED_PORTS:
         return registry.Undoing("never", "close the ports with the tool of the firewall: the journal lists them")
     if kind == _OTHER:
-        return registry.Undoing("never", "it is no part of the trial")
+        return registry.Undoing("never", "it is no part of the trial change")
     if kind == _OF_OBJECTS:
         return registry.Undoing("never", "run the repair again, which asks for the consent that it needs")
     return registry.Undoing("always" if kind == _AN_UNDO else "needless")

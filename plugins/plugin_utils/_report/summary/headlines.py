@@ -1,6 +1,6 @@
 """Each kind of finding in a few plain words, for the first lines of a report. Pure.
 
-A headline has to be true for every finding with its code. The finding's summary gives the particulars.
+A headline has to be true for every finding with its code and severity. The finding's summary gives the particulars.
 """
 
 from __future__ import annotations
@@ -16,11 +16,11 @@ HEADLINES = {
     "host.volume_unmounted": "the disk of a pod's volume is not mounted",
     "host.volume_on_wrong_disk": "a pod runs without the disk that has its data",
     "host.balancer_stopped": "the load balancer of the API server is stopped",
-    "host.disk_full": "a disk is full, or nearly full",
+    "host.disk_full": "a disk is nearly full",
     "host.inodes_exhausted": "a disk has no inodes left for new files",
     "host.run_in_progress": "another run is repairing the cluster",
     "host.clock_wrong": "the node's clock differs from that of the control machine",
-    "host.swap_on": "swap is on, or will be after the next boot",
+    "host.swap_on": "swap will be on after the next boot, and the kubelet does not start with it",
     "host.ip_forward_off": "IP forwarding is off",
     "host.ipv6_forward_off": "IPv6 forwarding is off",
     "host.bridge_unfiltered": "the traffic of pods bypasses the rules for Services",
@@ -157,7 +157,7 @@ HEADLINES = {
     "etcd.start_overdue": "the kubelet has not started etcd",
     "etcd.disk_slow": "the disk of etcd is slow",
     "etcd.leader_unstable": "etcd keeps changing its leader",
-    "etcd.no_space": "the database of etcd is full, or nearly full",
+    "etcd.no_space": "the database of etcd is nearly full",
     "etcd.data_corrupt": "the etcd members have different data",
     "etcd.quorum_lost": "too few etcd members work for a quorum",
     "etcd.data_inconsistent": "an etcd member exits, because its data differs from a peer's",
@@ -273,7 +273,7 @@ HEADLINES = {
     "workload.required_down": "a workload that you require does not run",
     "workload.url_failed": "a URL that you require fails",
 }
-# What is certain if the finding is critical.
+# What holds instead if the finding is critical.
 _IF_CRITICAL = {
     "host.disk_full": "a disk is full",
     "host.swap_on": "swap is on, and the kubelet does not start with it",

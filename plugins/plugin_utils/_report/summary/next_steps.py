@@ -23,11 +23,12 @@ from ..node_ranges import NodeNames
 from ..numbering import Numbering
 from ..report import COULD_NOT_TELL, REFUSED, REPAIRS, UNDECIDED, not_attempted, packages, skipped
 from .advice import advice_for
+from .headlines import headline
 from .proof_steps import way_to_prove
 
 __all__ = ["NextStep", "chores", "next_steps"]
 
-_REPAIR = "Run the planned repairs:"
+_REPAIR = "Run the planned repairs"
 _WAIT = "The cluster is still starting"
 
 
@@ -42,6 +43,8 @@ class NextStep(NamedTuple):
     is_wait: bool = False
     # The number of the problem, if all that the step asks for is to choose among what "Refused repairs" offers.
     decides: int = 0
+    # The step in a few words, without a full stop. Every step with a command has them.
+    task: str = ""
 
 
 Stopped = dict[tuple[str, str], Refusal]  # by code and host
@@ -80,7 +83,7 @@ def next_steps(
     if other := cluster.locked_by:
         killed = f"If it was killed, add {other.break_option}."
         text = f"Change nothing while another run is repairing this cluster. {killed} When it has ended, run:"
-        return [NextStep(text, tuple(again))]
+        return [NextStep(text, tuple(again), task="Wait until the other run has ended")]
     names = NodeNames(node.name for node in (*cluster.hosts, *cluster.unseen))
     planned = not_attempted(judgement, done)
     found = []
@@ -91,11 +94,12 @@ def next_steps(
     )
     missed = [step for step in planned if not inside or step.host in inside]
     if (missed and not is_in_vain) or any(each.state == "would" for each in done):
-        found.append(NextStep(_REPAIR, tuple(again), frozenset(each.kind for each in done if each.state == "would")))
+        kinds = frozenset(each.kind for each in done if each.state == "would")
+        found.append(NextStep(f"{_REPAIR}:", tuple(again), kinds, task=_REPAIR))
     elif planned and not missed:
         hosts = names.short(list(dict.fromkeys(step.host for step in planned)))
         words = tuple(word for word in again if not word.startswith(("-l ", "-l=")))
-        found.append(NextStep(f"Repair {hosts}, too, which --limit has excluded:", words))
+        found.append(NextStep(f"Repair {hosts}, too, which --limit has excluded:", words, task=f"Repair {hosts}"))
     stopped = _stopped(judgement, done)
     case = _Case(judgement, cluster, stopped, numbering or Numbering(judgement.findings), again)
     covered = {(code, step.host) for step in planned for code in step.codes}
@@ -112,6 +116,7 @@ def next_steps(
     for same in groups:
         hosts = names.short(list(dict.fromkeys(tree[0].host for tree in same)))
         first = _for_problem(same[0], hosts, case)
+        first = first._replace(task=f"{first.task} ({headline(same[0][0])})")
         found.append(_with_outcome(first, [each for tree in same for each in tree], done, stopped))
         found += _last_resort(same, case)
     found += restore
@@ -126,10 +131,8 @@ def next_steps(
         found += _for_unknown(judgement, cluster, names, again)
     if not found and skipped(judgement, done):
         failed = (each for each in done if each.undone and is_in_vain)
-        step = next(
-            (NextStep(f"{_outcome(s)} Remove the cause of that, then run:", tuple(again)) for s in failed), None
-        )
-        found.append(step or NextStep(_REPAIR, tuple(again)))
+        text = next((f"{_outcome(s)} Remove the cause of that, then run:" for s in failed), f"{_REPAIR}:")
+        found.append(NextStep(text, tuple(again), task="Run the repairs that were skipped"))
     return list(dict.fromkeys((*_for_quorum(judgement, again), *found)))
 
 
@@ -138,7 +141,7 @@ def _for_quorum(judgement: Judgement, again: Collection[str]) -> Iterator[NextSt
     quorum = judgement.outlook.quorum if isinstance(judgement, RebootJudgement) else None
     if quorum is not None and quorum.state in ("would_be_lost", "could_not_tell"):
         text = "Reboot one etcd member at a time, and only while all others work. To see whether they do, run:"
-        yield NextStep(text, rerun.another(again, "diagnose"))
+        yield NextStep(text, rerun.another(again, "diagnose"), task="Make sure that etcd keeps its quorum")
 
 
 def chores(done: Collection[StepReport], names: NodeNames) -> list[NextStep]:
@@ -156,7 +159,7 @@ def _for_missed(steps: Sequence[Step], names: NodeNames, case: _Case) -> NextSte
         " answer or show the problem at that moment. If this command, without tags, does not try it either, solve it"
         " by hand:"
     )
-    return NextStep(text, tuple(case.again))
+    return NextStep(text, tuple(case.again), task=f"Repair {what}")
 
 
 def _outcome(report: StepReport) -> str:
@@ -176,6 +179,8 @@ def _with_outcome(
     root = findings[0].code, findings[0].host
     if last is None or (root in stopped and stopped[root].kind == last.kind if last.undone else step.is_wait):
         return step
+    if not last.undone and (no := stopped.get(root)) and no.consent and no.kind == last.kind:
+        return step._replace(text=f"On {last.host}, this run has repaired all that it was allowed to. {step.text}")
     return step._replace(text=f"{_outcome(last)} {step.text}", decides=0)
 
 
@@ -202,7 +207,8 @@ def _from_backup(stopped: Stopped, cluster: Cluster, again: Collection[str]) -> 
     if last and last[1].startswith("s3://"):
         which += "; storage that is not Amazon's also needs -e kuberevive_backup_endpoint=URL"
     text = f"Restore what is lost from {which}. Replace KEYFILE with the file of its private key, and run:"
-    return [NextStep(text, rerun.with_values(rerun.another(again, "restore-cluster") if is_lost else again, values))]
+    words = rerun.with_values(rerun.another(again, "restore-cluster") if is_lost else again, values)
+    return [NextStep(text, words, task="Restore what is lost from a backup")]
 
 
 def _lacks_backup(no: Refusal, cluster: Cluster) -> bool:
@@ -240,10 +246,10 @@ def _for_problem(tree: Sequence[Finding], hosts: str, case: _Case) -> NextStep:
     root, cluster, again = tree[0], case.cluster, tuple(case.again)
     what = case.numbering.name((root.code,), root.host)
     if isinstance(root, SiteFinding):
-        return NextStep(f"Solve {what} by hand: {root.advice.rstrip('.')}. Then run:", again)
+        return NextStep(f"Solve {what} by hand: {root.advice.rstrip('.')}. Then run:", again, task=f"Solve {what}")
     if root.code == "cold.repair_not_lasting":
         text = f"Make the repair permanent, as {what} describes. To see whether {hosts} would come back, run:"
-        return NextStep(text, rerun.another(again, "check-reboot"))
+        return NextStep(text, rerun.another(again, "check-reboot"), task=f"Solve {what}")
     if asking := _asking(tree, case.stopped):
         return _for_consent((root.code,), root.host, asking, case)
     no = case.stopped.get((root.code, root.host))
@@ -251,12 +257,13 @@ def _for_problem(tree: Sequence[Finding], hosts: str, case: _Case) -> NextStep:
     if root.settling and (no is None or no.later) and not advice.is_exact and makes_progress(root, cluster):
         sign = sign_of_progress(cluster, root.host)
         text = f"{_WAIT}{sign and f': {sign}'}. Wait two minutes for {what} to pass, then run:"
-        return NextStep(text, again, is_wait=True)
+        return NextStep(text, again, is_wait=True, task=f"Wait for {what} to pass")
     text = f"Solve {what} by hand: {advice.text}."
     if no is not None:
         why = f"{case.section(no)} says why it was not repaired."
         text = f"{text} {why}" if advice.is_exact else f"Solve {what} by hand: {why}"
-    return NextStep(f"{text} Then run Kuberevive again. Begin on {root.host} with:", (advice.command,))
+    text = f"{text} Then run Kuberevive again. Begin on {root.host} with:"
+    return NextStep(text, (advice.command,), task=f"Solve {what}")
 
 
 def _last_resort(trees: Sequence[Sequence[Finding]], case: _Case) -> list[NextStep]:
@@ -275,18 +282,19 @@ def _for_refusal(no: Refusal, case: _Case) -> NextStep:
     if no.consent:
         return _for_consent(no.codes, no.host, no, case)
     text = f"Solve {what} by hand: {case.section(no)} says why it was not repaired. Then run:"
-    return NextStep(text, tuple(case.again))
+    return NextStep(text, tuple(case.again), task=f"Solve {what}")
 
 
 def _for_consent(codes: Collection[str], host: str, no: Refusal, case: _Case) -> NextStep:
     """Return the next step that asks for a decision, with the command of the first choice."""
     first = next(each for each in listed([no], case.cluster, case.again) if each.command)
+    what = case.numbering.name(codes, host)
     text = (
-        f"The repair of {case.numbering.name(codes, host)} needs your decision."
+        f"The repair of {what} needs your decision."
         f" Read the choices under {case.section(no)}. For choice {first.letter}, run:"
     )
     number = case.numbering.of_root(codes, host) if no in case.judgement.refusals else 0
-    return NextStep(text, first.command, frozenset((no.kind,)), decides=number)
+    return NextStep(text, first.command, frozenset((no.kind,)), decides=number, task=f"Choose what to do about {what}")
 
 
 def _for_unknown(
@@ -295,17 +303,19 @@ def _for_unknown(
     """Yield a next step for each reason why a vital check had no result."""
     for same in grouped((each.lacks, each) for each in judgement.unproven).values():
         hosts = names.short(list(dict.fromkeys(host for each in same for host in each.on or (each.host,))))
+        task = "Prove that the cluster is healthy"
         if lacks := same[0].lacks:
-            yield NextStep(f"Install {packages(lacks)} on {hosts}, then run:", tuple(again))
+            yield NextStep(f"Install {packages(lacks)} on {hosts}, then run:", tuple(again), task=task)
         elif way := way_to_prove(same, cluster, names, again):
-            yield NextStep(*way)
+            yield NextStep(*way, task=task)
         elif cluster.is_from_archive and not same[0].has_run:
             text = "The archive is not enough to call the cluster healthy. Inspect the cluster itself:"
-            yield NextStep(text, rerun.another(again, "diagnose"))
+            yield NextStep(text, rerun.another(again, "diagnose"), task=task)
         else:
             text = f'Remove the reason why a vital check has no result on {hosts}: see * under "{COULD_NOT_TELL}".'
             if sign := sign_of_progress(cluster, same[0].host):
                 slower = rerun.with_values(again, {"kuberevive_time_factor": "3"})
-                yield NextStep(f"{text} The node may only be slow, because {sign}. To give it more time:", slower)
+                text = f"{text} The node may only be slow, because {sign}. To give it more time:"
+                yield NextStep(text, slower, task=task)
             else:
-                yield NextStep(f"{text} Then run:", tuple(again))
+                yield NextStep(f"{text} Then run:", tuple(again), task=task)

@@ -53,6 +53,11 @@ class Opening(NamedTuple):
     # Empty if there is nothing to say.
     applications: str
 
+    @property
+    def without_problems(self) -> Opening:
+        """Return only the state, for a reader who has just seen the rest."""
+        return Opening(self.state, (), "")
+
 
 def opening(
     judgement: Judgement,
@@ -62,11 +67,16 @@ def opening(
     done: Collection[StepReport] | None = None,
     observed: tuple[Judgement, Cluster] | None = None,
     is_check: bool = False,
+    old: Collection[int] = (),
 ) -> Opening:
-    """Sum up a report. `done` is None before the end of a run. `observed` is the present, if the rest is predicted."""
+    """Sum up a report.
+
+    done: None before the end of a run. observed: the present, if the rest is predicted.
+    old: the numbers of the problems that the operator has read about before the repairs.
+    """
     now = observed or (judgement, cluster)
     names = NodeNames(node.name for node in (*cluster.hosts, *cluster.unseen))
-    problems = _headlines(numbering.present, names, ", after a reboot" if cluster.asks_next_boot else "")
+    problems = _headlines(numbering.present, names, ", after a reboot" if cluster.asks_next_boot else "", old)
     if isinstance(judgement, RebootJudgement):
         return Opening(_of_reboot(judgement.outlook, names), problems, _after_reboot(judgement.outlook, names))
     preview = " This preview has changed nothing." if is_check or judgement.forecast else ""
@@ -112,7 +122,7 @@ def _after_run(judgement: Judgement, done: Collection[StepReport]) -> str:
     return f"{state} A repair has failed or was refused." if is_undone else state
 
 
-def _headlines(problems: Sequence[Problem], names: NodeNames, when: str) -> tuple[Headline, ...]:
+def _headlines(problems: Sequence[Problem], names: NodeNames, when: str, old: Collection[int]) -> tuple[Headline, ...]:
     """Return a line for each problem. Of too many, the critical ones get the room."""
     shown = problems
     if len(problems) > _MOST:
@@ -121,7 +131,9 @@ def _headlines(problems: Sequence[Problem], names: NodeNames, when: str) -> tupl
     for each in shown:
         one, places = each.roots[0], list(dict.fromkeys(root.place for root in each.roots))
         where = _some(places) if one.object else names.short(places)
-        remark = {"critical": "", "warning": " (warning)", "info": " (for information)"}[one.severity]
+        severity = {"critical": "", "warning": "warning", "info": "for information"}[one.severity]
+        remarks = ", ".join(filter(None, (severity, "still there" if each.number in old else "")))
+        remark = remarks and f" ({remarks})"
         lines.append(Headline(each.number, f"{where}{when}: {headline(one)}{remark}", one.severity))
     rest = [Headline(0, f"and {len(problems) - len(shown)} more problems", "")] if len(shown) < len(problems) else []
     return (*lines, *rest)

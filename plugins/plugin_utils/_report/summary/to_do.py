@@ -23,6 +23,8 @@ class ToDo(NamedTuple):
     # None if nothing is to be done.
     first: Entry | None
     rest: list[Entry]
+    # The first step in a few words, for the list at the end. Empty unless it has a command.
+    first_task: str = ""
 
 
 def to_do(
@@ -54,4 +56,4 @@ def to_do(
         else:
             rest.append(Entry(step.text, " -", command=step.command))
             places[step.command] = "the same command as earlier in this list"
-    return ToDo(Entry(first.text, command=first.command), rest)
+    return ToDo(Entry(first.text, command=first.command), rest, first.task if first.command else "")

@@ -73,7 +73,7 @@ class Replay:
         """Judge as the first play of a recovery does, or of repair-reboot."""
         self.look(None, [node.name for node in self.recorded.hosts], {}, (*LAYERS, "boot"))
         self.store.put_note("boot", self.recorded.asks_next_boot)
-        return evaluate.evaluate(None, read.Scope(purpose, self.groups, settings))[0]
+        return evaluate.evaluate(SimpleNamespace(variables={}), read.Scope(purpose, self.groups, settings))[0]
 
     def module(self, kind, options, host):
         """Return the result of the task in check mode, and the steps that it would apply."""

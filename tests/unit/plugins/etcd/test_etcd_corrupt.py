@@ -136,6 +136,7 @@ def test_a_quota_that_is_nearly_full_is_reported_before_the_alarm(allowed: bool)
     assert (kinds(steps), [r.consent for r in refusals]) == (
         (["etcd_defragment@m1"], []) if allowed else ([], ["etcd.quota_raise"])
     )
+    assert ["raise its quota" in step.title for step in steps] == [True] * allowed
 
 
 @pytest.mark.parametrize(

@@ -137,7 +137,7 @@ def test_it_is_deleted_after_an_error_too(tmp_path: Path) -> None:
     store.put_node(cluster.node("m1"))
     renew_canary(work, store, cluster.node("w1"), 1, garbage=False)
     delete_canaries(work, store, ["w1"])
-    assert store.pods() == {"w1": PodCanary("the canary: timeout")}
+    assert store.pods() == {"w1": PodCanary("the test pod: timeout")}
     assert done == ["pause", "create", "delete"]
 
 

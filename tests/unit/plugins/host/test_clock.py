@@ -68,8 +68,8 @@ def test_the_controllers_own_machine_is_no_witness(skews):
 def test_nothing_is_signed_on_the_controllers_machine_while_it_is_outvoted():
     findings = on_m1(0, MONTHS, MONTHS, MONTHS).findings
     said = {finding.host: finding.summary for finding in findings if finding.code == "host.clock_wrong"}
-    assert "the clock of m1 is the controller's own, and those of m2, m3, w1 contradict it" in said["m1"]
-    assert "most nodes agree, so the controller's clock may be wrong" in said["m2"]
+    assert "the clock of m1 is the control machine's own, and those of m2, m3, w1 contradict it" in said["m1"]
+    assert "most nodes agree, so the control machine's clock may be wrong" in said["m2"]
 
 
 def test_the_boot_of_this_machine_is_known():
@@ -97,8 +97,8 @@ def node_with(shell, folder, files, is_synchronized=False):
 @pytest.mark.parametrize(
     ("head", "ahead", "line", "words"),
     [
-        (b"\x24\x02", -600, "server 127.0.0.1 iburst port PORT", "confirms the controller's clock"),
-        (b"\x24\x02", 0, "pool 127.0.0.1 port PORT", "the time server 127.0.0.1 differs from the controller by"),
+        (b"\x24\x02", -600, "server 127.0.0.1 iburst port PORT", "confirms the control machine's clock"),
+        (b"\x24\x02", 0, "pool 127.0.0.1 port PORT", "the time server 127.0.0.1 differs from the control machine by"),
         (b"\xe4\x02", -600, "server 127.0.0.1 port PORT", "no time server"),
         (b"\x24\x00", -600, "server 127.0.0.1 port PORT", "no time server"),
         (b"\x24\x0a" + bytes(10) + b"\x7f\x7f\x01\x01", -600, "server 127.0.0.1 port PORT", "no time server"),

@@ -288,6 +288,8 @@ def test_a_lost_kubeconfig_is_written_again_from_a_peer(state: str, content: str
     assert [s.kind for s in planned] == ["kubelet_kubeconfig", "kubelet_start"]
     assert planned[0].args["server"] == "https://api.lab:6443"
     assert base64.b64decode(planned[0].args["ca_data"]).decode() == CA_PEM
+    allowed, _ = plan(cluster.allowing(frozenset({"config.revert"})), findings)
+    assert allowed[0].title == f"{planned[0].title}, even if the file was edited by hand"
 
 
 @pytest.mark.parametrize(("state", "content"), [("missing", ""), ("empty", ""), ("ok", "kind: Pod\n"), ("ok", "{[")])

@@ -265,3 +265,16 @@ def test_a_move_that_was_interrupted_is_finished_and_its_entry_is_not_stale(list
 def test_the_consent_names_a_node_and_an_address(value: str) -> None:
     (problem,) = problems({"masters": ["m3"], "workers": ["w1"]}, [MOVE, f"host.address_move{value}"], "2.19.0")
     assert "write host.address_move=HOST:ADDRESS" in problem
+
+
+def test_the_plan_says_that_a_consent_also_replaces_the_pods_of_applications() -> None:
+    def title(more: str) -> str:
+        subject = half_changed(f"host.address_move=m1:10.77.1.11 {more}")
+        for phase in PHASES:
+            steps = [s for s in plan(subject, judge(subject)[0])[0] if s.phase == phase]
+            if found := [s.title for s in steps if s.kind == "addon_follow"]:
+                return found[0]
+            subject = predict(subject, [s for s in steps if s.kind.startswith("address")])
+        return ""
+
+    assert title("addon.replace_pods") == f"{title('')}, also those of applications"

@@ -95,7 +95,7 @@ def test_a_wrong_clock_refuses_to_sign(master: Master) -> None:
     master.days = {"apiserver": -1}
     _, steps, refused = decide(replace(master.node(), clock_skew=-3600.0))
     assert steps == ()
-    assert "clock of m1 is 1.0 h behind the controller's" in refused[0].reason
+    assert "clock of m1 is 1.0 h behind the control machine's" in refused[0].reason
     _, steps, refused = decide(replace(master.node(), clock_skew=None))
     assert steps == ()
     assert "the clock of m1 is unknown" in refused[0].reason

@@ -110,7 +110,7 @@ def test_while_another_masters_clock_is_wrong_no_running_master_is_touched(maste
     _, steps, refused = decide(replace(master.node(), apiserver=api), *others)
     assert steps == ()
     assert (
-        "the clock of m2 is 2.0 h behind the controller's: new certificates would not be valid there"
+        "the clock of m2 is 2.0 h behind the control machine's: new certificates would not be valid there"
         in refused[0].reason
     )
     master.days = {"apiserver": -1}

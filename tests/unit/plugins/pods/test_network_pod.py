@@ -132,3 +132,11 @@ def test_a_pod_that_keeps_exiting_is_not_deleted_on_a_guess(status, repair):
     plugin = WaitingPod("kube-system/calico-node-x", status, 20, "DaemonSet/calico-node")
     own = replace(CALICO, pods=replace(pods, waiting=(*pods.waiting, plugin)))
     assert [f.repair for f in judge(cluster(CALICO, own))[0] if f.code == "kubelet.pods_stuck"] == [repair]
+
+
+def test_the_plan_says_that_a_consent_lets_it_replace_an_edited_file() -> None:
+    subject = cluster(BRIDGE, PodNeeds())
+    (without,), (allowed,) = (
+        plan(subject.allowing(frozenset(allow)), judge(subject)[0])[0] for allow in ((), ("config.revert",))
+    )
+    assert allowed.title == f"{without.title}, even if the file was edited by hand"

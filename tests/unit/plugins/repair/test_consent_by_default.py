@@ -140,3 +140,27 @@ def test_a_service_of_the_site_is_only_started_with_consent():
 def test_the_kubelet_does_not_wait_for_that_consent():
     (step,) = judged(with_failed_time_service(kubelet="disabled")).steps
     assert (step.args["enable"], step.args["attempt"], step.consent) == (["kubelet"], [], "")
+
+
+@pytest.mark.parametrize(
+    ("cluster", "kind", "shown"),
+    [
+        (swapping(fstab_swaps=("/swap.img",)), "swap_off", "comment out /swap.img in /etc/fstab"),
+        (swapping(swap_units=("dev-zram0.swap",)), "swap_off", "mask dev-zram0.swap"),
+        (with_failed_time_service(kubelet="disabled"), "service_start", "start chronyd"),
+    ],
+)
+def test_a_yes_to_the_rest_of_a_repair_is_in_the_next_plan(cluster, kind, shown):
+    """A preview asks for the rest after it has predicted the part that needs no consent."""
+    (part,) = (step for step in judged(cluster).steps if step.kind == kind)
+    (asked,) = (each for each in judged(predict(cluster, [part])).refusals if each.kind == kind)
+    (whole,) = (step for step in judged(with_consents(cluster, [asked.bound_consent])).steps if step.kind == kind)
+    assert (shown in part.title, shown in whole.title) == (False, True)
+    assert (whole.consent, whole.bound_consent) == (asked.consent, asked.bound_consent)
+
+
+def test_a_yes_to_another_line_of_fstab_leaves_the_part_that_needs_no_consent():
+    cluster = swapping(fstab_swaps=("/swap.img",))
+    (asked,) = (each for each in judged(predict(cluster, [swap_step(cluster)])).refusals if each.kind == "swap_off")
+    step = swap_step(with_consents(swapping(fstab_swaps=("/swap.img", "/dev/sda2")), [asked.bound_consent]))
+    assert (step.title, step.args["lasting"]) == ("disable swap (/swap.img) until the next boot", False)

@@ -77,7 +77,7 @@ def next_run(file, *findings, allow=()):
     found = tuple(Unfinished(str(mark), "run1", mark.name.removeprefix("unfinished-")) for mark in marks(file))
     cluster = replace(changed(HEALTHY, "w1", "host", unfinished=found), allow=frozenset(allow))
     (finding,), _ = judge(cluster)
-    assert "the trial of network_revert of run run1 was interrupted" in finding.summary
+    assert "the test after network_revert of run run1 was interrupted" in finding.summary
     (close,), _ = plan(cluster, (finding,))
     parts = list(trial_close_apply.apply(Run(file.parent, "run2", close.kind, findings), close))
     assert not any(part.failed for part in parts)

@@ -139,8 +139,7 @@ def test_a_consequence_stands_below_its_cause_and_is_reported_once() -> None:
     effect = Finding("apiserver.down", "m1", "critical", "nothing listens", cause="kubelet.down@m1")
     orphan = Finding("node.not_ready", "w1", "critical", "silent", cause="kubelet.down@elsewhere")
     lines = as_text(judged(cause, effect, orphan), CLUSTER, show="plan", full=True).splitlines()
-    assert lines[4:8] == [
-        "Problems (root cause first):",
+    assert lines[lines.index("Problems (root cause first):") :][1:4] == [
         "  1 CRITICAL m1  kubelet.down: it does not run",
         "      -> CRITICAL m1  apiserver.down: nothing listens",
         "  2 CRITICAL w1  node.not_ready: silent",
@@ -151,7 +150,7 @@ def test_every_finding_is_reported_also_where_a_node_has_several_of_one_code() -
     first, second = (Finding("controllers.lease_stale", "m1", "critical", f"nobody leads as {n}") for n in ("a", "b"))
     one, two = (replace(f, code="kubelet.manifest_broken", cause=first.id) for f in (first, second))
     lines = as_text(judged(first, second, one, two), CLUSTER, show="plan", full=True).splitlines()
-    assert lines[5:9] == [
+    assert lines[lines.index("Problems (root cause first):") :][1:5] == [
         "  1 CRITICAL m1  controllers.lease_stale: nobody leads as a",
         "      -> CRITICAL m1  kubelet.manifest_broken: nobody leads as a",
         "      -> CRITICAL m1  kubelet.manifest_broken: nobody leads as b",

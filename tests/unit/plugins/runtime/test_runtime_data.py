@@ -185,6 +185,7 @@ def test_nodes_that_limit_excludes_supply_no_images() -> None:
     assert refusal.consent == "runtime.database_corrupted"
     (step,), _ = plan(replace(lost, allow=frozenset([refusal.consent])), judge(lost)[0])
     assert step.args["peers"] == ["w1"]
+    assert step.title.endswith("even if containers that are not those of Kubernetes are lost")
 
 
 def test_a_list_of_images_that_no_other_worker_can_fill_needs_consent() -> None:

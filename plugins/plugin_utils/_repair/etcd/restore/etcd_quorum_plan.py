@@ -142,6 +142,8 @@ def _plan(node: Node, cluster: Cluster, findings: tuple[Finding, ...]) -> Planne
         title = f"continue with the etcd cluster of {node.name}, and add the other members to it"
     elif has_quorum:
         title = f"restore etcd from the snapshot on {node.name}, and add the other members again"
+    title += ", even if the data is from another cluster" if is_foreign and best.kind == "snapshot" else ""
+    title += ", even if its objects cannot be checked" if args["unprotected"] and best.path else ""
     return Planned(title, args, consent)
 
 

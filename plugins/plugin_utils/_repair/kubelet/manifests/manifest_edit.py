@@ -41,7 +41,7 @@ def _yaml() -> YAML:
     """Return a YAML reader and writer that keeps comments and quotes. Raises ManifestError without ruamel.yaml."""
     if not _HAS_RUAMEL:
         raise ManifestError(
-            "to change it, the controller needs the Python package ruamel.yaml: pip install ruamel.yaml"
+            "to change it, the control machine needs the Python package ruamel.yaml: pip install ruamel.yaml"
         )
     yaml = YAML(typ="rt")
     yaml.preserve_quotes = True

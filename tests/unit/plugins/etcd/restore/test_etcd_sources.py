@@ -224,6 +224,19 @@ def test_what_kubernetes_may_delete_needs_a_consent_of_its_own(found: Salvage, s
     assert decided("etcd.objects_unprotected") == ([True], [])
 
 
+@pytest.mark.parametrize(
+    ("consent", "words"),
+    [("etcd.snapshot_foreign", "is from another cluster"), ("etcd.objects_unprotected", "cannot be checked")],
+)
+def test_the_plan_shows_which_guard_a_consent_lifts(consent: str, words: str) -> None:
+    def title(*more: str) -> str:
+        torn = facts(1, **TORN, snapshots=(Snapshot("/x.db", 4096 + 32, 100, 4000),))
+        _, steps, _ = decide(cluster(torn, allow=("etcd.snapshot_restore=m1:/x.db", *more)))
+        return next(step.title for step in steps if step.kind == "etcd_quorum_restore")
+
+    assert (words in title(), words in title(consent)) == (False, True)
+
+
 @pytest.mark.parametrize(("size", "read"), [(8192, [("m1", "/x.db")]), (8192 + 32, [])])
 def test_a_snapshot_without_a_checksum_is_read_before_it_replaces_a_living_cluster(size: int, read: Any) -> None:
     seen = cluster(facts(1, snapshot_named=True, snapshots=(Snapshot("/x.db", size, 100, 4000),)))
