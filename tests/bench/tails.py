@@ -68,7 +68,9 @@ def main() -> None:
         trees = {"ours": ROOT} | ({"other": unpacked(options.beside, Path(folder))} if options.beside else {})
         for name in options.scenario:
             story = replace(known[name], profile=options.profile or known[name].profile)
-            tails[name] = list(pool.map(timed, trees.values(), (replace(story, name=f"{name}-{of}") for of in trees)))
+            tails[name] = list(
+                pool.map(timed, trees.values(), (replace(story, name=f"{of}-{name}"[:20]) for of in trees))
+            )
     worst = sorted(tails.items(), key=lambda each: -each[1][-1])
     sums = [sum(each[place] for _, each in worst[:10]) for place in range(len(trees))]
     print(f"\n| scenario | {' | '.join(trees)} |\n|---|{'---|' * len(trees)}")
