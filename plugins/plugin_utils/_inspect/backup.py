@@ -149,7 +149,7 @@ class Proof:
     objects: dict[str, int] = field(default_factory=dict)
     # How many of those objects do not belong to Kubernetes itself.
     own: int = 0
-    # The number of kinds that an API server has listed. 0 before 1.4.0, whose trial only started etcd.
+    # The number of kinds that an API server has listed. 0 before 2.0.0, whose trial only started etcd.
     kinds: int = 0
     # The number of records that such a trial decrypted itself.
     decrypted: int | None = None

@@ -62,8 +62,10 @@ def test_each_value_of_the_receipt_is_read(release):
     [
         ("1.1.0", None, ()),
         ("1.2.0", ("/etc/haproxy/large.map, which is larger than 1 MiB",), ("0123456789abcdef",)),
+        ("2.0.0", ("/etc/haproxy/large.map, which is larger than 1 MiB",), ("0123456789abcdef",)),
     ],
 )
 def test_what_a_release_did_not_record_stays_unknown(release, lacks, fingerprints, tmp_path):
     index, _ = opened(release, tmp_path)
     assert (index.machines[0].lacks, receipt(release).fingerprints) == (lacks, fingerprints)
+    assert index.proof.kinds == receipt(release).proof.kinds == (60 if release == "2.0.0" else 0)
