@@ -26,6 +26,7 @@ from ..plugin_utils._actions.reads.read import Scope
 from ..plugin_utils._actions.reporting import Report, completed
 from ..plugin_utils._actions.step_base import StepBase
 from ..plugin_utils._repair.registry import KINDS
+from ..plugin_utils._repair.plan import rank
 from ..plugin_utils._repair.step_report import Wait
 from ..plugin_utils._report.colours import colour_of
 from ..plugin_utils._report.own_kubeconfig import expired_kubeconfigs
@@ -104,6 +105,8 @@ class ActionModule(StepBase):
         """Collect what the report shows."""
         is_end, done, observed = scope.purpose == "end", list(self.store.steps()), None
         if is_end and cluster.predicted:
+            ranks = {(step.kind, step.host): rank(step) for step in self.store.effects()}
+            done.sort(key=lambda step: ranks.get((step.kind, step.host), ()))  # hosts record their steps at once
             observed = judge_and_plan(self.store, scope.groups, scope.settings, False, scope.inside)
         return Report(
             completed(judgement, cluster, scope.purpose, scope.inside, observed[0] if observed else None),

@@ -20,7 +20,7 @@ from .prerequisites import skip_futile_steps
 from .registry import Refuse
 from .volume_gate import check_volumes
 
-__all__ = ["if_allowed", "plan", "rounds", "rounds_after_failure", "without_finding"]
+__all__ = ["if_allowed", "plan", "rank", "rounds", "rounds_after_failure", "without_finding"]
 
 # These consents change the findings themselves, so planning again with the same findings says nothing about them.
 _CHANGE_FINDINGS = ("host.gone=", "pki.keys_from=", "host.address_move=", "etcd.start_empty", "pki.new_keys")
@@ -39,7 +39,7 @@ def plan(cluster: Cluster, findings: tuple[Finding, ...]) -> tuple[tuple[Step, .
         for finding in wanted[step.host, step.kind]
     )
     more, refused = _decide_all(cluster, _by_step(following))
-    steps = sorted(steps + more, key=_rank)
+    steps = sorted(steps + more, key=rank)
     kept, skipped = skip_futile_steps(cluster, findings, steps, refusals + refused)
     return tuple(kept), (*refusals, *refused, *skipped)
 
@@ -293,7 +293,7 @@ def _by_step(findings: tuple[Finding, ...]) -> dict[tuple[str, str], tuple[Findi
     return {key: tuple(value) for key, value in groups.items()}
 
 
-def _rank(step: Step) -> tuple[int, int, str]:
+def rank(step: Step) -> tuple[int, int, str]:
     """Return the step's sort key: its phase, the order of its kind, its host."""
     kind = registry.KINDS[step.kind]
     return (PHASES.index(step.phase), kind.order, step.host)
