@@ -104,7 +104,7 @@ def _main() -> None:
     target = parser.parse_args().directory
     if target.exists():
         parser.error(f"{target} exists, and the files of a release are never written again: name a new directory")
-    story = Story("capture-stored", "", "v1.34", topology="1+1")
+    story = Story("capture-stored", "", "v1.34", topology="1+1", allow=("repair.apply=swap_off",))
     with tempfile.TemporaryDirectory() as scratch, on_a_lab(story):
         for host, faults in _FAULTS.items():
             for fault in faults:
