@@ -14,6 +14,7 @@ incident  the same recovery ÷ that of the last release
 renewal   renew-certificates of a living 3+1 (pki.certs_near_expiry) ÷ oracle_renewal.sh, to the same finish line
 dead_ends  recover-power-loss that can repair nothing ÷ diagnose of the same fault: see dead_ends.py
 simulated  diagnose of up to 1,000 pretended hosts ÷ `raw` of them, in the controller's processor time; needs no lab
+commands  each command on 4 and on 100 pretended hosts ÷ diagnose; needs no lab: see commands.py
 output    what our callback and the reports cost ÷ a diagnosis of 100 pretended hosts, in processor time; needs no lab
 judging   judge's evaluation and report of 1,000 broken workers ÷ of 100, in processor time; needs no lab
 quorum    a lost quorum restored by us, by etcd-recovery and by oracle_quorum.sh: see quorum.py.
@@ -302,7 +303,7 @@ def simulated(folder: Path, runs: int, profile: str) -> list[str]:
     """What hosts cost the controller alone: ssh is a program here that prints the answer of a captured node."""
     rows, former = [], playbooks_of(LAST_RELEASE, folder)
     for hosts in (100, 500, 1000):  # in this order: the peak is that of all processes so far
-        path = _pretended(folder, hosts)
+        path = pretended(folder, hosts)
         here: dict[str, list[float]] = {}
         contenders: dict[str, Callable[[], object]] = {
             "ours": partial(_without_findings, path),
@@ -327,7 +328,7 @@ def _without_findings(path: Path) -> None:
 
 def output(folder: Path, runs: int, profile: str) -> list[str]:
     """What the progress lines and the reports add to a diagnosis of 100 pretended hosts, in processor time."""
-    path = _pretended(folder, 100)
+    path = pretended(folder, 100)
     ours = partial(playbook, path, "diagnose.yml", path.parent, check=False)
     here: dict[str, list[float]] = {}
     rounds(runs, {"ours": ours, "default": partial(ours, env={"ANSIBLE_STDOUT_CALLBACK": "default"})}, here)
@@ -339,7 +340,7 @@ def output(folder: Path, runs: int, profile: str) -> list[str]:
     ]
 
 
-def _pretended(folder: Path, hosts: int) -> Path:
+def pretended(folder: Path, hosts: int) -> Path:
     """The inventory of so many hosts that a captured answer stands for."""
     place = folder / f"pretended-{hosts}"
     place.mkdir(exist_ok=True)
@@ -406,6 +407,7 @@ BENCHES: dict[str, Callable[[Path, int, str], list[str]]] = {
     "functions": functions,
     "reboot": reboot,
     "simulated": simulated,
+    "commands": partial(script, "commands.py"),
     "output": output,
     "judging": judging,
     "recovery": partial(script, "repairs.py", words=["recovery"]),
