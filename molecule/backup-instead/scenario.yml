@@ -3,6 +3,7 @@ says: >-
   prompt offers: the cluster returns to the time of the backup.
 like: one-master
 profile: v1.31
+topology: 1+1
 playbook: restore-etcd
 settings: {kuberevive_etcd_restore: true}
 backup: []

@@ -25,8 +25,8 @@ from ..plugin_utils._actions.own_playbooks import output_hint, say_found
 from ..plugin_utils._actions.reads.read import Scope
 from ..plugin_utils._actions.reporting import Report, completed
 from ..plugin_utils._actions.step_base import StepBase
-from ..plugin_utils._repair.registry import KINDS
 from ..plugin_utils._repair.plan import rank
+from ..plugin_utils._repair.registry import KINDS
 from ..plugin_utils._repair.step_report import Wait
 from ..plugin_utils._report.colours import colour_of
 from ..plugin_utils._report.own_kubeconfig import expired_kubeconfigs
