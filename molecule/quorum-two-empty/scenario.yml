@@ -18,7 +18,7 @@ also:
 refuses:
   etcd.quorum_lost: etcd has lost its quorum
   etcd.member_data_lost: the other etcd members have no quorum
-shows: ["bytes in use", "Continue with the etcd data of m1 alone"]
+shows: ['Continue with the etcd data of m1 alone: revision \d+, written', "Loses: - changes that only the other members had stored"]
 prove:
   - {at: m2, sh: "! pgrep -x etcd && [ ! -e /var/lib/etcd/member ] && [ -e /etc/kubernetes/kuberevive-held/etcd.yaml ]"}
   - {at: m3, sh: "! pgrep -x etcd && [ ! -e /var/lib/etcd/member ] && [ -e /etc/kubernetes/kuberevive-held/etcd.yaml ]"}
