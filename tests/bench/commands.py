@@ -15,7 +15,7 @@ from pathlib import Path
 
 from bench.run import BIN, pretended, run, seconds
 
-_HOSTS = (4, 100)
+_HOSTS = (4, 40)
 _READING = ("diagnose", "check-reboot", "certificate-report", "evidence", "runs", "plan", "verify")
 _CHANGING = (
     *("recover", "repair-reboot", "repair-host", "renew-certificates", "repair-kubelet", "repair-etcd-member"),

@@ -14,7 +14,7 @@ incident  the same recovery ÷ that of the last release
 renewal   renew-certificates of a living 3+1 (pki.certs_near_expiry) ÷ oracle_renewal.sh, to the same finish line
 dead_ends  recover-power-loss that can repair nothing ÷ diagnose of the same fault: see dead_ends.py
 simulated  diagnose of up to 1,000 pretended hosts ÷ `raw` of them, in the controller's processor time; needs no lab
-commands  each command on 4 and on 100 pretended hosts ÷ diagnose; needs no lab: see commands.py
+commands  each command on 4 and on 40 pretended hosts ÷ diagnose; needs no lab: see commands.py
 output    what our callback and the reports cost ÷ a diagnosis of 100 pretended hosts, in processor time; needs no lab
 judging   judge's evaluation and report of 1,000 broken workers ÷ of 100, in processor time; needs no lab
 quorum    a lost quorum restored by us, by etcd-recovery and by oracle_quorum.sh: see quorum.py.
