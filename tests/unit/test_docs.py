@@ -188,7 +188,7 @@ def test_a_retired_word_is_noticed_only_in_prose(text: str, is_retired: bool) ->
 
 
 def test_each_generated_part_has_an_end() -> None:
-    """Without one, it would never be filled."""
+    """`make generated` only fills a part of a page that has both its markers."""
     texts = {path: path.read_text(encoding="utf-8") for path in USER_PAGES}
     assert [path for path, text in texts.items() if text.count("<!-- generated") != text.count("<!-- end -->")] == []
 

@@ -52,6 +52,7 @@ def of_consent(consent: str, change: str = "") -> Choice:
     choices = [
         Choice(
             change if change and terms is TERMS[APPLY] else _said(terms.does, values),
+            # mypy cannot tell that the keys of LABELS name only the fields that hold lists of texts.
             **{name: tuple(_said(text, values) for text in getattr(terms, name)) for name in LABELS},  # type: ignore[arg-type]
         )
         for terms, values in _terms(names_in(consent))
@@ -90,6 +91,7 @@ def _from_backup(refusals: Sequence[Refusal], cluster: Cluster) -> list[Choice]:
 def _together(choices: Sequence[Choice]) -> Choice:
     """Return one choice that does all of these."""
     texts = {name: _distinct(text for each in choices for text in getattr(each, name)) for name in LABELS}
+    # mypy cannot tell that the keys of LABELS name only the fields that hold lists of texts.
     return Choice("; and ".join(_distinct(each.does for each in choices if each.does)), **texts)  # type: ignore[arg-type]
 
 
