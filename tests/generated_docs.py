@@ -17,7 +17,7 @@ from builders.check_sources import modules
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._diagnose import engine
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._diagnose.common.runbooks import section_of
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._repair import registry
-from ansible_collections.kuberevive.cluster.plugins.plugin_utils._repair.choices.consent_terms import LABELS, TERMS
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._repair.choices.consent_terms import TERMS
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._repair.phases import PHASES
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._repair.registry import StepKind
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._repair.undo.undo import title_of
@@ -118,9 +118,7 @@ def _linked(text: str, root: str) -> str:
 def _consents() -> str:
     rows = []
     for name, terms in sorted(TERMS.items()):
-        effects = (
-            f"**{label}:** {'; '.join(texts)}." for key, label in LABELS.items() if (texts := getattr(terms, key))
-        )
+        effects = (f"**{label}:** {'; '.join(texts)}." for label, texts in terms.rows)
         cells = (f"`{name}`", terms.does, " ".join(effects))
         rows.append(tuple(cell.replace("{}", name.partition("=")[2]) for cell in cells))
     return _table(("consent", "what a yes does", "what to consider"), rows)

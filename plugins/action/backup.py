@@ -16,6 +16,7 @@ from ..plugin_utils._actions.backup.backup_make import Made, compare_members, ma
 from ..plugin_utils._actions.backup.backup_place import kept_place
 from ..plugin_utils._actions.backup.backup_trial import file_problems, proof_of, stage_for
 from ..plugin_utils._actions.reads.backup_read import open_backup
+from ..plugin_utils._actions.screen import say
 from ..plugin_utils._actions.step_base import StepBase
 from ..plugin_utils._backup import keys, store
 from ..plugin_utils._backup.errors import BackupError, NoRecipient
@@ -29,7 +30,6 @@ from ..plugin_utils._repair.transfer.archived import stage, unpacked
 from ..plugin_utils._repair.work import StepRefused
 from ..plugin_utils._report import report
 from ..plugin_utils._report.backups_text import listing, note_lines, proof_lines
-from ..plugin_utils._report.progress import event
 from ..plugin_utils._report.terminal import plain
 from ..plugin_utils._run.groups import groups_of
 from ..plugin_utils._run.judgement import cluster_of, settings_of
@@ -187,5 +187,5 @@ class ActionModule(StepBase):
 
 def _tell(sentences: list[str]) -> None:
     """Print the sentences to the terminal."""
-    for line in (line for sentence in sentences for line in event("", "", plain(sentence))):
-        Display().display(line.text)
+    for sentence in sentences:
+        say(plain(sentence))

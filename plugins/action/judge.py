@@ -5,7 +5,6 @@ from __future__ import annotations
 
 import os
 import time
-from collections.abc import Iterable
 from dataclasses import replace
 from datetime import datetime, timezone
 from pathlib import Path
@@ -13,7 +12,6 @@ from typing import Any
 
 from ansible import context
 from ansible.plugins.action import ActionBase
-from ansible.utils.display import Display
 
 from ..plugin_utils._actions.awaiting import await_applications
 from ..plugin_utils._actions.comparing.keeping import keep
@@ -22,23 +20,19 @@ from ..plugin_utils._actions.judge_result import result_of
 from ..plugin_utils._actions.late_machines import await_machines
 from ..plugin_utils._actions.motion import note_stillness
 from ..plugin_utils._actions.own_playbooks import output_hint, say_found
+from ..plugin_utils._actions.previews import kinds_to_prompt, note_told, told_before
 from ..plugin_utils._actions.reads.read import Scope
 from ..plugin_utils._actions.reporting import Report, completed
+from ..plugin_utils._actions.screen import say
 from ..plugin_utils._actions.step_base import StepBase
 from ..plugin_utils._repair.plan import rank
-from ..plugin_utils._repair.registry import KINDS
 from ..plugin_utils._repair.step_report import Wait
-from ..plugin_utils._report.colours import colour_of
 from ..plugin_utils._report.own_kubeconfig import expired_kubeconfigs
-from ..plugin_utils._report.progress import event
-from ..plugin_utils._report.terminal import Line
-from ..plugin_utils._report.told import Told
-from ..plugin_utils._run import call, proving, rerun
+from ..plugin_utils._run import proving, rerun
 from ..plugin_utils._run.evidence_archive import archive_path
 from ..plugin_utils._run.judgement import judge_and_plan
 from ..plugin_utils._run.options import check_options
 from ..plugin_utils._run.preload import preload
-from ..plugin_utils._run.store import RunStore
 from ..plugin_utils._transport.waiting import scaled
 from ..plugin_utils.model import Cluster, Judgement
 
@@ -118,22 +112,12 @@ class ActionModule(StepBase):
             done=done,
             would=len(done) if scope.check_mode else 0,
             waits=list(self.store.waits()),
-            told=self._told() if scope.purpose == "plan" else self.store.note(_TOLD) if is_end else None,
+            told=told_before() if scope.purpose == "plan" else self.store.note(_TOLD) if is_end else None,
             observed=observed,
             evidence=self._evidence(),
             is_check=scope.check_mode and scope.purpose != "diagnosis",
-            prompted=self._prompted() if is_end else None,
+            prompted=kinds_to_prompt(self.store.note(_PHASES) or ()) if is_end else None,
         )
-
-    def _told(self) -> Told:
-        """Return what was printed before this run: the previews of the same command."""
-        store = _store_of_command()
-        return (store.note(_TOLD) if store else None) or Told()
-
-    def _prompted(self) -> list[str] | None:
-        """Return the kinds of repair about which the command asks after this run, or None if it is no preview."""
-        called, phases = call.current(), self.store.note(_PHASES) or ()
-        return [name for name, kind in KINDS.items() if kind.phase in phases] if called and called.is_preview else None
 
     def _evidence(self) -> str:
         """Return the archive that the playbook saves after a verdict without a cause, or ""."""
@@ -144,22 +128,11 @@ class ActionModule(StepBase):
         if not report.is_needless:
             report.display(files)
         elif not report.is_check:
-            _say(event("plan", "", "no repair is planned"))
+            say("no repair is planned", layer="plan")
         self.store.put_note(_TOLD, None if scope.is_verdict else report.told_afterwards)
-        if scope.purpose == "end" and (store := _store_of_command()):
-            store.put_note(_TOLD, report.told_afterwards)
+        if scope.purpose == "end":
+            note_told(report.told_afterwards)
         for sentence in expired_kubeconfigs(report.cluster, os.environ) if scope.is_verdict else ():
-            _say(event("", "", sentence, tone="warning"))
+            say(sentence, tone="warning")
         if scope.is_verdict and (hint := output_hint()):
-            _say(event("", "", hint))
-
-
-def _store_of_command() -> RunStore | None:
-    """Return the store that the runs of one call of `kuberevive` share, or None if there is no such call."""
-    called = call.current()
-    return RunStore(Path(called.results).with_name("printed")) if called and called.results else None
-
-
-def _say(lines: Iterable[Line]) -> None:
-    for line in lines:
-        Display().display(line.text, color=colour_of(line.tone))
+            say(hint)

@@ -12,8 +12,8 @@ from ansible.plugins.action import ActionBase
 from ansible.release import __version__ as core_version
 from ansible.utils.display import Display
 
+from ..plugin_utils._actions.screen import show
 from ..plugin_utils._actions.site_look import load_site_checks, undefined_acceptances
-from ..plugin_utils._report.colours import colour_of
 from ..plugin_utils._report.interrupted import left_behind
 from ..plugin_utils._run.command_line import unknown_tags
 from ..plugin_utils._run.groups import groups_of, hosts_of, misspelt_groups, unknown_groups
@@ -61,8 +61,7 @@ class ActionModule(ActionBase):
             found += strategy_problems(str(C.DEFAULT_STRATEGY))
             found += load_site_checks(self._templar, variables, of_hosts)
             warnings += [*misspelt_groups(variables), *undefined_acceptances(self._templar, variables)]
-            for line in left_behind():
-                Display().display(line.text, color=colour_of(line.tone))
+            show(left_behind())
         for sentence in warnings:
             Display().warning(sentence)
         if found:

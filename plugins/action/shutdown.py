@@ -10,9 +10,9 @@ from typing import Any
 
 from ansible import context
 from ansible.errors import AnsibleError
-from ansible.utils.display import Display
 from ansible.utils.vars import load_extra_vars
 
+from ..plugin_utils._actions.screen import say
 from ..plugin_utils._actions.shutdown.conduct import Conductor, Wish
 from ..plugin_utils._actions.shutdown.crew import Crew
 from ..plugin_utils._actions.shutdown.order import LEAST
@@ -20,8 +20,6 @@ from ..plugin_utils._actions.step_base import StepBase
 from ..plugin_utils._diagnose.common.node_gates import EXPECTED_DOWN, briefly
 from ..plugin_utils._diagnose.common.sizes import counted
 from ..plugin_utils._report.calendar.calendar import calendar
-from ..plugin_utils._report.colours import colour_of
-from ..plugin_utils._report.progress import event
 from ..plugin_utils._report.terminal import Tone, plain
 from ..plugin_utils._run import call, run_lock
 from ..plugin_utils._run.groups import control_plane, groups_of, hosts_of
@@ -217,5 +215,4 @@ def _day(value: object, today: date) -> date | None:
 
 
 def _say(host: str, text: str, tone: Tone) -> None:
-    for line in event("", host, plain(text), tone=tone):
-        Display().display(line.text, color=colour_of(line.tone))
+    say(plain(text), host=host, tone=tone)

@@ -6,14 +6,14 @@ from collections.abc import Collection, Iterator, Mapping
 from typing import Any
 
 from ansible import constants
-from ansible.utils.display import Display
 
 from .._diagnose.engine import layers_of
 from .._repair.registry import KINDS
 from .._report.choices import in_one_line
-from .._report.progress import event, layer_of
+from .._report.progress import layer_of
 from .._run.store import RunStore
 from ..model import Cluster, Judgement
+from .screen import say
 
 __all__ = ["output_hint", "say_done", "say_found"]
 
@@ -28,8 +28,8 @@ def say_found(
     said = [tuple(each) for each in store.note(_SAID) or ()]
     new = [each for each in dict.fromkeys(_found(judgement, cluster, phases)) if each[1] in hosts and each not in said]
     store.put_note(_SAID, [*said, *new])
-    for each in new:
-        _say(*each)
+    for layer, host, text in new:
+        say(text, layer=layer, host=host)
 
 
 def _found(judgement: Judgement, cluster: Cluster, phases: Collection[str]) -> Iterator[tuple[str, str, str]]:
@@ -51,7 +51,8 @@ def say_done(result: Mapping[str, Any]) -> None:
     """Print what a step has changed, or would change. Ansible's own output only says "changed"."""
     step = result.get("kuberevive") or {}
     if constants.DEFAULT_STDOUT_CALLBACK != _OPERATOR and result.get("changed") and not result.get("failed") and step:
-        _say(layer_of(step["kind"]), step["host"], f"done: {step['title']}" if step["state"] == "done" else step["msg"])
+        text = f"done: {step['title']}" if step["state"] == "done" else step["msg"]
+        say(text, layer=layer_of(step["kind"]), host=step["host"])
 
 
 def output_hint() -> str:
@@ -62,8 +63,3 @@ def output_hint() -> str:
         "To see only the repairs and the report in place of Ansible's tasks, "
         f"set stdout_callback = {_OPERATOR} under [defaults] in ansible.cfg."
     )
-
-
-def _say(layer: str, host: str, text: str) -> None:
-    for line in event(layer, host, text):
-        Display().display(line.text)

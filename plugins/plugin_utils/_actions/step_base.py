@@ -15,7 +15,6 @@ from typing import Any
 
 from ansible.errors import AnsibleConnectionFailure, AnsibleError
 from ansible.plugins.action import ActionBase
-from ansible.utils.display import Display
 
 from .._diagnose.common.functions import Proof, broken_by
 from .._diagnose.functions.table import proofs
@@ -26,7 +25,7 @@ from .._repair.step_report import Part, StepReport, StepState
 from .._repair.trial_partners import was_partner
 from .._repair.work import OpenTrial, StepRefused, StepStopped
 from .._report.meter import Meter
-from .._report.progress import event, layer_of
+from .._report.progress import layer_of
 from .._run import run_lock
 from .._run.groups import control_plane, groups_of
 from .._run.judgement import cluster_of, findings_of, settings_of
@@ -40,6 +39,7 @@ from .._transport.reach import reach
 from .._transport.waiting import adopt_factor, scaled
 from ..codec import to_plain
 from ..model import Cluster, Finding, Judgement, Step
+from . import screen
 from .evaluate import LOCK, evaluate
 from .functions.canary import renew_canary
 from .look import look
@@ -286,15 +286,13 @@ class StepBase(ActionBase):
 
     def say(self, layer: str, text: str, host: str = "") -> None:
         """Tell the operator what happens on a host, by default on the task's own."""
-        for line in event(layer, host or self.host, text):
-            Display().display(line.text)
+        screen.say(text, layer=layer, host=host or self.host)
 
     def progress(self, host: str, work: str, done: int, total: int) -> None:
         """Print now and then how many bytes of the work are done. An empty host means the task's own."""
         self._meter = self._meter or Meter()
         if text := self._meter.line(work, done, total, time.monotonic()):
-            for line in event(layer_of(self.KIND), host or self.host, text):
-                Display().display(line.text)
+            self.say(layer_of(self.KIND), text, host)
 
     def leave(self) -> None:
         """Close the connections to other hosts."""

@@ -5,7 +5,7 @@ from __future__ import annotations
 import re
 from collections.abc import Collection
 
-from .choices.consent_terms import LABELS, TERMS, Terms
+from .choices.consent_terms import TERMS, Terms
 
 __all__ = [
     "APPLY",
@@ -29,7 +29,7 @@ _REMOVAL = "backup.remove=RUN"
 
 def _sentences(name: str, terms: Terms) -> str:
     """Return what a yes means as running text, for the manual and for `means` in report.json."""
-    rows = [f"{label}: {'; '.join(texts)}" for field, label in LABELS.items() if (texts := getattr(terms, field))]
+    rows = [f"{label}: {'; '.join(texts)}" for label, texts in terms.rows]
     return ". ".join((terms.does, *rows)).replace("{}", name.partition("=")[2])
 
 

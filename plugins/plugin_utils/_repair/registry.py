@@ -11,9 +11,8 @@ from typing import Any, Generic, Literal, TypedDict, TypeVar, cast
 
 from .._diagnose.common.file_owners import named_by
 from .._inspect.edits.history import BLANKED
-from ..model import Args_co, Choice, Cluster, Finding, Node
+from ..model import Args_co, Choice, Cluster, Finding, Node, effects_of
 from .binding import for_host, hunks_of
-from .choices.consent_terms import LABELS
 from .consents import OF_THE_HOST
 from .phases import PHASES
 
@@ -126,7 +125,7 @@ class Refuse(Exception):
     def __post_init__(self) -> None:
         """Make the reason the exception's message, and fill in what a yes covers."""
         super().__init__(self.reason)
-        said = (repr([getattr(each, name) for name in ("does", *LABELS)]) for each in self.choices if each.is_proposed)
+        said = (repr([each.does, *effects_of([each]).values()]) for each in self.choices if each.is_proposed)
         self.covers = tuple(self.covers) or hunks_of(self.diff) or ("\n".join((self.reason, *said)),)
 
     def after(self, words: str) -> Refuse:

@@ -10,30 +10,24 @@ from string import ascii_uppercase
 from typing import Any
 
 from .._repair.choices.alternatives import choices_for
-from .._repair.choices.consent_terms import LABELS
 from .._repair.consents import names_in
 from .._repair.step_report import StepReport
 from .._run import rerun
 from ..codec import from_plain, to_plain
-from ..model import Choice, Cluster, Refusal, Step
+from ..model import Choice, Cluster, Effects, Refusal, Step, effects_of
 from .terminal import Line, command, filled
 
 __all__ = ["Listed", "as_data", "as_lines", "from_data", "in_one_line", "listed", "merged", "without_choice"]
 
-_MARGIN = max(map(len, LABELS.values())) + len(": ")
+_MARGIN = len("Loses: ")  # no label of a row is longer
 
 
 @dataclass(frozen=True)
-class Listed:
+class Listed(Effects):
     """A choice as the operator sees it. See model.Choice for the fields."""
 
     letter: str
     does: str
-    loses: tuple[str, ...] = ()
-    keeps: tuple[str, ...] = ()
-    risks: tuple[str, ...] = ()
-    leaves: tuple[str, ...] = ()
-    needs: tuple[str, ...] = ()
     is_proposed: bool = False
     consent: str = ""
     # The words of the command that makes this choice. Empty for work by hand, and for a step that is planned anyway.
@@ -43,11 +37,6 @@ class Listed:
     def title(self) -> str:
         """Return the choice's first line, such as "A: Do nothing."."""
         return f"{self.letter}: {self.does[:1].upper()}{self.does[1:]}."
-
-    @property
-    def rows(self) -> list[tuple[str, tuple[str, ...]]]:
-        """Return the label and the texts of each field that says something."""
-        return [(label, texts) for name, label in LABELS.items() if (texts := getattr(self, name))]
 
 
 def listed(
@@ -85,15 +74,16 @@ def merged(lists: Collection[Sequence[Listed]]) -> tuple[Listed, ...]:
 def without_choice(reason: str, choices: Iterable[Listed]) -> str:
     """Return the reason of a refusal with the letter of the proposed choice in place of what that choice says."""
     proposed = next((each for each in choices if each.is_proposed and each.does), None)
-    return reason.replace(f"{proposed.does}: this ", f"choice {proposed.letter} ", 1) if proposed else reason
+    return (
+        reason.replace(f"{proposed.does}: this ", f"the repair (choice {proposed.letter} below) ", 1)
+        if proposed
+        else reason
+    )
 
 
 def _united(same: Sequence[Listed]) -> Listed:
     """Return a choice that says all that these say."""
-    texts: dict[str, Any] = {
-        name: tuple(dict.fromkeys(text for each in same for text in getattr(each, name))) for name in LABELS
-    }
-    return replace(same[0], does="; and ".join(dict.fromkeys(each.does for each in same)), **texts)
+    return replace(same[0], does="; and ".join(dict.fromkeys(each.does for each in same)), **effects_of(same))
 
 
 def _letters() -> Iterator[str]:
@@ -109,8 +99,7 @@ def _as_refusal(each: Refusal | StepReport) -> Refusal:
 
 
 def _listed(letter: str, each: Choice, words: tuple[str, ...]) -> Listed:
-    texts = {name: getattr(each, name) for name in LABELS}
-    return Listed(letter, each.does, **texts, is_proposed=each.is_proposed, consent=each.consent, command=words)
+    return Listed(letter, each.does, each.is_proposed, each.consent, words, **effects_of([each]))
 
 
 def _command(choice: Choice, cluster: Cluster, again: Collection[str]) -> tuple[str, ...]:

@@ -14,10 +14,10 @@ from ..._backup.errors import BackupError
 from ..._diagnose.common.sizes import age
 from ..._diagnose.views.backups import authorities, other_backups, traits_of
 from ..._inspect.backup import Backup
-from ..._report.progress import event
 from ..._report.terminal import plain
 from ..._run.settings.places import inventory_directory
 from ...model import Cluster
+from ..screen import say
 from .read import ClusterRead, Known, Reader
 
 __all__ = ["open_backup"]
@@ -44,8 +44,7 @@ def open_backup(cluster: Cluster, location: str, endpoint: str, key: str) -> Bac
     backup = Backup(place.location, name, index, key, endpoint, others)
     doubt = f", but was not proven: {'; '.join(index.proof.problems)}" if index.proof.problems else ""
     sentence = f"The backup {name} from {age(index.made, cluster.now)} is whole{doubt}{other_backups(backup)}."
-    for line in event("", "", plain(sentence)):
-        Display().display(line.text)
+    say(plain(sentence))
     return backup
 
 

@@ -18,7 +18,7 @@ from ..._inspect.etcd.salvage import Salvage
 from ..._inspect.text.scalars import boolean
 from ...model import Cluster, Finding, Node, facts_of, once
 from ..common.failure_rules import matching
-from ..common.sizes import age
+from ..common.sizes import age, counted
 from ..views.backups import restore_consent
 from ..views.etcd_log import is_blank
 from ..views.etcd_membership import REVISION_SLACK, condition
@@ -227,11 +227,8 @@ def _ahead(source: Source, cluster: Cluster) -> str:
         more = f"{commit - own} more than this member" if own else "and it is unknown how many of them this lacks"
         return f"the write-ahead log of {name} has {commit} committed entries, {more}"
     unsure = facts.wal_end.last - facts.wal_end.commit if facts.wal_end else 0
-    return (
-        f"up to {unsure} entries at the end of its log are not known to be committed, and are lost"
-        if unsure > 0
-        else ""
-    )
+    entries = counted(range(unsure), "entry", "entries")
+    return f"{entries} at the end of its log may not be committed, and would be lost" if unsure > 0 else ""
 
 
 @once

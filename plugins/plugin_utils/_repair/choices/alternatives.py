@@ -4,14 +4,15 @@ from __future__ import annotations
 
 from collections.abc import Iterable, Iterator, Sequence
 from dataclasses import replace
+from functools import partial
 
 from ..._diagnose.common.node_gates import is_blank
 from ..._diagnose.common.sizes import grouped
-from ...model import Choice, Cluster, Refusal
+from ...model import Choice, Cluster, Refusal, effects_of
 from ..binding import name_of, to_give
 from ..consents import APPLY, names_in, terms_of
 from .backup_choices import for_missing
-from .consent_terms import LABELS, TERMS, Terms
+from .consent_terms import TERMS, Terms
 
 __all__ = ["choices_for", "of_consent"]
 
@@ -52,8 +53,7 @@ def of_consent(consent: str, change: str = "") -> Choice:
     choices = [
         Choice(
             change if change and terms is TERMS[APPLY] else _said(terms.does, values),
-            # mypy cannot tell that the keys of LABELS name only the fields that hold lists of texts.
-            **{name: tuple(_said(text, values) for text in getattr(terms, name)) for name in LABELS},  # type: ignore[arg-type]
+            **effects_of([terms], partial(_said, values=values)),
         )
         for terms, values in _terms(names_in(consent))
     ]
@@ -90,9 +90,7 @@ def _from_backup(refusals: Sequence[Refusal], cluster: Cluster) -> list[Choice]:
 
 def _together(choices: Sequence[Choice]) -> Choice:
     """Return one choice that does all of these."""
-    texts = {name: _distinct(text for each in choices for text in getattr(each, name)) for name in LABELS}
-    # mypy cannot tell that the keys of LABELS name only the fields that hold lists of texts.
-    return Choice("; and ".join(_distinct(each.does for each in choices if each.does)), **texts)  # type: ignore[arg-type]
+    return Choice("; and ".join(_distinct(each.does for each in choices if each.does)), **effects_of(choices))
 
 
 def _distinct(texts: Iterable[str]) -> tuple[str, ...]:

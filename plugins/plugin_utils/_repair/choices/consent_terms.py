@@ -4,22 +4,17 @@ from __future__ import annotations
 
 from dataclasses import dataclass
 
-__all__ = ["LABELS", "TERMS", "Terms"]
+from ...model import Effects
 
-# The fields of Terms and of model.Choice that hold lists of texts, in the order in which the operator reads them.
-LABELS = {"loses": "Loses", "keeps": "Keeps", "risks": "Risks", "leaves": "Then", "needs": "Needs"}
+__all__ = ["TERMS", "Terms"]
 
 
 @dataclass(frozen=True, kw_only=True)
-class Terms:
-    """What holds wherever a consent is asked for. "{}" stands for its value. See model.Choice for the other fields."""
+class Terms(Effects):
+    """What holds wherever a consent is asked for. "{}" in a text stands for the consent's value."""
 
+    # Imperative, as in model.Choice.
     does: str
-    loses: tuple[str, ...] = ()
-    keeps: tuple[str, ...] = ()
-    risks: tuple[str, ...] = ()
-    leaves: tuple[str, ...] = ()
-    needs: tuple[str, ...] = ()
     # Work by hand that is better than a yes, if it is possible.
     first: str = ""
     # Work by hand that is as good as a yes.

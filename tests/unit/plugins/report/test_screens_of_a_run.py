@@ -52,7 +52,7 @@ def test_the_ending_of_a_repair_whose_rest_needs_a_consent():
     ending = screen(with_swap_line(), "end", done=[SWAP_OFF], told=Told())
     assert " 1 w1: swap will be on after the next boot" in ending
     assert "Next step: On w1, this run has repaired all that it was allowed to. The repair of problem 1" in ending
-    assert "on w1: choice A needs consent" in ending
+    assert "on w1: the repair (choice A below) needs consent" in ending
     assert "A: Keep swap disabled after a reboot: comment out /swap.img in /etc/fstab." in ending
     assert ending.count("comment out") == 1
     assert "to do:\n - Choose what to do about problem 1 (swap will be on after the next boot" in ending

@@ -106,9 +106,9 @@ def _of_source(source: Source, cluster: Cluster) -> Choice:
             f"the file has no checksum and could not be read ({source.unchecked}). If a part of it is missing,"
             " Kubernetes deletes the objects and volumes whose owner or claim is lost"
         )
-        return Choice(does, (*loses, *lacks), risks=(risk,), needs=needs, consent=consent)
+        return Choice(does, loses=(*loses, *lacks), risks=(risk,), needs=needs, consent=consent)
     if source.salvage is None or not source.is_salvaged:
-        return Choice(does, (*loses, *lacks) or ("no loss is known",), consent=consent)
+        return Choice(does, loses=(*loses, *lacks) or ("no loss is known",), consent=consent)
     found = source.salvage
     loses = (*salvage_text.lost(found), *loses, *lacks)
     if not loses:
@@ -117,7 +117,7 @@ def _of_source(source: Source, cluster: Cluster) -> Choice:
             "nothing: the database and the log have every change that etcd stored" if is_whole else "no loss is known",
         )
     keeps = (salvage_text.saved(found), *salvage_text.precautions(found))
-    return Choice(does, loses, keeps, tuple(salvage_text.risks(found)), needs, consent=consent)
+    return Choice(does, loses=loses, keeps=keeps, risks=tuple(salvage_text.risks(found)), needs=needs, consent=consent)
 
 
 def _lacks(source: Source) -> tuple[str, ...]:

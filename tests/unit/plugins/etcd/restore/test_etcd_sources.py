@@ -163,7 +163,7 @@ def test_the_operator_decides_about_a_member_that_differs_from_its_peer() -> Non
 
 
 @pytest.mark.parametrize(
-    ("commit", "lacks"), [(700, "up to 1 entries at the end of its log"), (730, "30 more than this member")]
+    ("commit", "lacks"), [(700, "1 entry at the end of its log"), (730, "30 more than this member")]
 )
 def test_the_log_of_a_member_without_a_database_shows_what_the_survivor_lacks(commit: int, lacks: str) -> None:
     survivor = facts(1, **SILENT, db_revision=600, wal_end=position("3 700 701"))

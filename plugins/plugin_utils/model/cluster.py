@@ -1,72 +1,50 @@
-"""The values that flow through one run: inspected nodes in, findings and steps out.
-
-Everything here is frozen and uses no Ansible, file or clock, so judging and planning can be tested on any machine.
-"""
+"""What a run has read: the facts of each node, and of the cluster as a whole."""
 
 from __future__ import annotations
 
-from collections.abc import Callable, Mapping
-from dataclasses import dataclass, field, fields, replace
+from collections.abc import Callable
+from dataclasses import dataclass, field, replace
 from datetime import datetime
 from functools import cached_property, wraps
-from typing import TYPE_CHECKING, Any, Concatenate, Generic, Literal, ParamSpec, TypeVar, cast
+from typing import Any, Concatenate, ParamSpec, TypeVar, cast
 
-from ._inspect.addons.addon_facts import AddonFacts
-from ._inspect.apiserver.apiserver import ApiserverFacts
-from ._inspect.applications.applications import Applications
-from ._inspect.backup import Backup
-from ._inspect.boot.boot import BootFacts
-from ._inspect.cold.cold_facts import ColdFacts
-from ._inspect.comparing.last_healthy import LastHealthy
-from ._inspect.comparing.views import Comparison, Subject
-from ._inspect.controllers.controllers import ControllersFacts
-from ._inspect.edits.history import History
-from ._inspect.encryption.encryption import EncryptionProof
-from ._inspect.etcd.etcd import EtcdFacts
-from ._inspect.etcd.etcd_cluster_match import addresses, remote
-from ._inspect.etcd.placed import Placed
-from ._inspect.etcd.salvage import Salvage
-from ._inspect.experiments.experiments import Experiment
-from ._inspect.fencing.running import Running
-from ._inspect.fencing.silent import SilentNode
-from ._inspect.functions.questions import Asked, Services
-from ._inspect.host.host import HostFacts
-from ._inspect.host.motion import Motion
-from ._inspect.host.run_lock import Holder
-from ._inspect.kubelet.kubelet import KubeletFacts
-from ._inspect.layout import Layout
-from ._inspect.logs.messages import Messages
-from ._inspect.network.traces import Traces
-from ._inspect.pki.pki import PkiFacts
-from ._inspect.pki.stored_tokens import StoredTokens
-from ._inspect.pods.canary import PodCanary
-from ._inspect.pods.volume_state import VolumeState
-from ._inspect.precheck import Precheck
-from ._inspect.rbac.rbac import RbacFacts
-from ._inspect.runtime.layers import ImageDamage
-from ._inspect.runtime.runtime import RuntimeFacts
-from ._inspect.site.site import SiteResult
-from .codec import INTERNAL, from_plain
+from .._inspect.addons.addon_facts import AddonFacts
+from .._inspect.apiserver.apiserver import ApiserverFacts
+from .._inspect.applications.applications import Applications
+from .._inspect.backup import Backup
+from .._inspect.boot.boot import BootFacts
+from .._inspect.cold.cold_facts import ColdFacts
+from .._inspect.comparing.last_healthy import LastHealthy
+from .._inspect.comparing.views import Comparison, Subject
+from .._inspect.controllers.controllers import ControllersFacts
+from .._inspect.edits.history import History
+from .._inspect.encryption.encryption import EncryptionProof
+from .._inspect.etcd.etcd import EtcdFacts
+from .._inspect.etcd.etcd_cluster_match import addresses, remote
+from .._inspect.etcd.placed import Placed
+from .._inspect.etcd.salvage import Salvage
+from .._inspect.experiments.experiments import Experiment
+from .._inspect.fencing.running import Running
+from .._inspect.fencing.silent import SilentNode
+from .._inspect.functions.questions import Asked, Services
+from .._inspect.host.host import HostFacts
+from .._inspect.host.motion import Motion
+from .._inspect.host.run_lock import Holder
+from .._inspect.kubelet.kubelet import KubeletFacts
+from .._inspect.layout import Layout
+from .._inspect.logs.messages import Messages
+from .._inspect.network.traces import Traces
+from .._inspect.pki.pki import PkiFacts
+from .._inspect.pki.stored_tokens import StoredTokens
+from .._inspect.pods.canary import PodCanary
+from .._inspect.pods.volume_state import VolumeState
+from .._inspect.precheck import Precheck
+from .._inspect.rbac.rbac import RbacFacts
+from .._inspect.runtime.layers import ImageDamage
+from .._inspect.runtime.runtime import RuntimeFacts
+from .._inspect.site.site import SiteResult
 
-__all__ = [
-    "LAYERS",
-    "Args_co",
-    "Choice",
-    "Cluster",
-    "Finding",
-    "Forecast",
-    "Judgement",
-    "Node",
-    "Outcome",
-    "Refusal",
-    "Severity",
-    "Step",
-    "facts_of",
-    "once",
-]
-
-Severity = Literal["critical", "warning", "info"]
-State = Literal["ok", "found", "not_applicable", "could_not_tell"]
+__all__ = ["LAYERS", "Cluster", "Node", "facts_of", "once"]
 
 # The order of inspection, root causes and repair. One exception: the phase etcd_hold runs before kubelets start.
 LAYERS = ("host", "runtime", "pki", "kubelet", "etcd", "apiserver", "rbac", "controllers")
@@ -357,227 +335,3 @@ def once(function: Callable[Concatenate[Cluster, P], T]) -> Callable[Concatenate
         return result
 
     return kept
-
-
-@dataclass(frozen=True)
-class Finding:
-    """One thing that is wrong on one node, or with one object of the API."""
-
-    # Stable: <layer>.<what>.
-    code: str
-    host: str
-    severity: Severity
-    # One sentence: what is wrong.
-    summary: str
-    # numbers, files, exact lines.
-    evidence: tuple[str, ...] = ()
-    # "<code>@<host>" of the finding that explains this one; empty for a root cause.
-    cause: str = ""
-    # The kind of the step that repairs the finding, if any. Filled in by _repair.
-    repair: str = ""
-    # The name that the repair needs in kuberevive_allow, if any. Filled in by _repair.
-    consent: str = ""
-    # The pages of the manual that explain the finding.
-    refs: tuple[str, ...] = ()
-    # May resolve by itself within minutes (a probe not green yet, a lease not renewed yet).
-    settling: bool = False
-    # The name of the add-on or the component, where one code stands for several.
-    about: str = ""
-    # The operator's reason and last day, if kuberevive_accept has the finding.
-    accepted: str = ""
-    # The summary as the check gave it, if a hint at recent edits was added since.
-    own_summary: str = field(default="", metadata=INTERNAL)
-    # What the summary quotes from the node: paths, addresses, components, and the messages of other programs.
-    quoted: tuple[str, ...] = field(default=(), metadata=INTERNAL)
-    # Of a finding boot.*: the positions of what it reports among the differences of its host's next boot.
-    differences: tuple[int, ...] = field(default=(), metadata=INTERNAL)
-    # The recently edited file that the summary hints at, and the keys of the edited lines.
-    edited: tuple[str, ...] = field(default=(), metadata=INTERNAL)
-
-    @property
-    def observed(self) -> tuple[str, ...]:
-        """Return the texts in which a path, a value or another program's error may be looked up."""
-        return (*self.quoted, *self.evidence)
-
-    # KIND/NAMESPACE/NAME or KIND/NAME, if the finding is about an object. `host` is then the node that has read it.
-    object: str = ""
-    # The pods (NAMESPACE/NAME) and workloads (KIND/NAMESPACE/NAME) that do not run because of this finding.
-    explains: tuple[str, ...] = field(default=(), metadata=INTERNAL)
-
-    @property
-    def place(self) -> str:
-        """Return what the finding is about: its object, or else its node."""
-        return self.object or self.host
-
-    @property
-    def id(self) -> str:
-        """Return "<code>@<host>", by which other findings name this one as their cause."""
-        return f"{self.code}@{self.host}"
-
-
-@dataclass(frozen=True)
-class Outcome:
-    """One check's result for one node."""
-
-    code: str
-    host: str
-    state: State
-    # The reason for not_applicable or could_not_tell. The fields below apply only to could_not_tell.
-    why: str = ""
-    # Why the cluster cannot be called healthy without this result; empty if the check is not vital.
-    vital: str = ""
-    # The tool that is missing, if any.
-    lacks: str = ""
-    # Hosts on which that tool is missing.
-    on: tuple[str, ...] = ()
-    # False if the check's layer was not inspected, or the check itself failed.
-    has_run: bool = True
-    # "<code>@<host>" of the finding that kept the check from getting an answer, if any.
-    cause: str = ""
-
-
-@dataclass(frozen=True)
-class Choice:
-    """One way in which the operator can go on. Each text is a sentence without its capital letter and full stop."""
-
-    # Imperative: "salvage the etcd database of m1".
-    does: str
-    # What is gone afterwards, that of the operator's applications first. Empty is no claim that nothing is lost.
-    loses: tuple[str, ...] = ()
-    # What stays, if the operator could fear that it does not.
-    keeps: tuple[str, ...] = ()
-    # What is down meanwhile, and what may go wrong.
-    risks: tuple[str, ...] = ()
-    # What the operator must have, or make sure of, before.
-    needs: tuple[str, ...] = ()
-    # What is still broken, or still to do, afterwards.
-    leaves: tuple[str, ...] = ()
-    # Of the proposed repair: what stays broken if the operator does nothing, if the plan knows that.
-    stays: str = ""
-    # This is the repair that was planned or refused, and no alternative to it.
-    is_proposed: bool = False
-    # An alternative that is better than the proposed repair, if it is possible, and so is listed before it.
-    is_preferred: bool = False
-    # The consents that the choice takes, separated by spaces.
-    consent: str = ""
-    # The playbook that makes the choice, such as "restore-etcd". If empty, the run's own command does.
-    # A choice without a consent, a playbook or variables has no command: the operator makes it by hand.
-    playbook: str = ""
-    # The variables to set for that.
-    variables: dict[str, str] = field(default_factory=dict, hash=False)
-
-
-# The TypedDict of a repair's arguments. Only mypy needs the default, which Python supports from 3.13 on.
-if TYPE_CHECKING:
-    import typing_extensions
-
-    _Untyped = Mapping[str, object]
-    Args_co = typing_extensions.TypeVar("Args_co", bound=_Untyped, default=_Untyped, covariant=True)
-else:
-    Args_co = TypeVar("Args_co", covariant=True)
-
-
-@dataclass(frozen=True)
-class Step(Generic[Args_co]):
-    """One repair on one node. args are plain JSON values, none of them secret."""
-
-    kind: str
-    # One of _repair.phases.PHASES: the play that runs the step.
-    phase: str
-    host: str
-    # imperative, for the operator: "renew 9 certificates".
-    title: str
-    # The codes of the findings that the step repairs.
-    codes: tuple[str, ...]
-    args: Args_co = field(default_factory=cast(Any, dict))
-    consent: str = ""
-    # ISO 8601 time of the inspection from which the step was planned.
-    seen_at: str = ""
-    # The bound consents that cover the step, separated by spaces.
-    bound_consent: str = ""
-    # What the operator has to know after the step, such as who will undo it.
-    warnings: tuple[str, ...] = ()
-    # The step and its alternatives, if the operator has any.
-    choices: tuple[Choice, ...] = field(default=(), metadata=INTERNAL)
-
-    @classmethod
-    def from_plain(cls, data: Mapping[str, Any]) -> Step:
-        """Build a Step from the judge action's result, ignoring extra keys. Raise TypeError if a field is missing."""
-        return from_plain(cls, {f.name: data[f.name] for f in fields(cls) if f.name in data})
-
-    @property
-    def id(self) -> str:
-        """Return "<kind>@<host>", which is unique within one plan."""
-        return f"{self.kind}@{self.host}"
-
-
-@dataclass(frozen=True)
-class Refusal:
-    """A known repair that is not run, for example for lack of consent, proof or a CA."""
-
-    kind: str
-    host: str
-    codes: tuple[str, ...]
-    # One sentence, with what would be needed.
-    reason: str
-    # The consent that would allow the repair; empty if none would.
-    consent: str = ""
-    # An earlier repair of the same run may remove the reason.
-    later: bool = False
-    # What the repair would change in hand-edited files, without secrets.
-    diff: tuple[str, ...] = ()
-    # No manual action by the operator can make the repair possible.
-    is_final: bool = False
-    # A backup would supply what the repair lacks.
-    wants_backup: bool = field(default=False, metadata=INTERNAL)
-    # The reasons of other refusals that this one only passes on.
-    repeats: tuple[str, ...] = field(default=(), metadata=INTERNAL)
-    # The form of the consent that allows this repair on this host, and only what is shown here.
-    bound_consent: str = ""
-    # Each thing that a yes allows; bound_consent has their digests.
-    covers: tuple[str, ...] = field(default=(), metadata=INTERNAL)
-    # What the plan knows about this repair and its alternatives. _repair/choices/ completes the list.
-    choices: tuple[Choice, ...] = field(default=(), metadata=INTERNAL)
-    # The title of the refused step, if its consent is repair.apply=KIND, whose terms do not say what changes.
-    change: str = field(default="", metadata=INTERNAL)
-
-
-@dataclass(frozen=True)
-class Forecast:
-    """What --check expects of a run, besides the findings that would be left."""
-
-    # Findings that the steps repair, or whose symptoms they remove.
-    cleared: tuple[Finding, ...]
-    # Findings whose causes are repaired; only running components can show that they are gone.
-    awaited: tuple[Finding, ...]
-    # Checks that can only have a result after the steps.
-    unknown: tuple[Outcome, ...]
-
-
-@dataclass(frozen=True)
-class Judgement:
-    """What is wrong, what will be done, what is refused, what is unknown."""
-
-    findings: tuple[Finding, ...]
-    steps: tuple[Step, ...]
-    refusals: tuple[Refusal, ...]
-    # The outcomes in state could_not_tell.
-    unknown: tuple[Outcome, ...]
-    # All outcomes, for tests and the report.
-    outcomes: tuple[Outcome, ...] = ()
-    # Repairs that are not possible yet; the run decides after its earlier steps.
-    undecided: tuple[Refusal, ...] = ()
-    # Set at the end of --check.
-    forecast: Forecast | None = None
-    # The findings that the operator has accepted. They are not among `findings`.
-    accepted: tuple[Finding, ...] = ()
-
-    @property
-    def unproven(self) -> tuple[Outcome, ...]:
-        """Return the vital checks that could not tell, and so keep the cluster from being called healthy."""
-        return tuple(o for o in self.unknown if o.vital)
-
-    @property
-    def critical(self) -> tuple[Finding, ...]:
-        """Return the critical findings, which mean that the cluster is broken."""
-        return tuple(f for f in self.findings if f.severity == "critical")

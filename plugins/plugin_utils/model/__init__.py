@@ -1,0 +1,28 @@
+"""The values that flow through one run: inspected nodes in, findings and steps out.
+
+Everything here is frozen and uses no Ansible, file or clock, so judging and planning can be tested on any machine.
+"""
+
+from .cluster import LAYERS, Cluster, Node, facts_of, once
+from .findings import Finding, Outcome, Severity
+from .judgement import Forecast, Judgement
+from .steps import Args_co, Choice, Effects, Refusal, Step, effects_of
+
+__all__ = [
+    "LAYERS",
+    "Args_co",
+    "Choice",
+    "Cluster",
+    "Effects",
+    "Finding",
+    "Forecast",
+    "Judgement",
+    "Node",
+    "Outcome",
+    "Refusal",
+    "Severity",
+    "Step",
+    "effects_of",
+    "facts_of",
+    "once",
+]

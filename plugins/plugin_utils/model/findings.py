@@ -1,0 +1,89 @@
+"""What the checks say about the facts."""
+
+from __future__ import annotations
+
+from dataclasses import dataclass, field
+from typing import Literal
+
+from ..codec import INTERNAL
+
+__all__ = ["Finding", "Outcome", "Severity"]
+
+Severity = Literal["critical", "warning", "info"]
+State = Literal["ok", "found", "not_applicable", "could_not_tell"]
+
+
+@dataclass(frozen=True)
+class Finding:
+    """One thing that is wrong on one node, or with one object of the API."""
+
+    # Stable: <layer>.<what>.
+    code: str
+    host: str
+    severity: Severity
+    # One sentence: what is wrong.
+    summary: str
+    # numbers, files, exact lines.
+    evidence: tuple[str, ...] = ()
+    # "<code>@<host>" of the finding that explains this one; empty for a root cause.
+    cause: str = ""
+    # The kind of the step that repairs the finding, if any. Filled in by _repair.
+    repair: str = ""
+    # The name that the repair needs in kuberevive_allow, if any. Filled in by _repair.
+    consent: str = ""
+    # The pages of the manual that explain the finding.
+    refs: tuple[str, ...] = ()
+    # May resolve by itself within minutes (a probe not green yet, a lease not renewed yet).
+    settling: bool = False
+    # The name of the add-on or the component, where one code stands for several.
+    about: str = ""
+    # The operator's reason and last day, if kuberevive_accept has the finding.
+    accepted: str = ""
+    # The summary as the check gave it, if a hint at recent edits was added since.
+    own_summary: str = field(default="", metadata=INTERNAL)
+    # What the summary quotes from the node: paths, addresses, components, and the messages of other programs.
+    quoted: tuple[str, ...] = field(default=(), metadata=INTERNAL)
+    # Of a finding boot.*: the positions of what it reports among the differences of its host's next boot.
+    differences: tuple[int, ...] = field(default=(), metadata=INTERNAL)
+    # The recently edited file that the summary hints at, and the keys of the edited lines.
+    edited: tuple[str, ...] = field(default=(), metadata=INTERNAL)
+    # KIND/NAMESPACE/NAME or KIND/NAME, if the finding is about an object. `host` is then the node that has read it.
+    object: str = ""
+    # The pods (NAMESPACE/NAME) and workloads (KIND/NAMESPACE/NAME) that do not run because of this finding.
+    explains: tuple[str, ...] = field(default=(), metadata=INTERNAL)
+
+    @property
+    def observed(self) -> tuple[str, ...]:
+        """Return the texts in which a path, a value or another program's error may be looked up."""
+        return (*self.quoted, *self.evidence)
+
+    @property
+    def place(self) -> str:
+        """Return what the finding is about: its object, or else its node."""
+        return self.object or self.host
+
+    @property
+    def id(self) -> str:
+        """Return "<code>@<host>", by which other findings name this one as their cause."""
+        return f"{self.code}@{self.host}"
+
+
+@dataclass(frozen=True)
+class Outcome:
+    """One check's result for one node."""
+
+    code: str
+    host: str
+    state: State
+    # The reason for not_applicable or could_not_tell. The fields below apply only to could_not_tell.
+    why: str = ""
+    # Why the cluster cannot be called healthy without this result; empty if the check is not vital.
+    vital: str = ""
+    # The tool that is missing, if any.
+    lacks: str = ""
+    # Hosts on which that tool is missing.
+    on: tuple[str, ...] = ()
+    # False if the check's layer was not inspected, or the check itself failed.
+    has_run: bool = True
+    # "<code>@<host>" of the finding that kept the check from getting an answer, if any.
+    cause: str = ""
