@@ -1,6 +1,6 @@
 says: >-
   A worker had lost all images with the database of containerd, and the run was killed when it had copied only the pause image. The next
-  run copies the others of kube-system.
+  run copies the others of kube-system. The application's image must come from a registry, which the lab lacks.
 profile: current
 topology: 1+1
 breaks:
@@ -16,6 +16,12 @@ follows: [kubelet.pods_stuck, "node.*", "addon.*"]
 steps:
   image_copy: [w1]
   kubelet_start: [w1]
+settings: {kuberevive_settle_seconds: 90}
+ends: partly
+shows:
+  - 'Solve problem 1 by hand: let w1 pull the image'
+  - 'Verdict: 1 critical, 0 warnings'
+  - 'workload.down on deployment/shop/web: .*pull'
 prove:
   - {at: w1, sh: "ctr -n k8s.io images ls -q | grep -q /kube-proxy:"}
   - {at: m1, sh: "kubectl -n kube-system rollout status daemonset kube-proxy --timeout=90s"}

@@ -10,6 +10,7 @@ from ..._inspect.applications.applications import Workload
 from ...model import Cluster, Finding
 from ..common.failure_rules import search
 from ..common.functions import BREAKS, shown_by
+from ..common.shared_causes import NO_POD_STARTS
 from ..complaints.errors import read_error, webhook_in
 from ..complaints.following import causes_of_pods_error
 from .accounts import Account, accounts
@@ -96,6 +97,8 @@ def _likely(account: Account, findings: Sequence[Finding], cluster: Cluster) -> 
         yield from (f for f in findings if f.code == code and (where or (host and f.host == host.name)))
     yield from _on(node, (*_OF_ANY_POD, *_OF_A_NODE), findings, cluster)
     critical = [finding for finding in findings if finding.severity == "critical"]
+    if not account.error.is_logged:  # an application that logs its error has been started
+        yield from _on(node, NO_POD_STARTS, critical, cluster)
     is_of_network = search(text, "connection_fails", "application_lacks_server")
     needs = ("start_pod", "pod_address", "volumes", *(_OF_THE_NETWORK if is_of_network or not text else ()))
     for finding in critical:

@@ -7,6 +7,7 @@ __all__ = [
     "CONTAINER_UNUSABLE",
     "MEMBER_LOST",
     "NODE_NOT_READY",
+    "NO_POD_STARTS",
     "NO_STATIC_PODS",
     "SHARED_KEYS_UNUSABLE",
 ]
@@ -62,4 +63,11 @@ NO_STATIC_PODS = (
     "runtime.cgroup_driver",
     "kubelet.resolver_missing",
     "node.pods_killed",
+)
+# What can keep the kubelet from starting any pod on the finding's node.
+NO_POD_STARTS = (
+    *("kubelet.resolver_missing", "kubelet.network_config_missing", "kubelet.network_plugin_missing"),
+    *("kubelet.pod_addresses_exhausted", "runtime.database_corrupted", "runtime.down", "runtime.image_missing"),
+    *("runtime.image_damaged", "runtime.container_orphaned", "kubelet.cgroup_driver", "runtime.cgroup_driver"),
+    *("runtime.cri_not_loaded", "host.disk_full", "host.inodes_exhausted", "host.readonly_root"),
 )

@@ -8,7 +8,7 @@ from ...model import Cluster, Node, once
 from ..common.checklist import CouldNotTell, Found, NotApplicable, Ok, Verdict, check
 from ..common.functions import Proof
 from ..common.node_gates import briefly
-from ..common.shared_causes import CERT_UNUSABLE, NODE_NOT_READY
+from ..common.shared_causes import CERT_UNUSABLE, NO_POD_STARTS, NODE_NOT_READY
 from ..workloads.answers import answers_of, attempted, failed_questions
 from .large_packets import losses, lost_above, size_proofs
 from .node_ports import closed_ports, open_on, port_proofs, unreached
@@ -20,9 +20,7 @@ _REPORTED = 60  # seconds after its start by which a kubelet has updated the sta
 _UNPROVEN = "the network of the pods may be broken"
 _NO_LEADER = ("controllers.down@any", "controllers.lease_stale@any")
 _NO_START = (
-    *("kubelet.network_plugin_missing", "kubelet.network_config_missing", "kubelet.resolver_missing"),
-    *("kubelet.pod_addresses_exhausted", "kubelet.cgroup_driver", "kubelet.network_differs", "runtime.image_missing"),
-    *("kubelet.pods_stuck", "host.disk_full", "node.cache_outdated", "node.not_ready"),
+    *(*NO_POD_STARTS, "kubelet.network_differs", "kubelet.pods_stuck", "node.cache_outdated", "node.not_ready"),
     *("apiserver.webhook_unavailable@any", "apiserver.admission_failing@any", "etcd.no_space@any", *_NO_LEADER),
     *("etcd.cluster_empty@any", *NODE_NOT_READY),
 )

@@ -9,6 +9,7 @@ from ..addons.faults import cause_of, last_words
 from ..common.checklist import CouldNotTell, Found, NotApplicable, Ok, Verdict, check
 from ..common.log_lines import innermost
 from ..common.node_gates import briefly
+from ..common.shared_causes import NO_POD_STARTS
 from ..common.sizes import counted
 from ..edits.failure import broken, failure_of
 from ..scheduling.pressure import only_lingers
@@ -18,25 +19,7 @@ from ..workloads.roles import workload_of
 
 __all__: list[str] = []
 
-_NO_SANDBOX = (
-    "kubelet.resolver_missing",
-    "kubelet.network_config_missing",
-    "kubelet.network_plugin_missing",
-    "kubelet.pod_addresses_exhausted",
-    "runtime.database_corrupted",
-    "runtime.down",
-    "runtime.image_missing",
-    "runtime.image_damaged",
-    "runtime.container_orphaned",
-    "kubelet.cgroup_driver",
-    "runtime.cgroup_driver",
-    "runtime.cri_not_loaded",
-    "host.disk_full",
-    "host.inodes_exhausted",
-    "host.readonly_root",
-    "host.bridge_unfiltered",
-    "addon.proxy_server_unreachable@any",
-)
+_NO_SANDBOX = (*NO_POD_STARTS, "host.bridge_unfiltered", "addon.proxy_server_unreachable@any")
 _NO_PLUGIN = ("node.essential_pod_down", "addon.network_broken@any")
 _STEPS = {
     "sandbox": "no sandbox",

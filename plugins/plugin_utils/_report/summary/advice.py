@@ -39,6 +39,7 @@ _COMPONENTS = {
     "controllers": ("kube-controller-manager", "kube-scheduler"),
 }
 _LOG = "remove the cause of the last error in the log"
+_NO_IMAGE = "let {} pull the image that the problem names, or import that image there"
 _PODS = "kubectl get pods -A -o wide --field-selector status.phase!=Running,status.phase!=Succeeded"
 _EVENTS = "kubectl get events -A --field-selector type=Warning"
 _KERNEL = "journalctl -k -p warning -n 40 --no-pager"
@@ -182,7 +183,8 @@ def advice_for(finding: Finding, cluster: Cluster) -> Advice:
     if finding.code in CODES and (account := accounts(cluster).get(finding.object)) and account.pod:
         space, pod = account.pod.name.split("/")
         shows = ("logs", pod, "--all-containers") if account.error.is_logged else ("describe", "pod", pod)
-        return Advice(usual.text, shlex.join(("kubectl", "-n", space, *shows)))
+        text = _NO_IMAGE.format(account.pod.node) if "ImagePull" in account.pod.status else usual.text
+        return Advice(text, shlex.join(("kubectl", "-n", space, *shows)))
     if finding.code == "kubelet.pods_stuck" and node is not None:
         remedy = next((each.advice for each in obstacles(node, cluster)), "") if node.kubelet is not None else ""
         failures = filter(None, (failure_of(cluster, node, name) for name in broken(cluster, node)))

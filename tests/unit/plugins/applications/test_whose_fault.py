@@ -28,6 +28,7 @@ from ansible_collections.kuberevive.cluster.plugins.plugin_utils._diagnose.appli
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._diagnose.applications.outages import api_lost_at
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._inspect.pods.pods import Pods, StartError
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._report.report import end
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._report.summary.advice import advice_for
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._run.judgement import judged
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils.model import Finding, Node
 
@@ -279,6 +280,26 @@ def test_a_finding_is_the_cause_if_it_names_the_pod_or_fits_its_error(log, other
     cluster = rebooted().workload("Deployment", "shop/web", pod).read()
     linked, __ = with_workload_causes((*findings(cluster), other), cluster)
     assert linked.cause == (other.id if is_cause else "")
+
+
+@pytest.mark.parametrize("code", ["runtime.image_damaged", "runtime.cri_not_loaded", "host.inodes_exhausted"])
+@pytest.mark.parametrize(
+    ("pod", "host", "is_cause"),
+    [
+        (crashing([WEEK, *crash_loop(HOUR - 30)]), "w1", True),
+        (crashing([WEEK, *crash_loop(HOUR - 30)]), "m1", False),
+        (crashing([WEEK, *crash_loop(HOUR - 30)]) | {"log": ["FATAL: the ledger is sealed"]}, "w1", False),
+    ],
+)
+def test_what_keeps_a_node_from_starting_pods_explains_those_that_logged_nothing(code, pod, host, is_cause):
+    cluster, other = rebooted().workload("Deployment", "shop/web", pod).read(), Finding(code, host, "critical", "")
+    linked, __ = with_workload_causes((*findings(cluster), other), cluster)
+    assert linked.cause == (other.id if is_cause else "")
+
+
+def test_the_advice_for_a_missing_image_names_the_node():
+    cluster = rebooted().workload("Deployment", "shop/web", RAN_UNTIL_THE_BOOT["its image is gone"]).read()
+    assert advice_for(findings(cluster)[0], cluster).text.startswith("let w1 pull the image")
 
 
 def test_the_claims_volumes_and_attachments_of_a_waiting_pod_are_read():
