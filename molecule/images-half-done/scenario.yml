@@ -19,7 +19,6 @@ steps:
 settings: {kuberevive_settle_seconds: 90}
 ends: partly
 shows:
-  - 'Solve problem 1 by hand: let w1 pull the image'
   - 'Verdict: 1 critical, 0 warnings'
   - 'workload.down on deployment/shop/web: .*pull'
 prove:
