@@ -4,7 +4,7 @@ topology: 1+1
 breaks:
   - {fault: pki.made_anew}
   - {fault: pki.old_keys_deleted}
-settle: 45
+settle: 75 # after the reboot, the controllers must have their leases again
 allow: [pki.new_keys]
 finds:
   pki.ca_differs: [m1]

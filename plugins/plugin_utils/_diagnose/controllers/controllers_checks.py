@@ -314,7 +314,9 @@ def _reasons(name: str, cluster: Cluster) -> Iterator[str]:
         each = master.controllers.controller(name) if master.controllers is not None else None
         if each is None:
             continue
-        last = each.refusal_line or (each.log_tail[-1] if each.log_tail else "no log lines")
+        is_of_earlier_process = each.refusal_at is not None and each.refusal_at.timestamp() < each.started
+        refusal = "" if is_of_earlier_process else each.refusal_line
+        last = refusal or (each.log_tail[-1] if each.log_tail else "no log lines")
         yield f"{master.name}: {'running' if each.started else 'no process'}; {excerpt(last)}"
 
 

@@ -47,6 +47,17 @@ def test_a_stale_lease_is_reported_once_and_on_its_holder() -> None:
     assert "not been renewed for 95 s" in findings["controllers.lease_stale@m2"].summary
 
 
+@pytest.mark.parametrize(("started", "quoted"), [(EPOCH - 90, "forbidden"), (0, "forbidden"), (EPOCH - 5, "starting")])
+def test_a_stale_lease_quotes_no_error_of_a_process_that_was_replaced(started, quoted):
+    logged = {"refusal_line": "forbidden", "refusal_at": NOW - timedelta(seconds=60), "log_tail": ("starting",)}
+    old = controllers(
+        leases=leases({BOTH[0]: 95.0, BOTH[1]: 3.0, "m1": 1.0, "m2": 1.0, "w1": 1.0}, holder="m2"),
+        controllers=(controller(BOTH[0], started=started, **logged), controller(BOTH[1])),
+    )
+    findings = found(cluster(m1={"controllers": old}, m2={"controllers": old}))
+    assert findings["controllers.lease_stale@m2"].evidence[-1].endswith(f"; {quoted}")
+
+
 @pytest.mark.parametrize("ages", [{BOTH[0]: 90000.0, BOTH[1]: 3.0}, {BOTH[1]: 3.0}], ids=["an old lease", "none"])
 @pytest.mark.parametrize("runs", [True, False])
 def test_without_leader_election_nobody_renews_a_lease(ages: dict[str, float], runs: bool) -> None:
