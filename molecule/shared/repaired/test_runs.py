@@ -11,7 +11,7 @@ import pytest
 
 from scenarios.leaks import disguises, encryption_keys, left_on_nodes
 from scenarios.nodes import ask, ballast, digest, key_material
-from scenarios.runs import lab, report_of
+from scenarios.runs import ends_backoff, lab, report_of
 from scenarios.story import Story
 from scenarios.undo import of_killed_runs
 
@@ -23,8 +23,10 @@ def test_the_steps_are_those_that_were_predicted(story: Story) -> None:
     assert {(s["kind"], s["host"]) for s in failed} == expected, [(s["kind"], s["host"], s["msg"]) for s in failed]
     taken = story.placed((s["kind"], s["host"]) for s in done)
     assert story.steps - taken - of_killed_runs(story) == set()
-    assert story.needless({(s["kind"], s["host"]) for s in done}) == []
-    assert story.needless((s["kind"], s["host"]) for s in done if s["lines"]) == [], "made too often"
+    repairs = [s for s in done if not ends_backoff(s)]
+    assert story.needless({(s["kind"], s["host"]) for s in repairs}) == []
+    assert story.needless((s["kind"], s["host"]) for s in repairs if s["lines"]) == [], "made too often"
+    assert {s["host"] for s in done if ends_backoff(s)} <= {*story.masters, *story.members}
 
 
 @pytest.mark.only.with_args(lambda story: story.fails)
