@@ -10,5 +10,6 @@ allow: [node.volume_stuck]
 finds:
   node.storage_driver_missing: [w1]
 follows: ["workload.*"]
+shows: ["Every workload has its pods"]
 steps:
   volume_release: [w1]

@@ -136,8 +136,8 @@ class Site:
             labels = {"app": own, "pod-template-hash" if kind == "Deployment" else "controller-revision-hash": "5d4"}
             labels |= {"statefulset.kubernetes.io/pod-name": f"{own}-{number}"} if kind == "StatefulSet" else {}
             prefix = f"{own}-5d4-" if kind == "Deployment" else f"{own}-"
-            about = {"labels": labels, "generateName": prefix}
-            self.pod(f"{name}-{number}", about=about, owner=kind, image=f"{own}:1", **{"created": changed, **pod})
+            about = {"labels": labels, "generateName": prefix, **pod.get("about", {})}
+            self.pod(f"{name}-{number}", owner=kind, image=f"{own}:1", **{"created": changed, **pod, "about": about})
         return self
 
     def pod(self, name, *, node="w1", status="Running", phase="Running", created=_LONG_AGO, unready=None, **more):

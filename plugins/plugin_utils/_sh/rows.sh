@@ -129,6 +129,8 @@ KR_ROWS='
     about = meta(); at = word(about, "creationTimestamp"); split(cell[2], of, "/"); gsub(/ /, "_", cell[3])
     owner = owned(); print "uid", word(about, "uid")
     if (cell[3] ~ /^(Running|Completed)$/ && cell[6] != home && cell[6] ~ /^[0-9a-f]/ && at > newest) newest = at
+    # Since 1.31, a pod that is being deleted shows how its containers have ended.
+    if (about ~ /"deletionTimestamp":/) cell[3] = "Terminating"
     if (cell[3] == "Running" && of[1] == of[2]) readies[owner ~ /^(DaemonSet|Node)\//]++
     else if (cell[3] !~ /^(Completed|Evicted)$/ && waits++ < 500)
       print "pod", word(about, "namespace") "/" cell[1], word(about, "uid"), cell[3], at, owner

@@ -4,6 +4,7 @@ from __future__ import annotations
 
 from collections.abc import Iterator
 
+from ..._inspect.pods.pods import WaitingPod
 from ...model import Cluster, Node
 from ..common.checklist import CouldNotTell, Found, Ok, Verdict, check
 from ..common.node_gates import briefly
@@ -135,16 +136,16 @@ def _daemons(node: Node, cluster: Cluster) -> list[Verdict]:
     breaks=("volumes@here",),
 )
 def _drivers(node: Node, cluster: Cluster) -> list[Verdict]:
-    """Pods wait for a CSI driver that the kubelet does not know. A warning if only one workload needs it, and no
-    driver's pod is down.
+    """Pods wait for a CSI driver that the kubelet does not know. A warning if only one workload needs it, has
+    never mounted its volume, and no driver's pod is down.
 
     Repair: repair its cause. If the driver runs, `volume_release`, with consent: restarts its registrar.
     """
     is_down = any(role_of(workload_of(pod)) is STORAGE for pod in daemons_down(node))
     return [
         Found(
-            "critical" if is_down or len({pod.owner or pod.name for pod in pods}) > 1 else "warning",
-            f"{node.name} cannot mount volumes of {driver}: that driver is not registered with its kubelet",
+            "critical" if is_down or _has_worked_or_is_shared(pods) else "warning",
+            f"{node.name} cannot mount or unmount volumes of {driver}: that driver is not registered with its kubelet",
             (f"waiting: {briefly([pod.name for pod in pods])}",),
             settling=True,
             about=driver,
@@ -152,3 +153,8 @@ def _drivers(node: Node, cluster: Cluster) -> list[Verdict]:
         )
         for driver, pods in unregistered_drivers(node).items()
     ] or [Ok()]
+
+
+def _has_worked_or_is_shared(pods: list[WaitingPod]) -> bool:
+    """Tell whether the name of the driver cannot be one team's typo."""
+    return any(pod.status == "Terminating" for pod in pods) or len({pod.owner or pod.name for pod in pods}) > 1

@@ -6,7 +6,7 @@ from collections.abc import Iterator
 from dataclasses import dataclass, field, replace
 
 from ..._inspect.applications.applications import Applications, Pod, Workload
-from ...model import Cluster, once
+from ...model import Cluster, Node, once
 from ..common.checklist import NotApplicable, Ok, Verdict
 from ..common.failure_rules import first_of, search
 from ..common.node_gates import briefly
@@ -19,6 +19,7 @@ from .silence import host_of, silent_nodes
 __all__ = ["Account", "account_of", "accounts", "nothing_found"]
 
 _REPLACED = 3600  # seconds after an outage in which a pod that somebody has deleted is taken for an attempt at a repair
+_CLEAN_UP = 60  # seconds in which a kubelet kills the containers of a deleted pod, and unmounts its volumes
 _CLOCKS = 2  # seconds
 
 
@@ -131,10 +132,19 @@ def _of_pod(pod: Pod, workload: Workload, facts: Applications, cluster: Cluster)
         outage = _outage(pod, pod.noticed, error, workload, cluster)
     outage = outage or _seen_before(workload, facts)
     is_faulty = _is_of_node(error) and bool(elsewhere or began.ran_until)
+    if _is_never_removed(pod, host, cluster):
+        error, is_faulty = LastError(f"its kubelet does not finish the deletion of {pod.name}"), True
+        outage = outage or f"the deletion of {pod.name}"  # so that a recovery also waits for its successor
     is_unknown = runs is None and host is not None and not host.outside and host.seen_at and _crashes(pod)
     doubt = _doubt(f"{pod.node} has not said since when", cluster) if is_unknown and not outage else ""
     since = min(since, facts.down_before.get(workload.object, since))
     return Account(workload, pod, since, error, outage, pod.node if is_faulty else "", evidence, doubt)
+
+
+def _is_never_removed(pod: Pod, host: Node | None, cluster: Cluster) -> bool:
+    """Tell whether a deleted pod has outlived its grace period, although only its running kubelet holds it back."""
+    due = max(pod.deleted, kubelet_started(host) if host else 0) + _CLEAN_UP
+    return bool(pod.deleted) and not pod.has_finalizers and due < cluster.now.timestamp()
 
 
 def _evidence(pod: Pod, began: Onset, error: LastError, elsewhere: list[str], facts: Applications) -> Iterator[str]:

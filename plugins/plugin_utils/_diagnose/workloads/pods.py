@@ -159,9 +159,10 @@ def _has_failed(pod: WaitingPod, node: Node) -> bool:
 
 
 def unregistered_drivers(node: Node) -> dict[str, list[WaitingPod]]:
-    """Map each CSI driver that the kubelet has lacked for a minute to the pods that wait for it."""
+    """Map each CSI driver that the kubelet has lacked for a minute to the pods that wait to mount or unmount."""
     found: dict[str, list[WaitingPod]] = {}
-    for error in pods_of(node).failing:
+    ending = {pod.name for pod in pods_of(node).waiting if pod.status == "Terminating"}
+    for error in (*pods_of(node).failing, *(e for e in pods_of(node).errors if e.pod in ending and e.goes_on)):
         if error.first > _RETRIED and (named := search(error.said, "storage_driver_missing")):
             found.setdefault(named["subject"], []).extend(p for p in pods_of(node).waiting if p.name == error.pod)
     return found

@@ -86,6 +86,7 @@ class Pod:
     accepted: int = 0
     # When its grace period ends, if it is being deleted.
     deleted: int = 0
+    has_finalizers: bool = False
     # When its condition Ready last became false. A container that crashes renews this time with each start.
     unready_since: int = 0
     # The same for ContainersReady, which only the kubelet sets. It is later if the kubelet was away.

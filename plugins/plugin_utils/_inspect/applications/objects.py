@@ -54,6 +54,7 @@ def pod_of(row: Row, whole: ApiObject) -> Pod:
         created=_epoch(about.get("creationTimestamp")),
         accepted=_epoch(status.get("startTime")),
         deleted=_epoch(about.get("deletionTimestamp")),
+        has_finalizers=bool(about.get("finalizers")),
         unready_since=_epoch(dig(conditions, "Ready", "lastTransitionTime")),
         noticed=_epoch(dig(conditions, "ContainersReady", "lastTransitionTime")),
         owner=f"{owner['kind']}/{owner['name']}" if owner else "",

@@ -73,3 +73,16 @@ def test_a_node_names_its_ready_pods_that_were_restarted_lately(tmp_path, shell)
     listed = "\n".join(("@code=200", *rows, "@code=200"))
     section = probe_section(shell, f"kr_text bound \"$(echo '{listed}' | kr_rows state waiting)\"", root=tmp_path)
     assert pods.parse(section).restarted == {"a/p0": 40, "a/p1": 250}
+
+
+def test_a_node_calls_a_deleted_pod_terminating_however_its_containers_have_ended(tmp_path, shell):
+    deleted = ',"deletionTimestamp":"2027-01-01T00:00:00Z"'
+    rows = (
+        f'{{"cells":["{name}","0/1","{status}","0","9d","10.0.0.1"],"object":{{"metadata":{{"name":"p","namespace":"a",'
+        f'"uid":"1","creationTimestamp":"2026-01-01T00:00:00Z"{more}}}}}}}'
+        for name, status, more in (("job", "Completed", ""), ("db", "Completed", deleted), ("web", "Error", deleted))
+    )
+    listed = "\n".join(("@code=200", *rows, "@code=200"))
+    section = probe_section(shell, f"kr_text bound \"$(echo '{listed}' | kr_rows state waiting)\"", root=tmp_path)
+    waiting = {pod.name: pod.status for pod in pods.parse(section).waiting}
+    assert waiting == {"a/db": "Terminating", "a/web": "Terminating"}

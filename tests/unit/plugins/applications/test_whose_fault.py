@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 from dataclasses import replace
+from datetime import datetime, timezone
 
 import pytest
 from builders.applications import (
@@ -295,6 +296,20 @@ def test_what_keeps_a_node_from_starting_pods_explains_those_that_logged_nothing
     cluster, other = rebooted().workload("Deployment", "shop/web", pod).read(), Finding(code, host, "critical", "")
     linked, __ = with_workload_causes((*findings(cluster), other), cluster)
     assert linked.cause == (other.id if is_cause else "")
+
+
+@pytest.mark.parametrize(
+    "shown", [{"status": "Completed", "phase": "Succeeded"}, {"status": "Error", "phase": "Failed"}, {}]
+)
+@pytest.mark.parametrize(
+    ("overdue", "finalizers", "codes"),
+    [(600, [], ["workload.node_at_fault"]), (10, [], []), (600, ["example.org/backup"], [])],
+)
+def test_a_deleted_pod_that_its_kubelet_never_removes_is_the_fault_of_the_node(shown, overdue, finalizers, codes):
+    deleted = f"{datetime.fromtimestamp(NOW - overdue, timezone.utc):%FT%TZ}"
+    pod = {"status": "Terminating", "unready": overdue, **shown}
+    pod["about"] = {"deletionTimestamp": deleted, "finalizers": finalizers}
+    assert [each.code for each in findings(Site().workload("StatefulSet", "shop/db", pod).read())] == codes
 
 
 def test_the_advice_for_a_missing_image_names_the_node():

@@ -113,6 +113,14 @@ def test_dead_storage_and_a_dead_balancer():
     ]
 
 
+@pytest.mark.parametrize(("status", "severity"), [("ContainerCreating", "warning"), ("Terminating", "critical")])
+def test_a_driver_that_has_mounted_a_volume_is_no_typo_of_one_team(status, severity):
+    said = "driver name ebs.csi.aws.com not found in the list of registered CSI drivers"
+    pod, error = WaitingPod("a/db-0", status, 900), StartError("a/db-0", "volume", said, 9, 300, 9)
+    (found,) = judge(with_pods(Pods(is_listed=True, waiting=(pod,), errors=(error,))))[0]
+    assert (found.code, found.severity, found.explains) == ("node.storage_driver_missing", severity, ("a/db-0",))
+
+
 def chained(text, *types):
     data = json.loads(text)
     return json.dumps({**data, "plugins": [*data["plugins"], *({"type": each} for each in types)]}, indent=1)
