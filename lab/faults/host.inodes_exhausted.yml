@@ -4,6 +4,8 @@ says: |
 nodes: [w1]
 steps:
   - sh: |
+      # The kubelet would delete the application's image, and the lab has no registry. Only containerd 2 can pin an image.
+      ctr -n k8s.io images label registry.k8s.io/kuberevive/web:1 io.cri-containerd.pinned=pinned >/dev/null 2>&1 || true
       mkdir -p /var/spool/postfix/maildrop
       cd /var/spool/postfix/maildrop || exit 1
       free=$(df -Pi / | awk 'NR == 2 { print $4 }')
