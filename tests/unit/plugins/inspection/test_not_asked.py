@@ -28,6 +28,7 @@ YES_OR_NO = {
     "OtherData.is_deleted": "only there if the open database was compared with that at its path",
     "Receipt.is_damaged": "from the listing of the location, which has the size of each archive",
     "VolumeFacts.has_running_pods": "from the same listing as the volumes, without which no kubelet is held",
+    "Pod.has_finalizers": _OF_POD,
     "Container.is_init": _OF_POD,
     "Container.is_ready": _OF_POD,
     "Container.is_on_probation": _OF_POD,
