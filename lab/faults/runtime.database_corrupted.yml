@@ -1,8 +1,9 @@
 says: |
   The power failed, and the disk had confirmed writes that it had not made yet: containerd's databases are torn, and it ends whenever it
-  reads them.
+  reads them. A copy of the application's image in /root/web.tar stands in for a registry.
 nodes: [m2]
 steps:
+  - sh: ctr -n k8s.io images export /root/web.tar registry.k8s.io/kuberevive/web:1 && sync || true
   - power: "off"
   - sh: |
       for db in /var/lib/containerd/io.containerd.metadata.v1.bolt/meta.db \

@@ -5,6 +5,7 @@ from __future__ import annotations
 import json
 import re
 import subprocess
+from collections import Counter
 from pathlib import Path
 
 import pytest
@@ -26,7 +27,9 @@ def test_the_steps_are_those_that_were_predicted(story: Story) -> None:
     repairs = [s for s in done if not ends_backoff(s)]
     assert story.needless({(s["kind"], s["host"]) for s in repairs}) == []
     assert story.needless((s["kind"], s["host"]) for s in repairs if s["lines"]) == [], "made too often"
-    assert {s["host"] for s in done if ends_backoff(s)} <= {*story.masters, *story.members}
+    restarts = Counter((s["host"], s["title"]) for s in done if ends_backoff(s))
+    assert {host for host, _ in restarts} <= {*story.masters, *story.members}
+    assert max(restarts.values(), default=0) <= 2, "at most once in each of the two waits of a run"
 
 
 @pytest.mark.only.with_args(lambda story: story.fails)

@@ -12,19 +12,19 @@ from .._run.store import RunStore
 
 __all__ = ["kinds_to_prompt", "note_told", "told_before"]
 
-_TOLD = "told"
+_PREVIEWS = "previews"  # the note of what they have printed
 
 
 def told_before() -> Told:
     """Return what the earlier runs of this call have printed."""
     store = _store_of_call()
-    return (store.note(_TOLD) if store else None) or Told()
+    return (store.note(_PREVIEWS) if store else None) or Told()
 
 
 def note_told(told: Told) -> None:
     """Keep what this run has printed, for the later runs of this call."""
     if store := _store_of_call():
-        store.put_note(_TOLD, told)
+        store.put_note(_PREVIEWS, told)
 
 
 def kinds_to_prompt(phases: Collection[str]) -> list[str] | None:

@@ -14,12 +14,12 @@ from .._repair.consents import names_in
 from .._repair.step_report import StepReport
 from .._run import rerun
 from ..codec import from_plain, to_plain
-from ..model import Choice, Cluster, Effects, Refusal, Step, effects_of
+from ..model import EFFECT_LABELS, Choice, Cluster, Effects, Refusal, Step, effects_of
 from .terminal import Line, command, filled
 
 __all__ = ["Listed", "as_data", "as_lines", "from_data", "in_one_line", "listed", "merged", "without_choice"]
 
-_MARGIN = len("Loses: ")  # no label of a row is longer
+_MARGIN = max(map(len, EFFECT_LABELS.values())) + len(": ")
 
 
 @dataclass(frozen=True)

@@ -6,9 +6,10 @@ Everything here is frozen and uses no Ansible, file or clock, so judging and pla
 from .cluster import LAYERS, Cluster, Node, facts_of, once
 from .findings import Finding, Outcome, Severity
 from .judgement import Forecast, Judgement
-from .steps import Args_co, Choice, Effects, Refusal, Step, effects_of
+from .steps import EFFECT_LABELS, Args_co, Choice, Effects, Refusal, Step, effects_of
 
 __all__ = [
+    "EFFECT_LABELS",
     "LAYERS",
     "Args_co",
     "Choice",

@@ -8,9 +8,9 @@ from typing import TYPE_CHECKING, Any, Generic, TypeVar, cast
 
 from ..codec import INTERNAL, from_plain
 
-__all__ = ["Args_co", "Choice", "Effects", "Refusal", "Step", "effects_of"]
+__all__ = ["EFFECT_LABELS", "Args_co", "Choice", "Effects", "Refusal", "Step", "effects_of"]
 
-_LABELS = {"loses": "Loses", "keeps": "Keeps", "risks": "Risks", "leaves": "Then", "needs": "Needs"}
+EFFECT_LABELS = {"loses": "Loses", "keeps": "Keeps", "risks": "Risks", "leaves": "Then", "needs": "Needs"}
 
 
 @dataclass(frozen=True, kw_only=True)
@@ -31,13 +31,14 @@ class Effects:
     @property
     def rows(self) -> list[tuple[str, tuple[str, ...]]]:
         """Return the label and the texts of each field that says something, in the order in which they are shown."""
-        return [(label, texts) for name, label in _LABELS.items() if (texts := getattr(self, name))]
+        return [(label, texts) for name, label in EFFECT_LABELS.items() if (texts := getattr(self, name))]
 
 
 def effects_of(several: Sequence[Effects], worded: Callable[[str], str] = str) -> dict[str, Any]:
     """Return the fields of Effects that have the texts of all these, each once. worded: rewrites each text."""
     return {
-        name: tuple(dict.fromkeys(worded(text) for each in several for text in getattr(each, name))) for name in _LABELS
+        name: tuple(dict.fromkeys(worded(text) for each in several for text in getattr(each, name)))
+        for name in EFFECT_LABELS
     }
 
 

@@ -67,7 +67,7 @@ NO_STATIC_PODS = (
 # What can keep the kubelet from starting any pod on the finding's node.
 NO_POD_STARTS = (
     *("kubelet.resolver_missing", "kubelet.network_config_missing", "kubelet.network_plugin_missing"),
-    *("kubelet.pod_addresses_exhausted", "runtime.database_corrupted", "runtime.down", "runtime.image_missing"),
-    *("runtime.image_damaged", "runtime.container_orphaned", "kubelet.cgroup_driver", "runtime.cgroup_driver"),
-    *("runtime.cri_not_loaded", "host.disk_full", "host.inodes_exhausted", "host.readonly_root"),
+    *("kubelet.pod_addresses_exhausted", "runtime.database_corrupted", "runtime.down", *CONTAINER_UNUSABLE),
+    *("kubelet.cgroup_driver", "runtime.cgroup_driver", "runtime.cri_not_loaded"),
+    *("host.disk_full", "host.inodes_exhausted", "host.readonly_root"),
 )

@@ -15,7 +15,6 @@ from dataclasses import replace
 from typing import Any
 
 from ansible.errors import AnsibleError
-from ansible.utils.display import Display
 
 from ..._diagnose.encryption import encryption_merge as making
 from ..._diagnose.encryption.encryption_records import Record
@@ -157,7 +156,7 @@ class _Rewrite(EncryptionClient):
             done += int(answer.values["rewritten"])
             failed += [line[2:] for line in answer.rest if line.startswith("f ")]
             rate = done / max(time.monotonic() - began, 0.001)
-            Display().display(f"{self.work.host}: rewrote {done} of {len(self.todo)} records ({rate:.0f} per second)")
+            self.work.say("apiserver", f"rewrote {done} of {len(self.todo)} records ({rate:.0f} per second)")
         if failed:
             return Part(failed=f"{len(failed)} records could not be rewritten: {'; '.join(failed[:5])}")
         return did(bool(done), *([f"rewrote {done} records through kube-apiserver"] if done else []))
