@@ -12,7 +12,7 @@ from .._run.store import RunStore
 
 __all__ = ["kinds_to_prompt", "note_told", "told_before"]
 
-_PREVIEWS = "previews"  # the note of what they have printed
+_PREVIEWS = "previews"  # the note of what the previews have printed
 
 
 def told_before() -> Told:
