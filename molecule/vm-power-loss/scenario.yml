@@ -8,7 +8,7 @@ vm: [w1]
 breaks:
   - {fault: host.time_server, at: [w1]} # m1 has the controller's kernel, and is no witness
   - {fault: incident.power_loss_with_a_machine}
-allow: [host.clock_set, repair.apply=swap_off]
+allow: [host.clock_set, repair.apply=swap_off, repair.apply=service_start] # systemd-resolved fails on the full disk
 finds:
   host.disk_full: [w1]
   host.swap_on: [w1]
@@ -30,6 +30,7 @@ steps:
   kubelet_credential: [m1, w1]
   kubelet_start: [m1, w1]
 also:
+  service_start: [w1] # systemd-resolved, whose file only a running kubelet misses
   kubelet_backoff_reset: [m1]
   controller_backoff_reset: [m1]
   controller_restart: [m1]
