@@ -89,7 +89,7 @@ def play(
             stdin=subprocess.DEVNULL,
             stdout=output,
             stderr=subprocess.STDOUT,
-            timeout=LIMIT,
+            timeout=LIMIT * 2 if story.vm else LIMIT,  # an emulated node needs half a minute for each inspection
             check=False,
         )
     report = folder / "report.json"

@@ -243,6 +243,8 @@ def _interface(node: Node, cluster: Cluster) -> Verdict:
     Repair: `runtime_start`, once the kernel has what containerd lacked; otherwise reported with containerd's reason.
     """
     facts = facts_of(node, RuntimeFacts)
+    if facts.cri_unread:
+        return CouldNotTell(f"the journal of containerd could not be read: {facts.cri_unread}")
     if not facts.cri_error or search(facts.cri_error, "runtime_database_damaged"):
         return Ok()
     found = match(facts.cri_error)

@@ -95,6 +95,8 @@ class RuntimeFacts:
     cri_error: str = ""
     # why containerd did not load its CRI plugin, if that is the configuration's fault
     cri_refusal: str = ""
+    # why the journal that has both errors could not be read
+    cri_unread: str = ""
     # the configuration holds credentials, so its content was not read
     config_secret: bool = False
     # Docker is configured to let its containers outlive its own restart
@@ -166,6 +168,7 @@ def parse(section: Section) -> RuntimeFacts:
         config_fault=fault,
         imports_network=bool(section.value("imports_network")),
         cri_error=cri_error,
+        cri_unread="the time was too short" if section.value("refusals_late") else "",
         cri_refusal="" if cri_error else _not_loaded(refusals),
         config_secret=section.value("config_secret") == "yes",
         live_restore=section.value("live_restore") == "yes",

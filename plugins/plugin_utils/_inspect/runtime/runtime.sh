@@ -209,14 +209,20 @@ kr_runtime_refusals() {
   [ "$KR_RUNTIME" = containerd ] && kr_have journalctl && kr_since containerd || return 0
   kr_daemon_since=$KR_SINCE
   if kr_since kubelet && [ "$KR_SINCE" -ge "$kr_daemon_since" ] && ! kr_is_new 61; then return 0; fi
-  kr_refused=$(kr_runtime_words "$kr_daemon_since") && [ -n "$kr_refused" ] || return 0
-  kr_text refusals "$kr_refused"
+  kr_refused=$(kr_runtime_words "$kr_daemon_since")
+  [ "$kr_refused" != @late ] || { kr_val refusals_late yes; return 0; }
+  [ -n "$kr_refused" ] || return 0
+  kr_text refusals "${kr_refused#@late}"
   kr_runtime_root containerd "$kr_text" "$kr_cfg"
 }
 
 # kr_runtime_words START: print the refusals of containerd's first ten minutes. Its journal may go on for months.
+# Also print @late if the time was too short to read them all.
 kr_runtime_words() {
-  kr_log_of 3 containerd --since "@$1" --until "@$(($1 + 600))" -o cat | kr_refusals
+  {
+    { kr_log_of 3 containerd --since "@$1" --until "@$(($1 + 600))" -o cat || [ "$?" -lt 124 ] || echo @late >&4; } |
+      kr_refusals
+  } 4>&1
 }
 
 # kr_refusals <LOG: print the first two lines about CRI plugins that failed to load.

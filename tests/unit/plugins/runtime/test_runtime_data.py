@@ -362,3 +362,22 @@ def test_only_a_kubelet_that_started_after_containerd_proves_its_cri_plugin(shel
     kr_limit() {{ case "$*" in *'--since @200 '*) echo 'failed to load plugin id=io.containerd.cri.v1' ;; esac; }}
     KR_RUNTIME=containerd kr_text= kr_cfg=; kr_runtime_refusals; kr_val end 1"""
     assert ("refusals" in probe_section(shell, script).outputs) == is_read
+
+
+@pytest.mark.parametrize(
+    ("journal", "state"),
+    [
+        ("echo starting", "ok"),
+        ("echo starting; return 124", "could_not_tell"),
+        ("return 143", "could_not_tell"),  # the timeout of BusyBox
+        ('echo \'msg="failed to load plugin" error="no inotify" id=io.containerd.cri.v1\'; return 124', "found"),
+    ],
+)
+def test_a_journal_that_was_not_read_in_time_does_not_prove_the_cri_plugin(shell, journal, state):
+    script = f"""
+    kr_since() {{ KR_SINCE=200; [ "$1" != kubelet ]; }}; kr_have() {{ :; }}; kr_runtime_root() {{ :; }}
+    kr_limit() {{ {journal}; }}
+    KR_RUNTIME=containerd kr_text= kr_cfg=; kr_runtime_refusals; kr_val end 1"""
+    read = runtime.parse(probe_section(shell, script))
+    subject = changed(CURRENT, "w1", "runtime", cri_error=read.cri_error, cri_unread=read.cri_unread)
+    assert [o.state for o in judge(subject)[1] if (o.code, o.host) == ("runtime.cri_not_loaded", "w1")] == [state]
