@@ -8,7 +8,6 @@ vm: [w1]
 breaks:
   - {fault: host.limits_lowered}
 settle: 30
-settings: {kuberevive_time_factor: 3} # the node is emulated, and its kubelet starts again and again
 allow: [host.kernel_setting, host.unit_limit]
 finds:
   host.kernel_limit: [w1]

@@ -120,6 +120,8 @@ def command(
     }
     if story.layout == "shop":  # for a fence command: "{{ lab_power }} {{ inventory_hostname }}"
         settings["lab_power"] = shlex.join([str(ROOT / "lab/lab"), "power", "--name", story.lab])
+    if story.vm:  # emulation makes a node tens of times slower
+        settings["kuberevive_time_factor"] = "3"
     settings |= {**backup_settings(story), **story.settings}
     argv = [str(ROOT / ".venv/bin/ansible-playbook"), "-i", str(inventory or story.inventory)]
     file = str(playbook) if isinstance(playbook, Path) else f"playbooks/{playbook}.yml"
