@@ -27,9 +27,8 @@ from scenarios.story import ROOT, Story, all_stories
 
 # Scenarios that leave a component or an add-on in back-off, or that start the control plane again.
 SLOW = (
-    *("address-changed", "address-half-changed", "bad-edits", "ca-expired", "compound-1-31", "data-dir-unmounted"),
-    *("encryption-flag-lost", "etcd-generated", "failed-join", "firewall-everywhere", "one-master", "rebooted"),
-    *("roles-deleted", "upgraded"),
+    *("address-changed", "backup-as-source", "bad-edits", "data-dir-unmounted", "encryption-flag-lost"),
+    *("etcd-first-empty", "failed-join", "one-master", "record-undecodable", "restore-undone"),
 )
 _NO_REPAIR = ("kubelet_backoff_reset", "controller_backoff_reset")
 
