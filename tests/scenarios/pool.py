@@ -64,7 +64,7 @@ class Pool:
                 self._waiting.append(story)
         self._subnets: dict[int, int] = {}  # by thread: the one that its lab is going to take
         self._most_nodes = nodes
-        self._nodes: dict[int, int] = {}  # by thread
+        self._playing: dict[int, Story] = {}  # by thread
         if width > 1:  # the short ones of the usual kind come last, so that all labs finish at about the same time
             kinds = Counter(story.kind for story in self._waiting)
             self._waiting.sort(key=lambda s: (not s.unattended, kinds[s.kind], not s.renews, not s.traceless))
@@ -112,13 +112,13 @@ class Pool:
             heirs = (s for s in self._waiting if like and s.kind == like.kind and not s.unattended)
             if story := next(heirs, None) if like else self._cheapest():
                 self._waiting.remove(story)
-                self._nodes[get_ident()] = story.load
+                self._playing[get_ident()] = story
             return story
 
     def _cheapest(self) -> Story | None:
         """A golden cluster belongs to a subnet. While another lab is there, a second one would be made, in minutes."""
         self._subnets.pop(get_ident(), None)
-        self._nodes.pop(get_ident(), None)
+        self._playing.pop(get_ident(), None)
         self._lock.notify_all()
         self._lock.wait_for(lambda: self._fitting() or not self._waiting)
         for story in self._fitting():
@@ -128,8 +128,11 @@ class Pool:
         return next(iter(self._fitting()), None)
 
     def _fitting(self) -> list[Story]:
-        room = self._most_nodes - sum(self._nodes.values())
-        return [story for story in self._waiting if story.load <= room or not self._nodes]
+        """Return the scenarios that may start now. Beside another lab, an emulated node misses its time limits."""
+        if any(story.vm for story in self._playing.values()):
+            return []
+        room = self._most_nodes - sum(story.load for story in self._playing.values())
+        return [story for story in self._waiting if not self._playing or (story.load <= room and not story.vm)]
 
 
 def labs_at_once() -> int:

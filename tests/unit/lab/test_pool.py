@@ -78,3 +78,22 @@ def test_no_more_nodes_run_than_fit(monkeypatch: pytest.MonkeyPatch, layout: str
     made = pool.Pool([Story(name, "", "current", layout=layout) for name in "abcd"], 4, nodes)
     assert [made.result(name).rc for name in "abcd"] == [0] * 4
     assert seen == [together] * 4
+
+
+@pytest.mark.parametrize("order", ["vwab", "abvw", "avbw"])
+def test_a_virtual_machine_has_the_host_to_itself(monkeypatch, order):
+    running, seen = set(), []
+
+    def molecule(story, lab):
+        running.add(story.name)
+        time.sleep(0.1)  # another lab would start now
+        seen.append(set(running))
+        running.remove(story.name)
+        return pool.Result(0, 1, Path())
+
+    monkeypatch.setattr(pool, "_molecule", molecule)
+    monkeypatch.setattr(pool, "_down", lambda name: None)
+    monkeypatch.setattr(pool, "_vacant", lambda story: [])
+    made = pool.Pool([Story(name, "", "v1.31", topology="1+1", vm=("w1",) * (name in "vw")) for name in order], 4, 16)
+    assert [made.result(name).rc for name in order] == [0] * 4
+    assert [names for names in seen if names & {"v", "w"} and len(names) > 1] == []
