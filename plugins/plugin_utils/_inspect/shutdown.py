@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from dataclasses import dataclass
+from dataclasses import dataclass, field
 from datetime import datetime
 
 __all__ = ["LOG", "RECORD", "RUNNING", "Ran", "Record"]
@@ -47,3 +47,6 @@ class Record:
     # None on a worker, and if no API server answered in time.
     workloads: tuple[Ran, ...] | None
     format: int = 1
+    # Each of `pods` -> its controller in the same namespace, as "ReplicaSet/web-5d9c" or "VirtualMachineInstance/vm1";
+    # "" if the pod has none. A pod is missing if its controller is not known, as when no API server answered in time.
+    controllers: dict[str, str] = field(default_factory=dict)
