@@ -36,6 +36,7 @@ __all__ = [
 HOUR, DAY = 3600, 86400
 NOW = int(captured("current", "healthy").now.timestamp())
 _LONG_AGO = 90 * DAY
+_VERSIONS = {"Job": "batch/v1", **dict.fromkeys(("Deployment", "ReplicaSet", "StatefulSet", "DaemonSet"), "apps/v1")}
 _PATH = re.compile(r"/(?:api|apis/[^/]+)/v1(?:/namespaces/([^/]+))?/([^/]+)(?:/(.+))?")
 
 
@@ -137,14 +138,15 @@ class Site:
             labels |= {"statefulset.kubernetes.io/pod-name": f"{own}-{number}"} if kind == "StatefulSet" else {}
             prefix = f"{own}-5d4-" if kind == "Deployment" else f"{own}-"
             about = {"labels": labels, "generateName": prefix, **pod.get("about", {})}
-            self.pod(f"{name}-{number}", owner=kind, image=f"{own}:1", **{"created": changed, **pod, "about": about})
+            owner = f"ReplicaSet/{prefix[:-1]}" if kind == "Deployment" else f"{kind}/{own}"
+            self.pod(f"{name}-{number}", owner=owner, image=f"{own}:1", **{"created": changed, **pod, "about": about})
         return self
 
     def pod(self, name, *, node="w1", status="Running", phase="Running", created=_LONG_AGO, unready=None, **more):
         """A pod. It is ready unless `unready` says since when it is not. seen: when its kubelet noticed, if later."""
         about = {"creationTimestamp": _at(created), **more.get("about", {})}
         if "owner" in more:
-            about["ownerReferences"] = [{"kind": more["owner"], "name": "x", "controller": True}]
+            about["ownerReferences"] = _owned_by(more["owner"])
         running = {"state": {"running": {"startedAt": _at((more.get("starts") or [created])[-1])}}}
         container = {"name": "app", "ready": unready is None, **more.get("container", running)}
         condition = {"type": "Ready", "status": str(unready is None), "lastTransitionTime": _at(unready or 0)}
@@ -194,8 +196,9 @@ class Site:
         rows = []
         for row in json.loads(self.table(path))["rows"]:
             about = (row["object"] or {}).get("metadata", {})
-            short = {key: about[key] for key in ("namespace", "uid", "generateName", "labels") if key in about}
-            short |= {"controller": True} if "ownerReferences" in about else {}
+            picked = ("namespace", "uid", "generateName", "labels", "creationTimestamp")
+            short = {key: about[key] for key in picked if key in about}
+            short |= {"controller": about["ownerReferences"][0]} if "ownerReferences" in about else {}
             rows.append({"cells": row["cells"], **short, **({"type": "Completed"} if "conditions" in row else {})})
         return Listed(200, tuple(map(json.dumps, rows)))
 
@@ -220,6 +223,13 @@ class Site:
         self.asked += paths
         readable = (path for path in paths if not (self.failing and self.failing in path))
         return {path: [whole for __, whole in self.selected(path)] for path in readable}
+
+
+def _owned_by(owner):
+    """The references to a controller KIND or KIND/NAME. One of another API group is GROUP/VERSION/KIND/NAME."""
+    *group, kind, name = owner.split("/") if "/" in owner else (owner, "x")
+    version = "/".join(group) or _VERSIONS.get(kind, "example.org/v1")
+    return [{"apiVersion": version, "kind": kind, "name": name, "controller": True}]
 
 
 def _has_label(labels, term):

@@ -19,7 +19,10 @@ kr_short_rows() {
       row = substr($0, 1, RSTART)
       row = row field("\"namespace\":\"[^\"]*\"") field("\"uid\":\"[^\"]*\"") field("\"generateName\":\"[^\"]*\"")
       row = row field("\"externalTrafficPolicy\":\"[A-Za-z]*\"")
-      row = row field("\"controller\":true") field("\"type\":\"Completed\"")
+      row = row field("\"creationTimestamp\":\"[^\"]*\"") field("\"type\":\"Completed\"")
+      if (index($0, "\"controller\":true") && match($0, /[{][^{}]*"controller":true[^{}]*[}]/)) {
+        row = row ",\"controller\":" substr($0, RSTART, RLENGTH)
+      }
       if (match($0, /\\nnodePortAddresses:[][0-9a-z .:\/,"\\-]*/)) {
         networks = substr($0, RSTART + 20, RLENGTH - 20); gsub(/[^0-9a-f.:\/]+/, " ", networks)
         row = row ",\"nodePortAddresses\":\"" networks "\""

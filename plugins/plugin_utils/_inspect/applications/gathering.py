@@ -142,7 +142,7 @@ def _identified(api: Api, overview: list[Row], doubted: set[str], question: Ques
     ]
     rows = [row for found in _tables(api, wanted) for row in found if not _is_no_application(row)]
     rows = [row for row in rows if not row.has_ended or (row.kind, row.name) in counted]
-    kept = [row for row in rows if not (row.has_ended and row.has_controller)]
+    kept = [row for row in rows if not (row.has_ended and row.owner is not None)]
     return kept, len(rows) - len(kept)
 
 
@@ -220,7 +220,7 @@ def _detailed(workload: Workload, row: Row, chosen: Sequence[Row], wholes: _Obje
     pods = [_pod(pod, found, question) for pod in chosen for found in wholes[tables.path_of(pod)]]
     nodes = set(workload.unready_on)
     # An operator creates the pod of a server again after an outage. The pod of a task is new work.
-    is_replaced = row.kind == "Pod" and row.has_controller and all(pod.restart_policy == "Always" for pod in pods)
+    is_replaced = row.kind == "Pod" and row.owner is not None and all(pod.restart_policy == "Always" for pod in pods)
     return replace(
         workload,
         is_examined=True,

@@ -8,9 +8,8 @@ from typing import Any
 
 from ..addons.addon_facts import ApiObject, dig
 from ..excerpt import excerpt
-from ..text.logs import moment
 from .applications import Attachment, Claim, Container, Ending, Event, Pod, Volume
-from .tables import Row
+from .tables import Row, epoch
 
 __all__ = [
     "attachment_of",
@@ -51,12 +50,12 @@ def pod_of(row: Row, whole: ApiObject) -> Pod:
         restart_policy=spec.get("restartPolicy", "Always"),
         reason=why.get("reason", ""),
         message=_text(why.get("message")),
-        created=_epoch(about.get("creationTimestamp")),
-        accepted=_epoch(status.get("startTime")),
-        deleted=_epoch(about.get("deletionTimestamp")),
+        created=epoch(about.get("creationTimestamp")),
+        accepted=epoch(status.get("startTime")),
+        deleted=epoch(about.get("deletionTimestamp")),
         has_finalizers=bool(about.get("finalizers")),
-        unready_since=_epoch(dig(conditions, "Ready", "lastTransitionTime")),
-        noticed=_epoch(dig(conditions, "ContainersReady", "lastTransitionTime")),
+        unready_since=epoch(dig(conditions, "Ready", "lastTransitionTime")),
+        noticed=epoch(dig(conditions, "ContainersReady", "lastTransitionTime")),
         owner=f"{owner['kind']}/{owner['name']}" if owner else "",
         revision=row.revision,
         containers=(*_containers(whole, "initContainer"), *_containers(whole, "container")),
@@ -77,7 +76,7 @@ def _containers(pod: ApiObject, sort: str) -> Iterator[Container]:
             is_init=sort == "initContainer",
             is_ready=bool(status.get("ready")),
             restarts=status.get("restartCount", 0),
-            running_since=_epoch(dig(status, "state", "running", "startedAt")),
+            running_since=epoch(dig(status, "state", "running", "startedAt")),
             waits=dig(status, "state", "waiting", "reason") or "",
             message=_text(dig(status, "state", "waiting", "message")),
             ending=_ending(ended) if ended else None,
@@ -85,7 +84,7 @@ def _containers(pod: ApiObject, sort: str) -> Iterator[Container]:
 
 
 def _ending(ended: ApiObject) -> Ending:
-    times = (_epoch(ended.get("startedAt")), _epoch(ended.get("finishedAt")))
+    times = (epoch(ended.get("startedAt")), epoch(ended.get("finishedAt")))
     return Ending(ended.get("reason", ""), ended.get("exitCode", 0), _text(ended.get("message")), *times)
 
 
@@ -103,20 +102,20 @@ def changed_at(whole: ApiObject) -> int:
     """Return when a workload was created, or its template last written. A restart is an attempt at a repair."""
     entries = dig(whole, "metadata", "managedFields") or ()
     writes = (entry for entry in entries if dig(entry, "fieldsV1", "f:spec", "f:template", "f:spec"))
-    return max(map(_epoch, (whole["metadata"].get("creationTimestamp"), *(entry.get("time") for entry in writes))))
+    return max(map(epoch, (whole["metadata"].get("creationTimestamp"), *(entry.get("time") for entry in writes))))
 
 
 def unavailable_since(whole: ApiObject) -> int:
     """Return since when a Deployment has been unavailable, or its rollout overdue; otherwise 0."""
     failed = (each for each in dig(whole, "status", "conditions") or () if each.get("status") == "False")
-    return min((_epoch(condition.get("lastTransitionTime")) for condition in failed), default=0)
+    return min((epoch(condition.get("lastTransitionTime")) for condition in failed), default=0)
 
 
 def failures_of(whole: ApiObject) -> tuple[Event, ...]:
     """Return why a Deployment's pods are not created."""
     failures = (each for each in dig(whole, "status", "conditions") or () if each["type"] == "ReplicaFailure")
     return tuple(
-        Event(each.get("reason", ""), _text(each.get("message")), _epoch(each.get("lastTransitionTime")))
+        Event(each.get("reason", ""), _text(each.get("message")), epoch(each.get("lastTransitionTime")))
         for each in failures
     )
 
@@ -129,12 +128,12 @@ def events_of(wholes: Iterable[ApiObject]) -> tuple[Event, ...]:
 
 
 def _last_seen(event: ApiObject) -> int:
-    return _epoch(dig(event, "series", "lastObservedTime") or event.get("lastTimestamp") or event.get("eventTime"))
+    return epoch(dig(event, "series", "lastObservedTime") or event.get("lastTimestamp") or event.get("eventTime"))
 
 
 def claim_of(whole: ApiObject) -> Claim:
     """Return the facts of a PersistentVolumeClaim."""
-    created = _epoch(whole["metadata"].get("creationTimestamp"))
+    created = epoch(whole["metadata"].get("creationTimestamp"))
     return Claim(dig(whole, "status", "phase") or "", whole["spec"].get("volumeName", ""), created)
 
 
@@ -162,15 +161,10 @@ def attachment_of(whole: ApiObject) -> Attachment:
         is_attached=bool(dig(whole, "status", "attached")),
         attach_error=_text(dig(whole, "status", "attachError", "message")),
         detach_error=_text(dig(whole, "status", "detachError", "message")),
-        created=_epoch(whole["metadata"].get("creationTimestamp")),
-        deleted=_epoch(whole["metadata"].get("deletionTimestamp")),
+        created=epoch(whole["metadata"].get("creationTimestamp")),
+        deleted=epoch(whole["metadata"].get("deletionTimestamp")),
     )
 
 
 def _text(message: str | None) -> str:
     return excerpt(" ".join(_QUOTES.sub("", message or "").split()), _MESSAGE)
-
-
-def _epoch(text: str | None) -> int:
-    at = moment(text or "")
-    return int(at.timestamp()) if at else 0

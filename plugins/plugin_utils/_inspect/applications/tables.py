@@ -8,12 +8,14 @@ from __future__ import annotations
 
 import json
 from collections.abc import Collection, Iterator, Mapping
-from dataclasses import dataclass, field
+from dataclasses import dataclass, field, replace
+from typing import Any
 from urllib.parse import quote
 
 from ..lists import Listed
+from ..text.logs import moment
 
-__all__ = ["KINDS", "OVERVIEW", "Row", "named", "of_pod", "on_nodes", "path_of", "pods_of", "rows_of"]
+__all__ = ["KINDS", "OVERVIEW", "Owner", "Row", "epoch", "named", "of_pod", "on_nodes", "path_of", "pods_of", "rows_of"]
 
 KINDS = ("Deployment", "StatefulSet", "DaemonSet", "Pod")
 _CACHED = "resourceVersion=0"
@@ -32,19 +34,30 @@ _SINGLY = 40  # names or nodes that are asked for one by one; for more, the whol
 
 
 @dataclass(frozen=True)
+class Owner:
+    """The controller of an object, as its ownerReferences name it."""
+
+    api_version: str
+    kind: str
+    name: str
+
+
+@dataclass(frozen=True)
 class Row:
     """A workload or a pod as `kubectl get -o wide` shows it."""
 
     kind: str
     name: str
     # Pods. A pod itself is 1 of 1, or 0 of 1.
-    ready: int
-    wanted: int
-    # Empty in OVERVIEW, like the UID, generateName and the labels.
+    ready: int = 0
+    wanted: int = 0
+    # The metadata, which not every table has.
     space: str = ""
     uid: str = ""
     generate_name: str = ""
     labels: Mapping[str, str] = field(default_factory=dict)
+    created: int = 0
+    owner: Owner | None = None
     # Of a workload.
     images: tuple[str, ...] = ()
     selector: str = ""
@@ -52,7 +65,6 @@ class Row:
     status: str = ""
     node: str = ""
     has_ended: bool = False
-    has_controller: bool = False
 
     @property
     def object(self) -> str:
@@ -104,20 +116,41 @@ def path_of(row: Row) -> str:
 
 
 def rows_of(kind: str, listed: Listed) -> Iterator[Row]:
-    """Parse a table of this kind."""
-    for row in (json.loads(line) for line in listed.lines if line.startswith("{")):
-        cells = row["cells"]
-        known = (row.get("namespace", ""), row.get("uid", ""), row.get("generateName", ""), row.get("labels", {}))
+    """Parse a table of this kind. Of an unknown kind, only the name and the metadata are parsed."""
+    for short in (json.loads(line) for line in listed.lines if line.startswith("{")):
+        row, cells = _with_metadata(kind, short), short["cells"]
         if kind == "Pod":
             is_ready = cells[2] == "Running" and all(map(_is_whole, (cells[1], *cells[8:9])))  # and its readiness gates
-            state = (cells[2], cells[6].removeprefix("<none>"), row.get("type") == "Completed", "controller" in row)
-            yield Row(kind, cells[0], int(is_ready), 1, *known, (), "", *state)
+            node, has_ended = cells[6].removeprefix("<none>"), short.get("type") == "Completed"
+            yield replace(row, ready=int(is_ready), wanted=1, status=cells[2], node=node, has_ended=has_ended)
         elif kind == "StatefulSet":  # its table has no selector
             ready, wanted = map(int, cells[1].split("/"))
-            yield Row(kind, cells[0], ready, wanted, *known, tuple(cells[-1].split(",")), _OF_A_SET)
+            yield replace(row, ready=ready, wanted=wanted, images=tuple(cells[-1].split(",")), selector=_OF_A_SET)
+        elif kind in ("Deployment", "DaemonSet", "ReplicaSet"):
+            ready, wanted = map(int, cells[1].split("/") if kind == "Deployment" else (cells[3], cells[1]))
+            yield replace(row, ready=ready, wanted=wanted, images=tuple(cells[-2].split(",")), selector=cells[-1])
         else:
-            ready, wanted = map(int, (cells[3], cells[1]) if kind == "DaemonSet" else cells[1].split("/"))
-            yield Row(kind, cells[0], ready, wanted, *known, tuple(cells[-2].split(",")), cells[-1])
+            yield row
+
+
+def _with_metadata(kind: str, short: Mapping[str, Any]) -> Row:
+    owner = short.get("controller")
+    return Row(
+        kind,
+        short["cells"][0],
+        space=short.get("namespace", ""),
+        uid=short.get("uid", ""),
+        generate_name=short.get("generateName", ""),
+        labels=short.get("labels", {}),
+        created=epoch(short.get("creationTimestamp")),
+        owner=Owner(owner["apiVersion"], owner["kind"], owner["name"]) if owner else None,
+    )
+
+
+def epoch(text: str | None) -> int:
+    """Convert a time of the API to epoch seconds. Return 0 for no time."""
+    at = moment(text or "")
+    return int(at.timestamp()) if at else 0
 
 
 def _is_whole(fraction: str) -> bool:

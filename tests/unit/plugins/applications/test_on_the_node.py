@@ -56,10 +56,10 @@ def test_a_row_tells_the_workload_of_a_pod_and_whether_it_has_ended(tmp_path, sh
     args = {"do": "lists", "confs": tmp_path / "admin.conf", "paths": "/api/v1/pods"}
     (listed,) = read_lists("\n".join(machine.run("pod_reads.sh", 'kr_as() { curl "$4"; }', **args).rest))
     rows = list(tables.rows_of("Pod", listed))
-    assert [(row.workload, row.ready, row.node, row.has_ended, row.has_controller) for row in rows] == [
-        ("deployment/shop/web", 1, "w1", False, True),
-        ("statefulset/shop/db", 0, "", False, True),
-        ("pod/shop/tool", 0, "w1", True, False),
+    assert [(row.workload, row.ready, row.node, row.has_ended, row.owner) for row in rows] == [
+        ("deployment/shop/web", 1, "w1", False, tables.Owner("apps/v1", "ReplicaSet", "web-5d4")),
+        ("statefulset/shop/db", 0, "", False, tables.Owner("apps/v1", "StatefulSet", "db")),
+        ("pod/shop/tool", 0, "w1", True, None),
     ]
     assert rows == list(tables.rows_of("Pod", site.short_rows("/api/v1/pods")))  # the builder's stand-in is true
 
