@@ -69,8 +69,9 @@ def repair(
 ) -> Result:
     """Preview the repair, ask for consents and confirmation, then run it. Return the last playbook's result.
 
-    With `has_canaries`, the playbook is worth running even if the preview is healthy: a preview starts no canary.
-    Such a playbook makes every kind of repair, unless it `has_tags` that select some.
+    With `has_canaries`, the playbook is worth running even if the preview has no step: a preview starts no canary, and
+    does not wait for components or applications. Such a playbook makes every kind of repair, unless it `has_tags` that
+    select some.
     """
     allow, asked, has_run = list(given), _Asked(), False
     retried: set[str] = set()
@@ -86,14 +87,14 @@ def repair(
             continue
         changes = _changes(result)
         terminal.say()
-        # Canaries may prove the cluster. What only they reveal is in no preview, even after its consent.
-        is_open = has_run or not result.exit_code or result.report.get("state") == "not_proven"
-        if not changes and not (has_canaries and is_open):
+        question = "Make these changes now?" if changes else ""
+        if has_canaries and not changes:
+            question = _without_changes(result, has_run)
+        if not question:
             terminal.say("There is nothing that this command would change.")
             return result
         for change in () if terminal.shows_report else changes:
             terminal.say(change, "  ")
-        question = "Make these changes now?" if changes else "Start test pods, and repair what they reveal?"
         if terminal.ask(f"{question} [y/N]") not in ("y", "yes"):
             terminal.say("Nothing more was changed." if has_run else "Nothing was changed.")
             return result
@@ -108,6 +109,18 @@ def repair(
         if not more and (not waiting or any(each["state"] in ("failed", "refused") for each in result.report["done"])):
             return result
         allow = [*_allowed(result), *more]
+
+
+def _without_changes(preview: Result, has_run: bool) -> str:
+    """Return the question that offers a recovery although its preview has no step, or "" if a run would not help."""
+    findings = preview.report.get("findings", ())
+    may_pass = any(each["settling"] or each["code"].startswith("workload.") for each in findings)
+    if preview.exit_code and may_pass:
+        return "Wait for what is still starting, start test pods, and repair what fails?"
+    # Canaries may prove the cluster. What only they reveal is in no preview, even after its consent.
+    if has_run or not preview.exit_code or preview.report.get("state") == "not_proven":
+        return "Start test pods, and repair what they reveal?"
+    return ""
 
 
 def _has_report(result: Result) -> bool:

@@ -110,6 +110,31 @@ def test_a_healthy_preview_offers_the_canaries(answer: str, runs: int) -> None:
     assert previews.count(False) == runs
 
 
+@pytest.mark.parametrize(
+    ("finding", "answers", "runs"),
+    [
+        ({"code": "apiserver.down", "settling": True}, ["y"], 1),
+        ({"code": "apiserver.down", "settling": True}, [""], 0),
+        ({"code": "workload.down", "settling": False}, ["y"], 1),
+        ({"code": "workload.required_down", "settling": False}, ["y"], 1),
+        ({"code": "apiserver.down", "settling": False}, [], 0),
+    ],
+)
+def test_a_recovery_offers_to_wait_for_what_is_still_starting(finding, answers: list[str], runs: int) -> None:
+    previews, operator = [], Operator(*answers)
+
+    def run(allow: Sequence[str], *, check: bool = False) -> Result:
+        previews.append(check)
+        if check:
+            return Result(2, {"state": "broken", "done": [], "findings": [finding]})
+        return Result(0, {"state": "healthy", "done": [], "findings": []})
+
+    result = repair(run, [], operator, has_canaries=True)
+    assert previews.count(False) == runs
+    assert result.exit_code == (0 if runs else 2)
+    assert operator.answers == []
+
+
 def test_no_repair_without_a_report() -> None:
     with pytest.raises(UsageError, match="kuberevive_report_dir"):
         repair(lambda allow, check=False: Result(2, actions={"judge": {}}), [], Operator())
