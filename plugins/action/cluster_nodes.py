@@ -5,6 +5,7 @@ from __future__ import annotations
 
 import json
 import os
+import re
 import shlex
 from pathlib import Path
 from typing import Any
@@ -19,6 +20,7 @@ from ..plugin_utils._diagnose.common.node_gates import briefly
 from ..plugin_utils._diagnose.common.sizes import counted
 from ..plugin_utils._repair.etcd.restore.etcd_source import scanned
 from ..plugin_utils._repair.work import StepRefused
+from ..plugin_utils._report.summary.login_steps import has_unknown_key
 from ..plugin_utils._run import call
 from ..plugin_utils._run.inventory import Machine, inventory, machines
 from ..plugin_utils._run.options import check_options
@@ -40,6 +42,8 @@ _OPTIONS = {
     "ssh_extra_args": "ansible_ssh_extra_args",
     "become_method": "ansible_become_method",
 }
+# The options of SSH that can contain a password: ProxyCommand and its like, and SetEnv.
+_MAY_HAVE_PASSWORD = re.compile("command|setenv", re.IGNORECASE)
 
 
 class ActionModule(StepBase):
@@ -106,6 +110,8 @@ class ActionModule(StepBase):
         nothing = "The cluster was not found" if is_temporary else "No inventory was written"
         if not any(node.reachable for node in inspected):
             reason = inspected[0].why if inspected else ""
+            if has_unknown_key(reason):
+                return {"failed": True, "msg": f"{nothing}. {_about_keys([inspected[0].name], is_written=False)}"}
             return {"failed": True, "msg": f"{nothing}, because no node answers: {reason}"}
         masters = [each for each in found if each.is_master]
         if not masters:
@@ -120,24 +126,23 @@ class ActionModule(StepBase):
             notes.append(f"Nodes may be missing: no API server responds, and {unread}. Add them.")
         elif not has_api and not workers:
             notes.append("No API server responds, and no database of etcd could be read: add the workers.")
-        text = inventory(found, self._login(inspected, path.absolute().parent), notes)
-        silent = [each.name for each in found if each.why]
+        login = self._login(inspected, path.absolute().parent)
+        text = inventory(found, login, notes)
+        untrusted = [each.name for each in found if has_unknown_key(each.why)]
+        silent = [each.name for each in found if each.why and each.name not in untrusted]
         count = f"{counted(masters, 'control plane node')} and {counted(workers, 'worker')}"
         count += f", and {counted(own, 'etcd host')}" if (own := [each for each in found if not each.is_node]) else ""
         missing = f"; nodes may be missing: {unread}" if unread else ""
         missing += f"; {', '.join(silent)} did not answer" if silent else ""
-        # The command gives its own advice.
-        if not called and any("Host key verification failed" in each.why for each in found):
-            missing += (
-                ". To accept the host keys of all nodes as they are now, move the file away and run it again with "
-                "-e kuberevive_known_hosts=inventory/my.known_hosts"
-            )
+        missing += f". {_about_keys(untrusted, is_written=True)}" if untrusted else ""
+        is_private = any(_MAY_HAVE_PASSWORD.search(str(value)) for name, value in login.items() if "_args" in name)
+        missing += ". Only you can read the file, because its SSH options may contain a password" if is_private else ""
         if self._task.check_mode:
             return {"changed": True, "msg": f"would write {path} with {count}{missing}"}
         path.parent.mkdir(parents=True, exist_ok=True)
         try:
-            # For its owner alone: options of SSH can contain a password.
-            with os.fdopen(os.open(path, os.O_WRONLY | os.O_CREAT | os.O_EXCL, 0o600), "w", encoding="utf-8") as file:
+            mode = 0o600 if is_private else 0o644
+            with os.fdopen(os.open(path, os.O_WRONLY | os.O_CREAT | os.O_EXCL, mode), "w", encoding="utf-8") as file:
                 file.write(text)
         except FileExistsError:
             option = "--output PATH" if called else "-e kuberevive_inventory=PATH"
@@ -193,3 +198,16 @@ class ActionModule(StepBase):
         if "UserKnownHostsFile" in (args := plain.get("ansible_ssh_common_args", "")):
             plain["ansible_ssh_common_args"] = args.replace(f"{folder}/", "{{ inventory_dir }}/")
         return plain
+
+
+def _about_keys(hosts: list[str], *, is_written: bool) -> str:
+    """Say that the host keys of these hosts are unknown, and how to accept them."""
+    if call.current():
+        how = "add --accept-host-keys to the next command" if is_written else "add --accept-host-keys"
+    else:
+        how = "move the file away and run it again" if is_written else "run it again"
+        how += " with -e kuberevive_known_hosts=inventory/my.known_hosts"
+    return (
+        f"The SSH host key of {briefly(hosts)} is not known on this machine. "
+        f"Log in once with ssh and compare the fingerprint. Or, to trust unknown keys as they are now, {how}"
+    )

@@ -34,7 +34,7 @@ def test_one_address_is_enough(tmp_path: Path) -> None:
     rc, output, path = made(tmp_path, "healthy", "-v", "-e", "ansible_become_exe=sudo.ws", given="m2")
     assert rc == 0, output
     assert "with 3 control plane nodes and 1 worker" in output
-    assert path.stat().st_mode & 0o777 == 0o600
+    assert path.stat().st_mode & 0o777 == 0o644, "the user of the scheduled jobs must be able to read a copy"
     text = path.read_text(encoding="utf-8")
     assert yaml.safe_load(text) == {
         "all": {
@@ -42,6 +42,13 @@ def test_one_address_is_enough(tmp_path: Path) -> None:
             "children": {"masters": {"hosts": MASTERS}, "workers": {"hosts": W1}},
         }
     }
+
+
+def test_an_inventory_that_may_have_a_password_is_private(tmp_path: Path) -> None:
+    rc, output, path = made(tmp_path, "healthy", "--ssh-extra-args=-o ProxyCommand=hop", "-v", given="m2")
+    assert rc == 0, output
+    assert path.stat().st_mode & 0o777 == 0o600
+    assert "Only you can read the file" in " ".join(output.split())
 
 
 def test_an_existing_inventory_is_not_overwritten(tmp_path: Path) -> None:

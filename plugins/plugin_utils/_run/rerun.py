@@ -26,6 +26,7 @@ __all__ = [
     "allowing",
     "another",
     "assignment",
+    "is_of_playbook",
     "mention",
     "own_variables",
     "playbook_for",
@@ -91,6 +92,11 @@ def another(again: Collection[str], playbook: str, **values: str | Collection[st
     name = mention(playbook, again)
     command = (first, *(word for word in words if word.startswith("-")), name) if first == _ANSIBLE else (name, *words)
     return with_values(command, values)
+
+
+def is_of_playbook(again: Collection[str]) -> bool:
+    """Tell whether the command is ansible-playbook, which lacks the options of `kuberevive`."""
+    return next(iter(again)) == _ANSIBLE
 
 
 def mention(playbook: str, again: Collection[str] = ()) -> str:

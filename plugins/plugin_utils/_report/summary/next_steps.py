@@ -24,6 +24,7 @@ from ..numbering import Numbering
 from ..report import COULD_NOT_TELL, REFUSED, REPAIRS, UNDECIDED, not_attempted, packages, skipped
 from .advice import advice_for
 from .headlines import headline
+from .login_steps import way_to_log_in
 from .proof_steps import way_to_prove
 
 __all__ = ["NextStep", "chores", "next_steps"]
@@ -250,6 +251,8 @@ def _for_problem(tree: Sequence[Finding], hosts: str, case: _Case) -> NextStep:
     if root.code == "cold.repair_not_lasting":
         text = f"Make the repair permanent, as {what} describes. To see whether {hosts} would come back, run:"
         return NextStep(text, rerun.another(again, "check-reboot"), task=f"Solve {what}")
+    if root.code == "host.unreachable" and root.evidence and (way := way_to_log_in(root.host, root.evidence[0], again)):
+        return NextStep(*way, task=f"Solve {what}")
     if asking := _asking(tree, case.stopped):
         return _for_consent((root.code,), root.host, asking, case)
     no = case.stopped.get((root.code, root.host))

@@ -69,6 +69,33 @@ def test_every_vital_check_without_a_result_ends_with_what_would_give_one() -> N
         assert command == AGAIN
 
 
+UNKNOWN_KEY = "Failed to connect to the host via ssh: Host key verification failed."
+
+
+@pytest.mark.parametrize(
+    ("why", "words", "command"),
+    [
+        (UNKNOWN_KEY, "host key of w1 is not known", "kuberevive diagnose -i h --accept-host-keys"),
+        (f"REMOTE HOST IDENTIFICATION HAS CHANGED! {UNKNOWN_KEY}", "has changed", "kuberevive diagnose -i h"),
+        ("ops@w1: Permission denied (publickey).", "refuses the login", "kuberevive diagnose -i h"),
+        ("Missing sudo password", "no root rights", "kuberevive diagnose -i h"),
+        ("ssh: connect to host w1 port 22: No route to host", "from its console", "systemctl status sshd"),
+    ],
+)
+def test_only_a_node_that_does_not_answer_needs_its_console(why: str, words: str, command: str) -> None:
+    found = Finding("host.unreachable", "w1", "critical", "w1 is unreachable", evidence=(why,))
+    (step,) = next_steps(Judgement((found,), (), (), ()), CLUSTER, again=("kuberevive recover", "-i h"))
+    assert words in step.text
+    assert " ".join(step.command) == command
+
+
+def test_a_playbook_is_not_given_an_option_of_the_command() -> None:
+    found = Finding("host.unreachable", "w1", "critical", "w1 is unreachable", evidence=(UNKNOWN_KEY,))
+    text, command = next_step(Judgement((found,), (), (), ()))
+    assert "add the key to known_hosts" in text
+    assert command == "ansible-playbook -i inventory/my.yml playbooks/diagnose.yml"
+
+
 def test_a_missing_tool_is_to_be_installed() -> None:
     cluster = without("curl", "current", "healthy")
     assert next_steps(judged(cluster), cluster)[0].text.startswith("Install curl on m1")
