@@ -21,8 +21,8 @@ from ..plugin_utils._run.loaded_files import loaded_tags, misread
 from ..plugin_utils._run.options import check_options
 from ..plugin_utils._run.preflight import outside, problems, strategy_problems, unreadable
 from ..plugin_utils._run.settings.host_variables import evaluated, of_the_play, raw_variables
-from ..plugin_utils._run.settings.places import moved
-from ..plugin_utils._run.variables import VARIABLES, misspelt, typed
+from ..plugin_utils._run.settings.places import moved, unexpanded
+from ..plugin_utils._run.variables import VARIABLES, misspelt, misspelt_requirements, typed
 
 # A path may be a template of what only its own host or a later task knows.
 _CHECKED = tuple(name for name, kind in VARIABLES.items() if kind not in ("text", "checks"))
@@ -45,7 +45,9 @@ class ActionModule(ActionBase):
         names = set(variables).union(*of_hosts.values())
         # A template of the inventory may need a node's variables, such as inventory_dir, which localhost lacks.
         of_play = evaluated(self._templar, variables, of_the_play(variables, _CHECKED) if own else _CHECKED)
-        found = misread(self) or unreadable([of_play, *own.values()]) or unknown_groups(variables)
+        found = misread(self, variables) or unreadable([of_play, *own.values()]) or unknown_groups(variables)
+        found += unexpanded([variables, *of_hosts.values()])
+        found += misspelt_requirements([variables, *of_hosts.values()])
         warnings = [*misspelt(map(str, names)), *moved(variables)]
         tags = [*variables.get("ansible_run_tags", ()), *variables.get("ansible_skip_tags", ())]
         if set(tags) - {"all"}:

@@ -6,7 +6,7 @@ from dataclasses import dataclass
 from pathlib import Path
 
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._run import call
-from ansible_collections.kuberevive.cluster.plugins.plugin_utils._run.variables import nearest
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._typed.values import nearest
 
 __all__ = ["COLLECTION", "COMMANDS", "Command", "UsageError", "named", "overview"]
 

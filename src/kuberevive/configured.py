@@ -14,6 +14,7 @@ from typing import Any
 from ansible import constants
 
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._report.terminal import plain
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._run.settings.variable_folders import mentions_settings
 from kuberevive import process
 from kuberevive.addresses import login
 from kuberevive.arguments import Request, has_default_inventory
@@ -50,7 +51,8 @@ def with_inventory_of_address(request: Request) -> Request | None:
     if (found := _evaluate(request, _NODES)) is None:
         _tell(f"The settings of {source} are not used, because Ansible could not read them.")
         return None
-    if not found["settings"]:
+    # A run refuses a setting that Ansible does not read, but only if the run has that inventory.
+    if not found["settings"] and not mentions_settings(constants.DEFAULT_HOST_LIST):
         return None
     if other := next((host for host in given.hosts if [host, int(given.port or 22)] not in found["places"]), ""):
         port = f" with port {given.port or 22}" if any(host == other for host, __ in found["places"]) else ""

@@ -144,6 +144,36 @@ def test_only_a_path_of_the_inventory_starts_from_its_directory(prod, value, mor
     assert f"There is no backup in {place.replace('PROD', str(prod))}." in flat(done)
 
 
+def test_a_requirement_that_ansible_does_not_read_stops_the_run(prod):
+    (prod / "group_vars/all.yml").write_text("kuberevive_required_workloads: [shop/web]\n")
+    rc, output = kuberevive(prod, "diagnose")
+    assert rc == 2
+    assert f"Nothing was done: {prod}/group_vars/all.yml, line 1: kuberevive_required_workloads has no effect" in output
+    assert f"the directory {prod}/group_vars/all instead" in output
+
+
+def test_an_address_does_not_get_around_a_setting_that_ansible_does_not_read(prod):
+    (prod / cluster_directory.SETTINGS).unlink()
+    (prod / "group_vars/worker.yml").write_text("kuberevive_required_workloads: [shop/web]\n")
+    rc, output = kuberevive(prod, "diagnose", ADDRESSES["m3"])
+    assert rc == 2
+    assert "worker.yml, line 1: kuberevive_required_workloads has no effect" in output
+
+
+def test_a_role_without_the_preflight_refuses_a_dropped_setting_too(prod):
+    (prod / "group_vars/all/more.yml").write_text("kuberevive_report_dir: elsewhere\n")
+    done = play(prod, {"hosts": "m1", "tasks": [{"kuberevive.cluster.node_info": {}}]})
+    assert done.returncode == 2
+    assert "kuberevive_report_dir of the group all has another value in" in flat(done)
+
+
+def test_a_path_with_a_variable_of_the_shell_is_refused(prod):
+    set_for_nodes(prod, backup="$HOME/backups")
+    rc, output = kuberevive(prod, "list-backups")
+    assert rc == 2
+    assert "kuberevive_backup contains $HOME, which only a shell replaces: write ~" in output
+
+
 def test_a_play_on_localhost_finds_the_places_and_may_set_its_own(prod):
     key = str(keys.age().x25519.Identity.generate().to_public())
     set_for_nodes(prod, backup="s3://bucket/prod", backup_recipients=f"a.pub, {key}", backup_key="key")

@@ -15,8 +15,9 @@ from .._inspect.site.site import SiteResult, parse, site_probe
 from .._run.groups import groups_of, hosts_of
 from .._run.settings.host_variables import evaluated, of_the_play, raw_variables
 from .._run.store import RunStore
-from .._run.variables import nearest, setting
+from .._run.variables import setting
 from .._transport.waiting import adopt_factor, scaled
+from .._typed.values import nearest
 from ..model import Cluster
 from .look import in_parallel, overrides_of, run_probe
 

@@ -6,7 +6,8 @@ from collections.abc import Collection, Iterable, Iterator
 
 from ansible.parsing.splitter import parse_kv
 
-from .variables import VARIABLES, nearest
+from .._typed.values import nearest
+from .variables import VARIABLES
 
 __all__ = ["dropped_values", "unknown_tags"]
 

@@ -18,14 +18,15 @@ import yaml
 from ansible import context
 from ansible.errors import AnsibleActionFail, AnsibleError
 from ansible.inventory.data import InventoryData
-from ansible.inventory.manager import IGNORED
 from ansible.plugins.inventory.ini import InventoryModule
-from ansible.utils.path import unfrackpath
 
 from .._typed.values import listed
 from .._typed.yaml_text import MERGE, Document, Mistake, entries, line_of
 from .command_line import dropped_values
 from .groups import groups_of, hosts_of
+from .settings.dropped import dropped_settings
+from .settings.inventory_files import files_of, language_of, paths_of, text_of
+from .settings.written import SECTION
 from .store import RunStore
 
 __all__ = ["loaded_tags", "misread", "misread_inventory", "misread_variables", "refuse_misread"]
@@ -36,7 +37,6 @@ _DEFAULT = "/etc/ansible/hosts"  # Ansible names it even if it does not exist
 _YAML = ("", ".yml", ".yaml", ".json")
 _SECTIONS = ("hosts", "children", "vars")
 _SHOWN = 10  # mistakes for each file
-_BEGINS_AS_YAML = re.compile(r"\ufeff?(?:\s*#.*\n)*\s*(?:---|\{|[^\s=]+:\s)")
 _OTHER_BLANK = re.compile(r"[\xa0\u2000-\u200b\u202f\u3000\ufeff]")
 _RETYPE = "this line has a no-break space or an invisible character: type its blanks again"
 # A line of a :vars section with a comment, for the variables that cannot contain one. A recipient can.
@@ -45,7 +45,7 @@ _COMMENTED = re.compile(
 )
 
 
-def misread(action: Any) -> list[str]:
+def misread(action: Any, task_vars: Mapping[str, Any]) -> list[str]:
     """Return an error for each place at which this run's files or options say more than Ansible has read.
 
     Ansible loads the files of a host's variables when these are first used, so use them before.
@@ -54,6 +54,7 @@ def misread(action: Any) -> list[str]:
     found = misread_inventory(loader, inventory._sources, inventory._inventory.processed_sources)
     found += dropped_values(context.CLIARGS.get("extra_vars") or ())
     found = list(dict.fromkeys(found + misread_variables(loader, list(loader._FILE_CACHE))))
+    found = found or dropped_settings(loader, inventory, task_vars)
     RunStore.of_this_run().put_note(_NOTE, found)
     return found
 
@@ -63,7 +64,7 @@ def refuse_misread(action: Any, task_vars: Mapping[str, Any]) -> None:
     if (found := RunStore.of_this_run().note(_NOTE)) is None:
         for host in hosts_of(groups_of(task_vars)):
             task_vars["hostvars"].get(host)
-        found = misread(action)
+        found = misread(action, task_vars)
     if found:
         raise AnsibleActionFail("Nothing was done: " + "; ".join(found))
 
@@ -71,14 +72,11 @@ def refuse_misread(action: Any, task_vars: Mapping[str, Any]) -> None:
 def misread_inventory(loader: Any, sources: Iterable[str], parsed: Collection[str]) -> list[str]:
     """Return an error for each source, or line of one, that is missing from the inventory."""
     found = []
-    for source in filter(None, sources):
-        if "," in source and not os.path.exists(source):  # a list of hosts
-            continue
-        for path in _files(source if "," in source else unfrackpath(source, follow=False)):
-            if path in parsed or os.path.exists(path):
-                found += _in_inventory(loader, path, path in parsed)
-            elif path != _DEFAULT:
-                found.append(f"the inventory {path} does not exist: correct the path")
+    for path in (file for source in paths_of(sources) for file in files_of(source)):
+        if path in parsed or os.path.exists(path):
+            found += _in_inventory(loader, path, path in parsed)
+        elif path != _DEFAULT:
+            found.append(f"the inventory {path} does not exist: correct the path")
     return found
 
 
@@ -87,7 +85,7 @@ def misread_variables(loader: Any, paths: Iterable[str]) -> list[str]:
     found = []
     for path in paths:
         with suppress(AnsibleError, yaml.YAMLError):  # Ansible has read it, so it is JSON, or gone since
-            if any(prefix in (text := _text(loader, path)) for prefix in _PREFIXES):
+            if any(prefix in (text := text_of(loader, path)) for prefix in _PREFIXES):
                 found += _placed(path, Document.of(text).misread_variables(_PREFIXES))
     return found
 
@@ -106,42 +104,26 @@ def loaded_tags(loader: Any) -> set[str]:
     return found
 
 
-def _files(source: str) -> Iterator[str]:
-    """Yield the files of a source that Ansible tries to parse."""
-    if not os.path.isdir(source):
-        yield source
-        return
-    for name in sorted(os.listdir(source)):
-        if not IGNORED.search(os.fsencode(name)):
-            yield from _files(os.path.join(source, name))
-
-
-def _text(loader: Any, path: str) -> str:
-    """Return a file's text, decrypted if it is a vault. A pipe has given its text to Ansible."""
-    return str(loader._get_file_contents(path)[0].decode(errors="replace")) if os.path.isfile(path) else ""
-
-
 def _placed(path: str, mistakes: Iterable[Mistake]) -> list[str]:
     return [f"{path}, line {line}: {problem}" for line, problem in sorted(set(mistakes))[:_SHOWN]]
 
 
 def _in_inventory(loader: Any, path: str, is_parsed: bool) -> list[str]:
     try:
-        text = _text(loader, path)
+        text = text_of(loader, path)
     except AnsibleError:
         return [f"the inventory {path} cannot be read: correct its mode, or give the password of its vault"]
     if re.search(r"^apiVersion: ", text, re.MULTILINE):
         return []  # installers keep patches and kubeconfigs in the inventory's directory
     extension = os.path.splitext(path)[1]
     advice = "correct what Ansible's warning says, or move the file away if it is no inventory"
-    is_ini_text = is_parsed or re.search(r"^\ufeff?\[", text, re.MULTILINE)
-    is_yaml = _BEGINS_AS_YAML.match(text) or (extension in (".yml", ".yaml") and not is_ini_text)
+    language = language_of(path, text, is_parsed)
     mistakes: list[Mistake]
-    if text.startswith("#!") or extension == ".toml":
+    if language == "other":
         mistakes = []
     elif "\0" in text:
         mistakes, advice = [], "save it as UTF-8, or move it away if it is no inventory"
-    elif not is_yaml:
+    elif language == "ini":
         mistakes = [*_misread_lines(text), *(() if is_parsed else _Ini.refused_line(loader, path, text))]
     elif extension in _YAML:
         mistakes = _in_yaml(text, is_parsed)
@@ -151,10 +133,18 @@ def _in_inventory(loader: Any, path: str, is_parsed: bool) -> list[str]:
 
 
 def _misread_lines(text: str) -> Iterator[Mistake]:
-    """Yield each INI line with a blank that divides no words, or with a comment that becomes a part of its value."""
+    """Yield each INI line with a blank that divides no words, a comment that joins a value, or a variable for a host."""
+    lists_hosts = True
     for number, line in enumerate(map(str.strip, text.removeprefix("\ufeff").splitlines()), 1):
+        if header := SECTION.fullmatch(line):
+            lists_hosts = header[2] in (None, "hosts")
         if _OTHER_BLANK.search(re.sub(r"""^;.*|#.*|"[^"]*"|'[^']*'""", "", line)):
             yield number, _RETYPE
+        elif lists_hosts and (found := re.match(r"(\w+)=", line)):
+            yield (
+                number,
+                f"Ansible reads this line as a host: set {found[1]} below [GROUP:vars], or after a host",
+            )
         elif (found := _COMMENTED.fullmatch(line)) and not _is_literal(found[2]):
             yield number, f"Ansible reads the comment as a part of {found[1]}: move the comment to its own line"
 

@@ -6,8 +6,8 @@ from collections.abc import Collection, Mapping
 
 from .._diagnose.common.node_gates import briefly
 from .._repair import registry
+from .._typed.values import nearest
 from .rerun import mention
-from .variables import nearest
 
 __all__ = ["Journals", "unknown_runs", "unmade_repairs"]
 

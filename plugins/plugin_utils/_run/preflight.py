@@ -18,9 +18,10 @@ from .._repair.binding import name_of
 from .._repair.consents import APPLY, CONSENTS, removal_consent, removals
 from .._repair.registry import KINDS, load
 from .._transport.time_factor import TIME_FACTOR
+from .._typed.values import nearest
 from .groups import ROLES, hosts_of
 from .rerun import mention
-from .variables import nearest, typed, wrong
+from .variables import typed, wrong
 
 with suppress(ImportError):  # ansible-core depends on it; only ansible-test imports this file without
     import cryptography

@@ -5,7 +5,6 @@
 
 from __future__ import annotations
 
-import difflib
 import re
 from collections.abc import Callable, Collection, Iterable, Mapping
 from contextlib import suppress
@@ -14,12 +13,23 @@ from typing import Any
 from .._inspect.site.definitions import is_checks_variable
 from .._repair.consents import CONSENTS, names_in
 from .._transport.time_factor import TIME_FACTOR, factor_of
-from .._typed.values import DAYS, SECONDS, amount, listed, truth, whole
+from .._typed.values import DAYS, SECONDS, amount, listed, nearest, truth, whole
 from .acceptances import read_acceptances
 from .requirements import read_urls, read_workloads
 from .settings.places import anchored
 
-__all__ = ["READERS", "VARIABLES", "consents_in", "listed", "misspelt", "nearest", "setting", "typed", "wrong"]
+__all__ = [
+    "READERS",
+    "VARIABLES",
+    "consents_in",
+    "is_setting",
+    "listed",
+    "misspelt",
+    "misspelt_requirements",
+    "setting",
+    "typed",
+    "wrong",
+]
 
 _PREFIX = "kuberevive_"
 # The name of each variable -> its type, a key of READERS.
@@ -116,18 +126,42 @@ def wrong(name: str, value: object) -> str:
     return ""
 
 
-def nearest(word: str, known: Collection[str], cutoff: float = 0.75) -> str:
-    """Return the known word that was probably meant, or ""."""
-    close = difflib.get_close_matches(word.lower(), known, 1, cutoff)
-    return next(iter(close or [each for each in known if word.lower() in re.split("[._]", each)]), "")
-
-
 def misspelt(names: Iterable[str]) -> list[str]:
     """Return a warning for each variable name that resembles one of ours. It may be the operator's own."""
+    return [
+        f"{name} is not a variable of Kuberevive, and has no effect. Did you mean {meant}?"
+        for name, meant in _meant(names).items()
+    ]
+
+
+def misspelt_requirements(own: Collection[Mapping[str, Any]]) -> list[str]:
+    """Return an error for each name that resembles a setting without which a broken cluster would be called healthy.
+
+    own: variables with their templates. A variable that one of our settings uses is the operator's own.
+    """
+    meant = _meant(str(name) for variables in own for name in variables)
+    suspects = [name for name in meant if VARIABLES[meant[name]] in ("workloads", "urls", "checks")]
+    ours = (value for variables in own for name, value in variables.items() if is_setting(str(name)))
+    texts = (str(value) for value in ours if isinstance(value, str | list))  # an encrypted value stays closed
+    used = set(re.findall(r"\w+", " ".join(texts))) if suspects else set()
+    return [
+        f"{name} is not a variable of Kuberevive: write {meant[name]}, or give your own variable another name"
+        for name in suspects
+        if name not in used
+    ]
+
+
+def is_setting(name: str) -> bool:
+    """Tell whether a variable is one of ours, or of the role that installs the scheduled jobs."""
+    return name in VARIABLES or is_checks_variable(name) or name.startswith("scheduled_renewal_")
+
+
+def _meant(names: Iterable[str]) -> dict[str, str]:
+    """Map each name that resembles one of ours to that one."""
     endings = [name.removeprefix(_PREFIX) for name in VARIABLES]
-    found = []
-    for name in sorted({name for name in names if not is_checks_variable(name)} - set(VARIABLES)):
+    found = {}
+    for name in sorted(name for name in set(names) if not is_setting(name)):
         start, __, ending = name.replace("-", "_").removeprefix("kube_").partition("_")
         if nearest(start, [_PREFIX[:-1]], 0.72) and (meant := nearest(ending, endings)):
-            found.append(f"{name} is not a variable of Kuberevive, and has no effect. Did you mean {_PREFIX}{meant}?")
+            found[name] = _PREFIX + meant
     return found

@@ -5,11 +5,24 @@ Variables, site checks and the jobs file share them. Each raises ValueError with
 
 from __future__ import annotations
 
+import difflib
 import re
 from collections.abc import Collection, Mapping
 from decimal import Decimal
 
-__all__ = ["DAYS", "MEBIBYTES", "ROLE_WORDS", "SECONDS", "amount", "choice", "listed", "role", "truth", "whole"]
+__all__ = [
+    "DAYS",
+    "MEBIBYTES",
+    "ROLE_WORDS",
+    "SECONDS",
+    "amount",
+    "choice",
+    "listed",
+    "nearest",
+    "role",
+    "truth",
+    "whole",
+]
 
 # The units that may follow a number, with their factors.
 SECONDS = {
@@ -84,6 +97,12 @@ def role(value: object) -> str:
         if re.fullmatch(f"(?!nodes?$)(?:kube_|k8s_)?(?:{words})", _plain(value)):
             return name
     raise ValueError(f"one of {', '.join(ROLE_WORDS)}")
+
+
+def nearest(word: str, known: Collection[str], cutoff: float = 0.75) -> str:
+    """Return the known word that was probably meant, or ""."""
+    close = difflib.get_close_matches(word.lower(), known, 1, cutoff)
+    return next(iter(close or [each for each in known if word.lower() in re.split("[._]", each)]), "")
 
 
 def _plain(value: object) -> str:

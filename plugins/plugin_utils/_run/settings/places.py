@@ -7,15 +7,23 @@ Any other path, as one of -e, starts from the current directory.
 from __future__ import annotations
 
 import os
-from collections.abc import Iterator, Mapping
+import re
+from collections.abc import Iterable, Iterator, Mapping
 from typing import Any
 
 from ..._backup import keys
 
-__all__ = ["PLACES", "anchored", "inventory_directory", "moved", "starting_from"]
+__all__ = ["PLACES", "anchored", "inventory_directory", "moved", "starting_from", "unexpanded"]
 
 _RECIPIENTS = "kuberevive_backup_recipients"
 PLACES = ("kuberevive_report_dir", "kuberevive_backup", _RECIPIENTS, "kuberevive_backup_key", "kuberevive_kubeconfig")
+# The further settings that are a path, here or on a node.
+_PATHS = (
+    *("kuberevive_etcd_snapshot", "kuberevive_inventory", "kuberevive_known_hosts", "kuberevive_kubelet_config"),
+    *("kuberevive_kubelet_kubeconfig", "kuberevive_manifests_dir", "kuberevive_pki_dir"),
+)
+_TEMPLATE = re.compile(r"\{\{.*?\}\}|\{%.*?%\}", re.DOTALL)
+_OF_A_SHELL = re.compile(r"\$(?:[A-Za-z_]\w*|\{\w+\}|\(\w+)")
 
 
 def anchored(name: str, value: Any, variables: Mapping[str, Any]) -> Any:
@@ -58,6 +66,19 @@ def moved(variables: Mapping[str, Any]) -> Iterator[str]:
                     f"{name} means {place}, which does not exist: a relative path in the inventory starts from the "
                     f"inventory's directory. If you mean {os.path.abspath(str(value))}, write that path"
                 )
+
+
+def unexpanded(own: Iterable[Mapping[str, Any]]) -> list[str]:
+    """Return an error for each path with a shell's variable, such as $HOME. own: variables with their templates."""
+    errors = []
+    for variables in own:
+        for name in (*PLACES, *_PATHS):
+            value = variables.get(name)
+            text = str(value) if isinstance(value, str | list) else ""  # an encrypted value stays closed
+            if found := _OF_A_SHELL.search(_TEMPLATE.sub("", text)):
+                advice = "write ~ for your home directory, or else the whole path"
+                errors.append(f"{name} contains {found[0]}, which only a shell replaces: {advice}")
+    return list(dict.fromkeys(errors))
 
 
 def _is_relative(value: object) -> bool:

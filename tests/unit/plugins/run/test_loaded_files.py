@@ -43,6 +43,8 @@ def errors(tmp_path):
         ("h.ini", INI + "w1 ansible_password='hunter2\n", 3, "cannot parse this line"),
         ("h.ini", INI + "[worker:vars]\na=1\n[workers]\nw1\n", 3, "define each group"),
         ("h.ini", INI + "[all:vars]\nkuberevive_backup=/srv/b  # nightly\n", 4, "comment as a part of kuberevive_b"),
+        ("h.ini", INI + "[all]\nkuberevive_required_workloads=shop/web\n", 4, "reads this line as a host"),
+        ("h.ini", INI + "ansible_password=hunter2\n", 3, "reads this line as a host"),
         ("h.yml", "```\n" + YAML, 1, "no YAML"),
         ("h.yml", YAML + "      a:\xa0b\n      c: d\n", 5, "no-break spaces"),
         ("h.ini", "\ufeff" + INI, 1, "byte order mark"),
