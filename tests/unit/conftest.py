@@ -9,11 +9,13 @@ import signal
 import subprocess
 import tempfile
 from collections.abc import Iterator
+from functools import cache
 from pathlib import Path
 from typing import Any
 from zlib import crc32
 
 import pytest
+from builders.bare_machine import BareMachine
 from builders.confined import abroad
 from builders.shells import SHELLS, UUTILS
 
@@ -59,16 +61,28 @@ def _out_of_turn(items: list[pytest.Item]) -> set[pytest.Item]:
     return {i for name, same in cases.items() for i in same if i is not same[crc32(name.encode()) % len(same)]}
 
 
+@cache
+def _bare_machine() -> BareMachine:
+    return BareMachine()
+
+
+@pytest.hookimpl(tryfirst=True)
 def pytest_runtest_setup(item: pytest.Item) -> None:
-    """Skip a test that lacks what its mark `needs` names: root or a program. With KUBEREVIVE_PROGRAMS=all, fail it."""
+    """Skip a test that lacks what its mark `needs` names: root or a program.
+
+    With KUBEREVIVE_PROGRAMS=all, fail it instead, and hide each program that it has not declared.
+    """
     needed = {name for mark in item.iter_markers("needs") for name in mark.args}
     if hasattr(item, "callspec"):
         needed.update(_OTHER_SHELL.findall(item.callspec.id))
+    has_all = os.environ.get("KUBEREVIVE_PROGRAMS") == "all"
+    if has_all:
+        _bare_machine().show_only(needed)
     if _has_uutils(item):
         needed.add(f"{UUTILS}/env")
     missing = sorted(name for name in needed if not (os.geteuid() == 0 if name == "root" else shutil.which(name)))
     if missing:
-        end = pytest.fail if os.environ.get("KUBEREVIVE_PROGRAMS") == "all" else pytest.skip
+        end = pytest.fail if has_all else pytest.skip
         end(f"needs {' and '.join(missing)}")
 
 

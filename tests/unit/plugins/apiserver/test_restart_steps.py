@@ -108,7 +108,7 @@ def place(tmp_path: Path) -> Path:
 
 
 @pytest.mark.needs("kill")
-@pytest.mark.parametrize(("client", "runtime", "socket", "shell"), CASES, ids=[c[0] for c in CASES])
+@pytest.mark.parametrize(("client", "runtime", "socket", "shell"), CASES, ids=[f"{c[0]}-{c[3][0]}" for c in CASES])
 def test_a_component_is_ended_and_its_successor_waited_for(
     client: str, runtime: str, socket: str, shell: list[str], place: Path
 ) -> None:

@@ -62,6 +62,7 @@ def test_what_was_stored_comes_back_and_is_its_owners_alone(place, key):
     assert all(b"the key" not in each.read_bytes() for each in folder.iterdir())
 
 
+@pytest.mark.needs("age")
 def test_age_and_tar_open_it(place, key, tmp_path):
     plain = subprocess.check_output(["age", "-d", "-i", key.path, Path(place.location, stored(place, key))])
     subprocess.run(["tar", "-xf", "-", "-C", tmp_path], input=plain, check=True)
@@ -183,6 +184,7 @@ def test_an_archive_that_does_not_fit_its_receipt_is_not_called_proven(place, ke
     assert [(each.is_proven, each.proof) for each in store.receipts(place)] == [(False, None)]
 
 
+@pytest.mark.needs("ssh-keygen")
 def test_public_keys_as_people_give_them(tmp_path, key, place):
     subprocess.run(
         ["ssh-keygen", "-q", "-t", "ed25519", "-N", "", "-C", "ops at home", "-f", tmp_path / "id"], check=True
