@@ -2,6 +2,8 @@ says: A healthy cluster that was hardened gives no finding, and a repair leaves 
 profile: v1.31
 breaks:
   - {fault: rbac.hardened}
+  - {fault: workload.bystanders}
+  - {fault: node.label_changed}
 prove:
   - at: m1
     sh: |

@@ -1,6 +1,8 @@
 says: The role of each layer, applied alone as its README shows, repairs a fault of that layer, and changes nothing the second time.
 profile: v1.31
 topology: 1+1
+breaks:
+  - {fault: workload.bystanders}
 allow: [addon.missing, pki.admin_conf_missing, rbac.join_access, repair.apply=ip_forward]
 roles:
   - {role: host, fault: host.ip_forward_off, at: w1, works: "grep -qx 1 /proc/sys/net/ipv4/ip_forward"}

@@ -18,9 +18,9 @@ _PAUSE = 0.2  # seconds between two questions whether it is time
 
 
 @contextmanager
-def meanwhile(story: Story, wanted: bool) -> Iterator[None]:
+def meanwhile(story: Story) -> Iterator[None]:
     """Let the story's events happen, each once it is time. Ends the phase where one never came to it."""
-    events = story.meanwhile if wanted else ()
+    events = story.meanwhile
     over = Event()
     with ThreadPoolExecutor(max(1, len(events))) as pool:
         running: list[Future[str]] = [

@@ -10,14 +10,15 @@ import time
 
 from scenarios import unattended
 from scenarios.backups import RUNNING, make_key
-from scenarios.client import CLIENT, keep, served
+from scenarios.bystanders import watching
+from scenarios.client import CLIENT, RequestCount, keep, served
 from scenarios.interrupts import interrupt, kill_at_random
 from scenarios.leaks import disguises, encryption_keys, tokens, watched
 from scenarios.meanwhile import meanwhile
 from scenarios.moved import follow, home
 from scenarios.nodes import ask, ballast, digest, journals, key_material
 from scenarios.roles import apply_roles
-from scenarios.runs import Run, lab, lab_up, play
+from scenarios.runs import Run, lab, lab_up, play, report_of
 from scenarios.story import Story, of_this_process, plays_all
 from scenarios.undo import undo
 
@@ -124,16 +125,7 @@ def converge(story: Story) -> bool:
     if story.unattended and first:
         unattended.schedule(story)
     with watched(story, debug) as seen:
-        if first:
-            if not story.half_done:
-                _interrupt(story)
-            kill_at_random(story)
-            _try_snapshots(story)
-            apply_roles(story)
-        with served(story, story.served and first) as tallies, meanwhile(story, first):
-            run = _run(story, number, debug)
-        if story.asks and first:
-            run = _answer(story, run)
+        run, tallies = _repair(story, debug) if first else (_run(story, number, debug), [])
         if story.is_undone and first and run.rc == expected_rc(story) and undo(story, run):
             run = play(story, story.playbook, "repaired-again", debug=debug)
     if first:
@@ -147,6 +139,24 @@ def converge(story: Story) -> bool:
         print(journals(story))
         raise SystemExit(f"scenario {story.name}: {story.playbook} ended with rc {run.rc}, not {expected_rc(story)}")
     return run.changed > 0
+
+
+def _repair(story: Story, debug: bool) -> tuple[Run, list[RequestCount]]:
+    """Make the first run, with all that the scenario puts before and after it. Return it, and what a client saw."""
+    apply_roles(story)
+    with watching(story, story.playbook, "converge-1") as reports:
+        if story.interrupt and not story.half_done:
+            _interrupt(story)
+            reports.append(report_of(story, "check"))  # a killed run leaves no report of its steps
+        kill_at_random(story)
+        _try_snapshots(story)
+        with served(story, story.served) as tallies, meanwhile(story):
+            run = _run(story, 1, debug)
+        reports.append(run.report)
+        if story.asks:
+            run = _answer(story, run)
+            reports.append(run.report)
+    return run, tallies
 
 
 def _run(story: Story, number: int, debug: bool) -> Run:

@@ -5,6 +5,7 @@ from __future__ import annotations
 import re
 import time
 
+from scenarios.bystanders import watching
 from scenarios.nodes import succeeds
 from scenarios.runs import lab, play
 from scenarios.story import ROOT, Story
@@ -37,7 +38,9 @@ def apply_roles(story: Story) -> None:
         playbook.write_text(readme_play(role), encoding="utf-8")
         lab("break", "--name", story.lab, each["fault"], "--on", node)
         assert not succeeds(story, node, each["works"]), f"{each['fault']} has broken nothing"
-        first = play(story, playbook, f"{role}-1")
+        with watching(story, playbook, f"{role}-1") as reports:
+            first = play(story, playbook, f"{role}-1")
+            reports.append(first.report)
         assert (first.rc, first.changed > 0) == (0, True), f"the role {role} has failed or done nothing:\n{first.text}"
         assert _works_soon(story, node, each["works"]), f"the role {role} has not repaired the fault:\n{first.text}"
         second = play(story, playbook, f"{role}-2")
