@@ -3,6 +3,7 @@
 
 from __future__ import annotations
 
+import re
 import time
 from collections.abc import Iterator
 from datetime import date, datetime, timedelta, timezone
@@ -26,7 +27,7 @@ from ..plugin_utils._run.groups import control_plane, groups_of, hosts_of
 from ..plugin_utils._run.options import check_options
 from ..plugin_utils._run.rerun import mention
 from ..plugin_utils._run.variables import setting
-from ..plugin_utils._typed.values import DAYS, SECONDS, amount, listed, truth, whole
+from ..plugin_utils._typed.values import DAYS, SECONDS, amount, calendar_day, listed, truth, whole
 
 __all__ = ["ActionModule"]
 
@@ -206,7 +207,8 @@ def _day(value: object, today: date) -> date | None:
         return None
     try:
         text = str(value).strip()
-        day = date.fromisoformat(text) if text.count("-") == 2 else today + timedelta(days=whole(text, DAYS))
+        is_date = len(re.findall("[-/.]", text)) > 1
+        day = calendar_day(text) if is_date else today + timedelta(days=whole(text, DAYS))
     except (ValueError, OverflowError):
         raise AnsibleError(f"the day of return must be a date such as {today}, or 14d, not {value!r}") from None
     if day < today - timedelta(days=1):  # the operator's time zone may be behind

@@ -14,6 +14,7 @@ from typing import Any
 from ansible import constants
 
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._report.terminal import plain
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._run.settings.places import unexpanded
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._run.settings.variable_folders import mentions_settings
 from kuberevive import process
 from kuberevive.addresses import login
@@ -70,6 +71,8 @@ def report_directory(request: Request) -> str:
     if (found := _evaluate(request, _REPORTS)) is None:
         source = _shown(request.options.get("inventory") or constants.DEFAULT_HOST_LIST)
         raise UsageError(f"Ansible could not read the settings of {source}: add -e kuberevive_report_dir=DIRECTORY")
+    if errors := unexpanded([{"kuberevive_report_dir": str(found)}]):
+        raise UsageError(errors[0])
     return str(found)
 
 

@@ -72,8 +72,14 @@ def of_cluster(result: Result) -> bytes:
             *("node", "path", "kind", "relied_on"),
         )
         for each in report.certificates:
-            ends.labels(*ours, each.node, each.path, each.kind, each.relied_on).set(each.not_after)
+            labels = map(_printable, (each.node, each.path, each.kind, each.relied_on))
+            ends.labels(*ours, *labels).set(each.not_after)
     return generate_latest(registry)
+
+
+def _printable(label: str) -> str:
+    """Replace each control character with "?", except the line break, which the format escapes."""
+    return "".join(letter if letter.isprintable() or letter == "\n" else "?" for letter in label)
 
 
 def of_job(job: str, exit_code: int, now: float) -> bytes:

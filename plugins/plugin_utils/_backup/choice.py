@@ -103,6 +103,8 @@ def _surplus(earlier: Receipt, best: Receipt) -> str:
 
 def _doubt(receipt: Receipt, own: list[Receipt]) -> str:
     """Say why a newer backup was not chosen."""
+    if receipt.is_unreadable:
+        return "has an unreadable receipt"
     if receipt.proof is None:
         return "is damaged" if receipt.is_damaged else "has no receipt"
     return "not proven" if receipt in own else "may be of a copy of this cluster"
@@ -110,4 +112,5 @@ def _doubt(receipt: Receipt, own: list[Receipt]) -> str:
 
 def _described(receipt: Receipt) -> str:
     hosts = ", ".join(receipt.hosts[:3]) + ", ..." * (len(receipt.hosts) > 3)
-    return f"{receipt.name} ({hosts or 'no receipt'})"
+    lack = "receipt unreadable" if receipt.is_unreadable else "no receipt"
+    return f"{receipt.name} ({hosts or lack})"

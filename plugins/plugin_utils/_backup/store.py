@@ -90,7 +90,7 @@ def _receipt(store: Store, name: str, sizes: dict[str, int]) -> Receipt | None:
         made = datetime.strptime(parts_of(name)[1], "%Y%m%dT%H%M%SZ").replace(tzinfo=timezone.utc)
     except ValueError:  # no archive of ours has that name
         return None
-    return Receipt(name, made, sizes[name])
+    return Receipt(name, made, sizes[name], is_unreadable=_receipt_name(name) in sizes)
 
 
 def put_backup(

@@ -2,17 +2,19 @@
 
 from __future__ import annotations
 
-from collections.abc import Iterable
+from collections.abc import Collection, Iterable
+from contextlib import suppress
 from dataclasses import replace
 from typing import TypedDict
 
+from .._typed.values import role
 from ..model import Cluster, Finding, Judgement
 from .applications.required import URLS, WORKLOADS
 from .common.checklist import CHECKS
 from .common.functions import SYMPTOMS, broken_by
 from .engine import load
 
-__all__ = ["ACCEPT", "Acceptance", "marked", "set_aside", "why_never"]
+__all__ = ["ACCEPT", "Acceptance", "host_or_role", "marked", "set_aside", "why_never"]
 
 ACCEPT = "kuberevive_accept"
 _UNREAD = ("host.unreachable", "host.distribution")
@@ -33,6 +35,13 @@ class Acceptance(_Limits):
     reason: str
     # The last day, as YYYY-MM-DD in UTC; empty if there is none.
     until: str
+
+
+def host_or_role(word: str, hosts: Collection[str]) -> str:
+    """Return the role that a word such as control_plane means, or else the word. A host named master is that host."""
+    with suppress(ValueError):
+        return word if word in hosts else role(word)
+    return word
 
 
 def why_never(code: str) -> str:
@@ -73,8 +82,9 @@ def _names(entry: Acceptance, finding: Finding, cluster: Cluster) -> bool:
     host, spellings = finding.host, (finding.object, finding.object.partition("/")[2])
     if "workloads" in entry and set(spellings).isdisjoint(entry["workloads"]):
         return False
-    roles = (role for node in (*cluster.hosts, *cluster.unseen) if node.name == host for role in node.groups)
-    return not {"all", host, *roles}.isdisjoint(entry["hosts"])
+    roles = (group for node in (*cluster.hosts, *cluster.unseen) if node.name == host for group in node.groups)
+    names = {node.name for node in (*cluster.hosts, *cluster.unseen)}
+    return not {"all", host, *roles}.isdisjoint(host_or_role(word, names) for word in entry["hosts"])
 
 
 def _why_not_now(finding: Finding) -> str:

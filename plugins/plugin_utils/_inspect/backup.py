@@ -204,6 +204,8 @@ class Receipt:
     fingerprints: tuple[str, ...] = ()
     # The archive has another size than its stored receipt says.
     is_damaged: bool = False
+    # A receipt is stored, but it cannot be read, or is that of another archive.
+    is_unreadable: bool = False
 
     @property
     def cluster(self) -> str:

@@ -72,6 +72,8 @@ def _belongs(receipt: Receipt, newest: Receipt) -> bool:
 
 
 def _state(receipt: Receipt) -> str:
+    if receipt.is_unreadable:
+        return "receipt unreadable"
     if receipt.proof is None:
         return "damaged" if receipt.is_damaged else "no receipt"
     if not receipt.is_proven:

@@ -3,13 +3,11 @@
 from __future__ import annotations
 
 import json
-import re
 from collections.abc import Mapping
 from contextlib import suppress
-from datetime import date
 
 from .._diagnose.accepted import Acceptance
-from .._typed.values import listed
+from .._typed.values import calendar_day, listed
 from .requirements import read_workloads
 
 __all__ = ["read_acceptances"]
@@ -58,7 +56,7 @@ def _day(value: object) -> str:
     """Return a date or its text as YYYY-MM-DD, or "" if there is none."""
     if value is None or value == "":
         return ""
-    with suppress(ValueError):
-        if found := re.fullmatch(r"([0-9]{4})-([0-9]{1,2})-([0-9]{1,2})([T ].*)?", str(value).strip()):
-            return date(*map(int, found.groups()[:3])).isoformat()
-    raise ValueError("write until as YYYY-MM-DD")
+    try:
+        return calendar_day(value).isoformat()
+    except ValueError:
+        raise ValueError("write until as YYYY-MM-DD") from None

@@ -133,7 +133,7 @@ def _in_inventory(loader: Any, path: str, is_parsed: bool) -> list[str]:
 
 
 def _misread_lines(text: str) -> Iterator[Mistake]:
-    """Yield each INI line with a blank that divides no words, a comment that joins a value, or a variable for a host."""
+    """Yield each INI line with a blank that divides no words, a comment that joins a value, or NAME= as a host."""
     lists_hosts = True
     for number, line in enumerate(map(str.strip, text.removeprefix("\ufeff").splitlines()), 1):
         if header := SECTION.fullmatch(line):

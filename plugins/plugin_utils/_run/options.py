@@ -15,7 +15,7 @@ import yaml
 from ansible.errors import AnsibleActionFail
 from ansible.module_utils.common.arg_spec import ArgumentSpecValidator
 
-from .variables import READERS, listed
+from .variables import READERS, VARIABLES, listed
 
 __all__ = ["check_options", "documented_options"]
 
@@ -40,7 +40,8 @@ def check_options(module: str, given: dict[str, Any]) -> None:
     for name, option in documented_options(module).items():
         if name in given and not given[name]:
             continue
-        values = {name: _normalized(option["type"], given[name])} if name in given else {}
+        variable = f"kuberevive_{module}_{name}"
+        values = {name: _normalized(option["type"], given[name], variable)} if name in given else {}
         spec = {key: option[key] for key in _SPEC_KEYS if key in option}
         result = ArgumentSpecValidator({name: spec}).validate(values)
         if result.error_messages:
@@ -60,15 +61,18 @@ def _check_names(module: str, given: dict[str, Any]) -> None:
         raise AnsibleActionFail(f"{module} has no option {', '.join(unknown)}{hint}; {options}")
 
 
-def _normalized(kind: str, value: object) -> object:
-    """Rewrite the spellings that the modules accept and Ansible does not, such as the list "a b" or the int 7.0."""
+def _normalized(kind: str, value: object, variable: str) -> object:
+    """Rewrite the spellings that the modules accept and Ansible does not, such as the list "a b" or the int 7.0.
+
+    A number may have a unit if the variable of the same name may, such as kuberevive_backup_keep_days.
+    """
     with suppress(ValueError, OverflowError):
         if kind == "list":
             return [each for each in listed(value) if each]
         if kind == "bool":
             return READERS["bool"](value)
         if kind == "int":
-            return int(value) if isinstance(value, float) else READERS["count"](value)
+            return int(value) if isinstance(value, float) else READERS[VARIABLES.get(variable, "count")](value)
     return value
 
 

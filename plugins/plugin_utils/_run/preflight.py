@@ -6,7 +6,7 @@ import re
 from collections.abc import Collection, Iterable, Iterator, Mapping
 from contextlib import suppress
 
-from .._diagnose.accepted import ACCEPT, Acceptance, why_never
+from .._diagnose.accepted import ACCEPT, Acceptance, host_or_role, why_never
 from .._diagnose.applications.required import URLS, WORKLOADS
 from .._diagnose.common.node_gates import EXPECTED_DOWN, briefly, gone_consent
 from .._diagnose.common.object_edits import CHANGE
@@ -128,7 +128,7 @@ def _accepted(entries: Iterable[Acceptance], groups: Mapping[str, Collection[str
             meant = nearest(code, codes)
             advice = f"did you mean {meant}?" if meant else "docs/catalogue.md lists the codes"
             yield f"{ACCEPT} contains the unknown code {code!r}; {advice}"
-        for host in (name for name in entry["hosts"] if name not in hosts):
+        for host in (name for name in entry["hosts"] if host_or_role(name, hosts) not in hosts):
             yield f"{ACCEPT}: {host!r} is no host of the cluster: write its inventory name, all, or {', '.join(ROLES)}"
 
 

@@ -14,12 +14,13 @@ __all__ = ["read_urls", "read_workloads"]
 
 _WORKLOADS = "a list of names such as deployment/shop/web or shop/web"
 _URLS = "a list of URLs such as https://shop.example.com/health"
+_BEFORE_URL = r"[,;|](?=[\"']?\w+://)"
 
 
 def read_workloads(value: object) -> list[str]:
     """Return the names in their usual spelling. Raise ValueError with the form that the value must have."""
     try:
-        return [workload_name(name) for name in _items(value, r"[\s,]+")]
+        return [workload_name(name) for name in _items(value, r"[\s,;]+")]
     except ValueError as error:
         raise ValueError(f"{_WORKLOADS} ({error})") from None
 
@@ -27,7 +28,7 @@ def read_workloads(value: object) -> list[str]:
 def read_urls(value: object) -> list[str]:
     """Return the URLs. Raise ValueError with the form that the value must have, but without a URL's secrets."""
     try:
-        urls = _items(value, r",?\s+|,(?=[\"']?\w+://)")
+        urls = _items(value, rf"(?:\s*[,;|])?\s+|{_BEFORE_URL}")
     except ValueError as error:
         raise ValueError(f"{_URLS} ({error})") from None
     for number, url in enumerate(urls, 1):
@@ -44,6 +45,8 @@ def _why_no_url(url: str) -> str:
         return "has no valid host and port"
     if parts.scheme not in ("http", "https"):
         return "does not begin with http:// or https://"
+    if re.search(_BEFORE_URL, url):
+        return "has two URLs: give each its own entry, or percent-encode the second if it is a part of the first"
     if "@" in parts.netloc:
         return "has a login, which reports would show: name a URL that needs none"
     if not (url.isascii() and url.isprintable()) or " " in url:
@@ -61,4 +64,4 @@ def _items(value: object, between: str) -> list[str]:
         value = re.split(between, text[1:-1] if text.startswith("[") and text.endswith("]") else text)
     if not isinstance(value, list | tuple) or any(isinstance(entry, Mapping | list) for entry in value):
         raise ValueError("each entry is one piece of text")
-    return [item for entry in value if entry is not None and (item := str(entry).strip(" \t\r\n,\"'"))]
+    return [item for entry in value if entry is not None and (item := str(entry).strip(" \t\r\n,;\"'"))]

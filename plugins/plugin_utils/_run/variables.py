@@ -13,7 +13,7 @@ from typing import Any
 from .._inspect.site.definitions import is_checks_variable
 from .._repair.consents import CONSENTS, names_in
 from .._transport.time_factor import TIME_FACTOR, factor_of
-from .._typed.values import DAYS, SECONDS, amount, listed, nearest, truth, whole
+from .._typed.values import DAYS, SECONDS, WEEKS, amount, listed, nearest, truth, whole
 from .acceptances import read_acceptances
 from .requirements import read_urls, read_workloads
 from .settings.places import anchored
@@ -42,7 +42,9 @@ VARIABLES = {
         "save_evidence shutdown_confirm shutdown_force",
         "days": "renew_within",
         "seconds": "boot_seconds max_clock_skew settle_seconds",
-        "count": "backup_keep_days backup_keep_weeks keep_runs",
+        "count": "keep_runs",
+        "whole_days": "backup_keep_days",
+        "whole_weeks": "backup_keep_weeks",
         "factor": "time_factor",
         "acceptances": "accept",
         "workloads": "required_workloads",
@@ -89,6 +91,8 @@ READERS: dict[str, Callable[[object], Any]] = {
     "days": lambda value: _duration(value, DAYS, "a number of days"),
     "seconds": lambda value: _duration(value, SECONDS, "a number of seconds"),
     "count": whole,
+    "whole_days": lambda value: whole(value, DAYS),
+    "whole_weeks": lambda value: whole(value, WEEKS),
     "factor": factor_of,
     "acceptances": read_acceptances,
     "workloads": read_workloads,

@@ -1,4 +1,4 @@
-"""One reader for each kind of value that people type: list, truth value, number, duration, size, choice, role.
+"""One reader for each kind of value that people type: list, truth value, number, duration, date, size, choice, role.
 
 Variables, site checks and the jobs file share them. Each raises ValueError with what the value must be.
 """
@@ -8,6 +8,8 @@ from __future__ import annotations
 import difflib
 import re
 from collections.abc import Collection, Mapping
+from contextlib import suppress
+from datetime import date
 from decimal import Decimal
 
 __all__ = [
@@ -15,7 +17,9 @@ __all__ = [
     "MEBIBYTES",
     "ROLE_WORDS",
     "SECONDS",
+    "WEEKS",
     "amount",
+    "calendar_day",
     "choice",
     "listed",
     "nearest",
@@ -31,7 +35,8 @@ SECONDS = {
     **dict.fromkeys(("h", "hour", "hours"), 3600),
     **dict.fromkeys(("d", "day", "days"), 86400),
 }
-DAYS = {**dict.fromkeys(("d", "day", "days"), 1), **dict.fromkeys(("w", "week", "weeks"), 7)}
+WEEKS = dict.fromkeys(("w", "week", "weeks"), 1)
+DAYS = {**dict.fromkeys(("d", "day", "days"), 1), **dict.fromkeys(WEEKS, 7)}
 MEBIBYTES = {**dict.fromkeys(("m", "mb", "mi", "mib"), 1), **dict.fromkeys(("g", "gb", "gi", "gib"), 1024)}
 # Each role, and a pattern of the words that installers use for it.
 ROLE_WORDS = {"masters": "masters?|control_?planes?", "workers": "workers?|nodes?|minions?", "etcd": "etcd"}
@@ -81,6 +86,14 @@ def whole(value: object, units: Mapping[str, int] | None = None) -> int:
     if number != int(number):
         raise ValueError("a whole number")
     return int(number)
+
+
+def calendar_day(value: object) -> date:
+    """Read a date that begins with its year, such as 2027-03-01 or 2027-3-1. A time after the date is ignored."""
+    if found := re.fullmatch(r"([0-9]{4})([-/.])([0-9]{1,2})\2([0-9]{1,2})(?:[T ].*)?", str(value).strip()):
+        with suppress(ValueError):
+            return date(int(found[1]), int(found[3]), int(found[4]))
+    raise ValueError("a date such as 2027-03-01")
 
 
 def choice(value: object, choices: Collection[str]) -> str:

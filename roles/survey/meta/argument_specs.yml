@@ -102,11 +102,11 @@ argument_specs:
         default: false
       kuberevive_backup_keep_days:
         description: Of so many days with a proven backup, the last one is kept.
-        type: int
+        type: raw
         default: 7
       kuberevive_backup_keep_weeks:
         description: Of so many weeks with a proven backup, the last one is kept.
-        type: int
+        type: raw
         default: 4
       kuberevive_keep_runs:
         description: Number of runs whose saved files a node keeps. They take at most 2 GiB and a tenth of the disk.

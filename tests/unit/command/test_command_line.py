@@ -29,6 +29,15 @@ def test_each_playbook_has_a_command_and_those_that_repair_ask() -> None:
     assert {each.playbook for each in COMMANDS.values() if each.repairs} == repairing
 
 
+def test_the_help_loads_no_checks_and_no_facts() -> None:
+    env = {**os.environ, "PYTHONPATH": f"{ROOT}/src:{ROOT}/collections"}
+    argv = [sys.executable, "-X", "importtime", "-m", "kuberevive", "--help"]
+    imports = subprocess.run(argv, env=env, capture_output=True, text=True, check=True).stderr
+    assert "kuberevive.commands" in imports
+    assert "._diagnose" not in imports
+    assert "._inspect" not in imports
+
+
 @pytest.mark.parametrize("word", ["recover", "recover-power-loss.yml", "kuberevive.cluster.recover_power_loss"])
 def test_any_name_of_a_playbook(word: str) -> None:
     assert named(word).playbook == "recover-power-loss"

@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import subprocess
+from dataclasses import replace
 from pathlib import Path
 
 import pytest
@@ -32,6 +33,11 @@ def test_promtool_likes_them() -> None:
     for text in (metrics.of_cluster(RESULT), metrics.of_job("renew", 2, 130.5)):
         done = subprocess.run(["promtool", "check", "metrics"], input=text, capture_output=True, check=False)
         assert (done.returncode, done.stdout, done.stderr) == (0, b"", b"")
+
+
+def test_a_control_character_from_a_node_becomes_a_question_mark() -> None:
+    report = replace(REPORT, certificates=(Certificate("m1", "/etc/\x1b[2J\r\x9b.crt", 2e9, "serving", "true"),))
+    assert 'path="/etc/?[2J??.crt"' in metrics.of_cluster(replace(RESULT, report=report)).decode()
 
 
 def test_they_say_what_is_known() -> None:

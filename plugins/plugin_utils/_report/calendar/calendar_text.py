@@ -93,7 +93,10 @@ def _harmless(value: Any) -> Any:
     """Format a CSV cell, escaping text that a spreadsheet would run as a formula. Negative numbers stay numbers."""
     if isinstance(value, bool):
         return str(value).lower()
-    return f"'{value}" if isinstance(value, str) and value.startswith(_FORMULA) else value
+    if not isinstance(value, str):
+        return value
+    text = "\n".join(map(plain, value.split("\n")))
+    return f"'{text}" if value.startswith(_FORMULA) else text
 
 
 def _cells(row: Row) -> tuple[str, ...]:

@@ -113,6 +113,17 @@ def test_the_list_tells_a_cut_archive_and_an_earlier_proof_from_a_proven_one(tmp
     assert [re.split(" {2,}", row)[3] for row in rows] == ["etcd proven", "damaged", "proven"]
 
 
+@pytest.mark.parametrize("size", [0, 100])
+def test_the_list_tells_a_cut_receipt_from_a_missing_one(tmp_path, size):
+    place, key = Directory(str(tmp_path / "backups")), Key(tmp_path / "key")
+    stored(place, key, INDEX)
+    (receipt,) = (tmp_path / "backups").glob("*.json")
+    os.truncate(receipt, size)
+    assert "receipt unreadable" in listing(store.receipts(place), "", INDEX.made)[-1]
+    receipt.unlink()
+    assert "no receipt" in listing(store.receipts(place), "", INDEX.made)[-1]
+
+
 def test_an_object_that_appears_after_the_last_listing_is_not_replaced(server, bucket, monkeypatch):
     server.objects["file"] = b"production"
     monkeypatch.setattr(bucket, "sizes", dict)

@@ -56,6 +56,18 @@ def test_it_only_counts_on_its_hosts(hosts, repaired):
     assert [step.host for step in judged(accepting(NO_FORWARDING, entry(hosts=hosts))).steps] == repaired
 
 
+@pytest.mark.parametrize(("role", "repaired"), [("control_plane", "w1"), ("Control-Plane", "w1"), ("kube_node", "m2")])
+def test_a_role_may_have_any_of_its_names(role, repaired):
+    assert errors([entry(hosts=[role])], w1={"kuberevive_accept": [entry(hosts=[role])]}) == ""
+    assert [step.host for step in judged(accepting(NO_FORWARDING, entry(hosts=[role]))).steps] == [repaired]
+
+
+def test_a_host_with_the_name_of_a_role_is_only_that_host():
+    nodes = tuple(replace(node, name="master") if node.name == "m1" else node for node in NO_FORWARDING.nodes)
+    judgement = judged(accepting(replace(NO_FORWARDING, nodes=nodes), entry(hosts="master")))
+    assert judgement.accepted == ()
+
+
 def test_it_is_back_after_its_last_day_unless_another_entry_lasts():
     yesterday = TODAY - timedelta(days=1)
     judgement = judged(accepting(NO_FORWARDING, entry(until=yesterday)))

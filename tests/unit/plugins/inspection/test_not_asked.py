@@ -26,6 +26,7 @@ _TABLE = "known of each runtime, and asked of no node"
 # Facts that are yes or no and nothing else, and why the default is not "nobody asked". Another one is `bool | None`.
 YES_OR_NO = {
     "OtherData.is_deleted": "only there if the open database was compared with that at its path",
+    "Receipt.is_unreadable": "from the listing of the location, which has the name of each receipt",
     "Receipt.is_damaged": "from the listing of the location, which has the size of each archive",
     "VolumeFacts.has_running_pods": "from the same listing as the volumes, without which no kubelet is held",
     "Pod.has_finalizers": _OF_POD,

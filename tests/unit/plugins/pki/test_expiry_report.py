@@ -104,13 +104,20 @@ def test_the_csv_has_every_row_and_what_could_not_be_looked_at(made: Calendar) -
 
 @pytest.mark.parametrize("value", ["=1+1", "+1", "-1", "@SUM(A1)", "\t=1", "\r=1"])
 def test_a_spreadsheet_computes_nothing(made: Calendar, value: str) -> None:
-    assert lines(first(made, subject=value))[0]["subject"] == f"'{value}"
-    assert lines(replace(made, unknown=(replace(DARK, node=value),)))[-1]["node"] == f"'{value}"
+    text = "'" + value.replace("\t", "?").replace("\r", "?")
+    assert lines(first(made, subject=value))[0]["subject"] == text
+    assert lines(replace(made, unknown=(replace(DARK, node=value),)))[-1]["node"] == text
 
 
 @pytest.mark.parametrize("value", ['a,b"c', "two\nlines", "CN=x;y", ""])
 def test_other_text_comes_back_as_it_was(made: Calendar, value: str) -> None:
     assert lines(first(made, subject=value))[0]["subject"] == value
+
+
+def test_a_control_character_becomes_a_question_mark(made: Calendar) -> None:
+    (row, *__) = lines(first(made, subject="CN=\x1b[2J\x9b\x00", path="/etc/\x07"))
+    assert row["subject"] == "CN=?[2J??"
+    assert row["path"] == "/etc/?"
 
 
 def test_files_are_written_whole_and_over_older_ones(tmp_path: Path, made: Calendar) -> None:
