@@ -15,7 +15,19 @@ from builders.sh_files import sh_text
 
 __all__ = ["probed"]
 
-_SCRIPTS = ("base", "probe_lib", "redact", "mounts", "units", "boot", "boot_machine", "boot_starts")
+_SCRIPTS = (
+    "base",
+    "probe_lib",
+    "redact",
+    "process",
+    "pod_needs",
+    "mounts",
+    "units",
+    "boot",
+    "boot_machine",
+    "boot_packages",
+    "boot_starts",
+)
 
 
 def probed(home: Path, calls: str, units: dict[str, str] | None = None, before: Sequence[str] = ()) -> Cluster:

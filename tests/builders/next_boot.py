@@ -26,7 +26,7 @@ __all__ = ["answer", "changes", "lab", "with_boot", "with_files", "with_text"]
 
 _FIXTURES = Path(__file__).parents[1] / "fixtures" / "boot"
 _LIBRARIES = ("base", "probe_lib", "redact", "secrets", "mounts")
-_PARTS = ("boot", "boot_units", "boot_machine", "boot_interfaces", "boot_network")
+_PARTS = ("boot", "boot_units", "boot_machine", "boot_packages", "boot_interfaces", "boot_network")
 _PLACES = re.compile(r"(?<![\w\\}])/(etc|run|usr|var|lib)/")
 # The function that reads the files below each path.
 _READERS = {

@@ -42,6 +42,7 @@ SECOND: dict[str, int] = {
     "messages": 40,
     "proxy_age": 10,
     "held": 20,
+    "next_kubelet": 45,
 }
 # Time limit for what the next boot will use, which only check-reboot reads.
 _NEXT_BOOT = {"boot": 90}
@@ -58,7 +59,16 @@ _MORE = {
     "kubelet": ("churn",),
     "etcd": ("etcd_files", "etcd_content", "etcd_unseen"),
     "controllers": ("fields",),
-    "boot": ("packets", "boot_units", "boot_machine", "boot_interfaces", "boot_network", "boot_starts"),
+    "next_kubelet": ("boot", "boot_units", "boot_starts"),
+    "boot": (
+        "packets",
+        "boot_units",
+        "boot_machine",
+        "boot_packages",
+        "boot_interfaces",
+        "boot_network",
+        "boot_starts",
+    ),
 }
 
 

@@ -48,7 +48,7 @@ def _units(node: Node, cluster: Cluster) -> Iterator[Verdict]:
 @check("boot.setting_rejected", layer="host", on="rebooting", needs=(), at_boot="risk")
 def _settings(node: Node, cluster: Cluster) -> Iterator[Verdict]:
     """The kubelet, the runtime, sshd or a load balancer would not start with a newer setting. "Could not tell" for a
-    changed file of the boot loader, crypttab, RAID or LVM.
+    changed setting that nothing has evaluated, and for a changed file of the boot loader, crypttab, RAID or LVM.
 
     Repair: `boot_edit`, with consent, for the kubelet and the runtime; otherwise reported with its line.
     """

@@ -20,6 +20,7 @@ from .programs import programs
 from .removals import removals
 from .runtime import runtime
 from .services import services
+from .unevaluated import unevaluated
 from .volumes import volumes
 
 __all__ = ["UNREAD", "after_boot", "differences_of", "machine_of", "reported_by"]
@@ -74,6 +75,7 @@ def _differences(cluster: Cluster, host: str) -> tuple[Difference, ...]:
     if machine is None:
         return ()
     settings = KubeletSettings(machine)
+    found: list[Difference] = []
     parts: dict[str, Callable[[Machine], Iterator[Difference]]] = {
         "units": services,
         "settings of sshd": login,
@@ -87,8 +89,8 @@ def _differences(cluster: Cluster, host: str) -> tuple[Difference, ...]:
         "names": names,
         "network": network,
         "firewall": firewall,
+        "changed settings": partial(unevaluated, kubelet=settings, known=found),
     }
-    found: list[Difference] = []
     for name, part in parts.items():
         try:
             found += part(machine)

@@ -7,6 +7,7 @@ from collections.abc import Iterator
 from posixpath import basename
 from typing import NamedTuple
 
+from ..._inspect.boot.boot import BootFacts
 from .differences import Difference
 from .machine import Machine
 
@@ -16,6 +17,7 @@ __all__ = ["Obstacle", "changed_loader_files", "early_files", "obstacle"]
 _BUSES = re.compile(r"pci|virtio|xen|vmbus|acpi|platform|mmc|ccw|vio|nvme-subsystem")
 _OVER_NETWORK = ("iscsi", "fcoe", "tcp", "rdma")
 _OF_DEVICES = re.compile(r"crypttab|mdadm\.conf|lvm(local)?\.conf|multipath\.conf")
+_GENERATED = re.compile(r"/boot/(.*/grub\.cfg|loader/entries/.*|extlinux/extlinux\.conf)")
 
 
 class _Device(NamedTuple):
@@ -66,13 +68,17 @@ def obstacle(machine: Machine, path: str) -> Obstacle | None:
 def _changed(machine: Machine) -> Iterator[str]:
     """Yield the files of the early boot that have changed since the last one, unless a package has written them."""
     boot = machine.boot
-    rows = (line.split(" ", 2) for line in boot.all("early_file"))
-    packaged = max(map(int, boot.all("packages_changed")), default=0)
-    for changed, written, path in rows:
-        # A package keeps the time at which its file was written, or generates the files of /boot.
-        is_of_package = int(changed) <= packaged and (int(written) < boot.booted or path.startswith("/boot/"))
-        if int(changed) >= boot.booted and not is_of_package:
+    for changed, __, path in (line.split(" ", 2) for line in boot.all("early_file")):
+        if int(changed) < boot.booted or path in boot.all("packaged_file"):
+            continue
+        if not _is_generated(boot, path, int(changed)):
             yield path
+
+
+def _is_generated(boot: BootFacts, path: str, changed: int) -> bool:
+    """Tell whether the file is one that packages generate, and has last changed while such a package was at work."""
+    runs = (line.split() for line in boot.all("package_run"))
+    return bool(_GENERATED.fullmatch(path)) and any(int(began) <= changed <= int(ended) for began, ended in runs)
 
 
 def changed_loader_files(machine: Machine) -> list[str]:

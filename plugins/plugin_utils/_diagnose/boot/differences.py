@@ -2,14 +2,26 @@
 
 from __future__ import annotations
 
-from collections.abc import Callable
+from collections.abc import Callable, Sequence
 from dataclasses import dataclass, field
 from typing import Literal, NamedTuple
 
 from ..._inspect.boot.boot import Row
 from ...model import Node
+from ..common.node_gates import briefly
 
-__all__ = ["STATES", "UNTESTED", "WORKLOADS", "Difference", "Effect", "Mend", "comment_out", "replace_in", "unchanged"]
+__all__ = [
+    "STATES",
+    "UNTESTED",
+    "WORKLOADS",
+    "Difference",
+    "Effect",
+    "Mend",
+    "comment_out",
+    "replace_in",
+    "unchanged",
+    "untested",
+]
 
 # fails: the node would not come back. risk: it would, unless something else goes wrong. survived: a risk that the last
 # boot has had, too. unknown: only a boot can tell.
@@ -78,3 +90,9 @@ class Difference:
     about: str = ""
     # Gives a node the facts after the boot. None if no fact can express the difference: `code` is then one of boot.*.
     derive: Callable[[Node], Node] | None = field(default=None, compare=False)
+
+
+def untested(program: str, part: str, names: Sequence[str]) -> Difference:
+    """Return the difference for the named settings in a changed part (flags, configuration) of a program."""
+    summary = f"{program} has not started since the change of its {part}, and only a start can test {briefly(names)}"
+    return Difference("boot.setting_rejected", summary, "unknown")

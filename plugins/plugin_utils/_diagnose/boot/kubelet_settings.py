@@ -1,6 +1,7 @@
 """The settings of the next kubelet, and those with which it would not work. Pure.
 
 The kubelet has no way to test its configuration, so this file knows the usual reasons for which it rejects one.
+kubelet_values.py decides about the settings against which nothing is known.
 """
 
 from __future__ import annotations
@@ -25,7 +26,7 @@ from .differences import STATES, Difference, Mend, comment_out
 from .machine import Machine
 from .programs import REJECTED, flag_back, flags
 
-__all__ = ["KubeletSettings", "containerd_socket", "kubelet_settings"]
+__all__ = ["KubeletSettings", "amount", "containerd_socket", "kubelet_settings", "setting_of"]
 
 _DURATION = r"0|-?(\d+(\.\d+)?(ns|us|ms|s|m|h))+"
 _QUANTITY = re.compile(r"(\d+(?:\.\d+)?)(m|[kMGTPE]|[KMGTPE]i|e\d+)?")
@@ -104,6 +105,12 @@ def _text_of(node: yaml.Node) -> str:
 
 def _flag_of(key: str) -> str:
     return _FLAGS.get(key) or re.sub("(?<=[a-z])(?=[A-Z])", "-", key).lower()
+
+
+def setting_of(flag: str) -> str:
+    """Return the name of the setting that a flag overrides."""
+    irregular = {name: key for key, name in _FLAGS.items()}
+    return irregular.get(flag) or re.sub("-([a-z])", lambda found: found[1].upper(), flag)
 
 
 class KubeletSettings:
@@ -285,7 +292,7 @@ def _seconds(duration: str) -> float:
     return sum(float(count) * {"h": 3600, "m": 60, "s": 1}[unit] for count, unit in parts)
 
 
-def _bytes(text: str, whole: int) -> float:
+def amount(text: str, whole: int) -> float:
     """Return a quantity, or a share of the whole; 0 if the text is neither."""
     if share := re.fullmatch(r"(\d\d?(?:\.\d+)?)%", text):  # 100% turns a threshold off
         return float(share[1]) * whole / 100
@@ -298,11 +305,11 @@ def _too_tight(settings: KubeletSettings) -> Iterator[tuple[str, str, str]]:
     machine = settings.machine
     kubelet, memory = facts_of(machine.node, KubeletFacts), machine.host.kernel.memory
     for key in ("kubeReserved.memory", "systemReserved.memory", "evictionHard.memory.available"):
-        if memory and _bytes(settings.value(key), memory) >= memory * 0.95:
+        if memory and amount(settings.value(key), memory) >= memory * 0.95:
             yield key, "leaves pods no memory", ""
     for disk in (disk for disk in machine.host.disks if kubelet.root in disk.holds):
         for key in ("evictionHard.nodefs.available", "evictionHard.imagefs.available"):
-            if _bytes(settings.value(key), disk.size) > disk.free and machine.host.images in disk.holds:
+            if amount(settings.value(key), disk.size) > disk.free and machine.host.images in disk.holds:
                 yield key, f"is more than {disk.mount} has free, so all pods are evicted", ""
     if settings.value("maxPods") in ("1", "2"):
         yield "maxPods", "leaves no room for the node's pods", ""

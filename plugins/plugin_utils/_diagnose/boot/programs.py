@@ -21,7 +21,7 @@ from .differences import STATES, UNTESTED, Difference, Mend, comment_out, replac
 from .machine import Machine
 from .services import first_line
 
-__all__ = ["REJECTED", "flag_back", "flags", "programs"]
+__all__ = ["REJECTED", "changed_flags", "flag_back", "flags", "programs"]
 
 REJECTED, _LOST = "boot.setting_rejected", "boot.path_lost"
 _FLAG = re.compile(r"""(?:unknown (?:shorthand )?flag: |for "(?:-\w, )?|bad flag syntax: |argument: )(-[-\w.]+)""")
@@ -36,6 +36,14 @@ def flags(machine: Machine, unit: str, when: str = "next") -> dict[str, str]:
     """Return the flags of the unit's next start, or with "now" those of its process."""
     is_same = unit in machine.boot.all("same_flags")
     return flag_values(machine.boot.all(f"{'next' if is_same else when}.{unit}"))
+
+
+def changed_flags(machine: Machine, unit: str) -> list[str]:
+    """Return the names of the flags that the unit's next start adds, removes or changes. None if it does not run."""
+    if unit not in machine.boot.processes:
+        return []
+    now, coming = flags(machine, unit, "now"), flags(machine, unit)
+    return sorted(name for name in {*now, *coming} if now.get(name) != coming.get(name))
 
 
 def programs(machine: Machine) -> Iterator[Difference]:
@@ -214,7 +222,7 @@ def _kubelet(machine: Machine, now: dict[str, str], coming: dict[str, str]) -> I
         yield Difference("kubelet.restart_unsafe", summary, mends=_pinned(machine, "kubelet"), derive=_standalone)
         return
     yield Difference("kubelet.host_name_changed", derive=partial(_with_override, coming.get("hostname-override", "")))
-    for name in sorted(name for name in {*now, *coming} if now.get(name) != coming.get(name)):
+    for name in changed_flags(machine, "kubelet"):
         if why := _harm(machine, kubelet, name, coming.get(name, "")):
             row, mends = flag_back(machine, "kubelet", name)
             how = f"--{name}={coming[name]}" if name in coming else f"no --{name}"

@@ -21,11 +21,11 @@ from .machine import Machine
 from .programs import REJECTED
 from .services import first_line
 
-__all__ = ["full_name", "runtime"]
+__all__ = ["OF_CRI", "full_name", "runtime"]
 
 _CONFIG = "runtime.config_empty"
 _RUNC = "io.containerd.runc.v2"
-_OF_CRI = re.compile(r"plugins\.(io\.containerd\.(grpc\.v1\.cri|cri\.v1\.\w+)|cri)\.")
+OF_CRI = re.compile(r"plugins\.(io\.containerd\.(grpc\.v1\.cri|cri\.v1\.\w+)|cri)\.")
 _COMPONENTS = ("kube-apiserver", "kube-controller-manager", "kube-scheduler")
 
 
@@ -45,7 +45,7 @@ def runtime(machine: Machine, kubelet: KubeletSettings) -> Iterator[Difference]:
     facts = machine.node.runtime
     if facts is None or machine.node.kubelet is None:
         return
-    settings = {_OF_CRI.sub("", key): value for key, value in machine.boot.runtime_settings.items()}
+    settings = {OF_CRI.sub("", key): value for key, value in machine.boot.runtime_settings.items()}
     test = machine.boot.tests.get("runtime_config")
     if test is not None and test.rc == 1:
         yield _unreadable(machine, test.text)

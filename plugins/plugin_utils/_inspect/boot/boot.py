@@ -11,9 +11,10 @@ from ..packets import packets
 from ..packets.packets import Dumps
 from ..records import FileFact, Output, Section, to_int
 
-__all__ = ["BOOT", "BootFacts", "Mount", "NeededPath", "Process", "Row", "Source", "parse"]
+__all__ = ["BOOT", "NEXT_KUBELET", "BootFacts", "Mount", "NeededPath", "Process", "Row", "Source", "parse"]
 
 BOOT = "boot"  # the name of the section, and of the note by which a run asks for it
+NEXT_KUBELET = "next_kubelet"  # the section with only those of these facts that a restart of the kubelet needs
 _LINK = re.compile(r"(?m) (/\S+) -> (\S+)$")
 
 
@@ -80,6 +81,8 @@ class BootFacts:
     """What the next boot will use. Times are epoch seconds on the node."""
 
     booted: int = 0
+    # When these facts were read; 0 if unknown.
+    read_at: int = 0
     is_container: bool = False
     # Topic -> the text of its rows. They are only parsed on demand: a node has thousands.
     texts: dict[str, str] = field(default_factory=dict, repr=False)
@@ -118,6 +121,8 @@ class BootFacts:
     hardware_skew: int | None = None
     # containerd's merged settings, by their keys in lower case.
     runtime_settings: dict[str, str] = field(default_factory=dict)
+    # The output of `containerd config default`.
+    runtime_defaults: str = field(default="", repr=False)
     # The names of the node's images; None if the runtime was not asked, or did not answer.
     images: tuple[str, ...] | None = None
     # The images of the running containers of kube-system.
@@ -147,7 +152,16 @@ class BootFacts:
     def is_newer(self, path: str, unit: str = "") -> bool:
         """Tell whether the file has changed since the unit's process started, or else since the boot."""
         process = self.processes.get(unit.removesuffix(".service"))
-        return self.stamps.get(path, (0, 0))[0] >= (process.started if process else self.booted)
+        if process is None:
+            return self.stamps.get(path, (0, 0))[0] >= self.booted
+        return self.has_changed_after(path, process.started)
+
+    def has_changed_after(self, path: str, started: int) -> bool:
+        """Tell whether the file has changed after the start of a process.
+
+        /proc gives that start up to two seconds too early, and an installer writes a file just before it.
+        """
+        return self.stamps.get(path, (0, 0))[0] >= started + 2
 
     def is_untried(self, path: str, unit: str = "") -> bool:
         """Tell whether the site has changed the file since that start. A package's new file has worked elsewhere."""
@@ -177,6 +191,7 @@ def parse(section: Section) -> BootFacts:
     processes = (f"{line} ".split(" ", 3) for line in section.all("process"))
     return BootFacts(
         booted=section.number("booted"),
+        read_at=section.number("read_at"),
         is_container=bool(section.value("container")),
         texts={topic: output.text for topic, output in named("rows.").items()},
         lists={key: section.all(key) for key in section.lists if key not in ("path", "need", "source")},
@@ -204,6 +219,7 @@ def parse(section: Section) -> BootFacts:
         runtime_settings={
             key: value for key, __, value in (x.partition("=") for x in section.lines("runtime_settings"))
         },
+        runtime_defaults=section.text("runtime_defaults"),
         images=tuple(section.text("images").split()) if "images" in section.outputs else None,
         used_images=section.lines("used_images"),
         workload_images=section.lines("workload_images"),

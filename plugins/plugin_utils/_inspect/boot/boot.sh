@@ -93,14 +93,20 @@ kr_boot_test() {
 # kr_boot_times: report when the queued files last changed. Use ctime, because mv and cp -p keep an old mtime.
 kr_boot_times() { kr_boot_on "$KR_DATED" stat -L -c '%Z %s %n' | kr_blob times; }
 
-kr_section_boot() {
+# kr_boot_begin: report the time of the last boot, and find the mounts that must not be touched.
+kr_boot_begin() {
   KR_DATED='' KR_STARTED=''
   KR_UNIT_DIRS='/etc/systemd/system /usr/local/lib/systemd/system /usr/lib/systemd/system /lib/systemd/system'
   kr_newest 1
   KR_BOOTED=$KR_SINCE
   kr_val booted "$KR_BOOTED"
+  kr_val read_at "$(date +%s)"
   [ ! -e /run/systemd/container ] || kr_val container yes
   kr_mounts_silent "$(awk "$KR_REMOTE" /proc/mounts)"
+}
+
+kr_section_boot() {
+  kr_boot_begin
   kr_boot_units
   kr_boot_machine
   kr_boot_network

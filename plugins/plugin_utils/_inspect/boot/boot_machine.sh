@@ -72,19 +72,18 @@ kr_boot_verify() {
   kr_text rows.findmnt "$(printf '%s\n' "$kr_said" | awk "$KR_BOOT_VERIFIED")"
 }
 
-# kr_boot_disks: report what the block devices are made of, and when the files that set them up, those of the boot
-# loader, and the database of packages last changed.
+# kr_boot_disks: report what the block devices are made of, and when the files that set them up and those of the boot
+# loader last changed.
 kr_boot_disks() {
   kr_limit 5 lsblk -nrpo NAME,KNAME,PKNAME,TYPE,TRAN,SUBSYSTEMS </dev/null | sed "s/^/val${TAB}device$TAB/"
   [ ! -f /etc/crypttab ] || awk '$1 ~ /^[^#]/ && $4 !~ /noauto/ { print "val\tcrypttab\t" $1 }' /etc/crypttab
   kr_boot_files /etc/crypttab /etc/mdadm.conf /etc/mdadm/mdadm.conf /etc/lvm/lvm.conf /etc/lvm/lvmlocal.conf \
     /etc/multipath.conf /etc/default/grub /etc/default/grub.d/*.cfg /etc/grub.d/* /etc/kernel/cmdline \
     /boot/grub*/grub.cfg /boot/efi/EFI/*/grub.cfg /boot/loader/loader.conf /boot/loader/entries/*.conf \
-    /boot/firmware/cmdline.txt /boot/extlinux/extlinux.conf
+    /boot/firmware/cmdline.txt /boot/extlinux/extlinux.conf /boot/grub*/custom.cfg /boot/grub*/user.cfg
   [ -n "$KR_FILES" ] || return 0
   kr_boot_on "$KR_FILES" stat -L -c "val${TAB}early_file$TAB%Z %Y %n"
-  kr_boot_files /var/lib/dpkg/status /var/lib/rpm/Packages* /var/lib/rpm/rpmdb.sqlite
-  [ -z "$KR_FILES" ] || kr_boot_on "$KR_FILES" stat -L -c "val${TAB}packages_changed$TAB%Y"
+  kr_boot_packages "$KR_FILES"
 }
 
 kr_boot_mounts() {

@@ -83,15 +83,17 @@ kr_boot_kubelet() {
   for kr_flag in config kubeconfig config-dir "$kr_provider-config" "$kr_provider-bin-dir"; do
     kr_pick "$KUBELET_TEXT" "$kr_flag"
     kr_boot_need kubelet "--$kr_flag" "$KR_PICK"
-    [ "$kr_flag" != config-dir ] || [ -z "$KR_PICK" ] || for kr_part in "$KR_PICK"/*.conf; do
-      [ ! -f "$kr_part" ] || kr_boot_kubelet_file "$kr_part"
-    done
+    if [ "$kr_flag" = config-dir ] && [ -n "$KR_PICK" ]; then
+      kr_boot_each "$(kr_limit 3 find -L "$KR_PICK" -type f -name '*.conf' | kr_sort)" kr_boot_kubelet_file
+    fi
   done
   for kr_option in staticPodPath:pod-manifest-path resolvConf:resolv-conf tlsCertFile:tls-cert-file \
     tlsPrivateKeyFile:tls-private-key-file authentication.x509.clientCAFile:client-ca-file; do
     kr_setting "${kr_option%:*}" "${kr_option#*:}"
     kr_boot_need kubelet "${kr_option%:*}" "$KR_PICK"
   done
+  kr_pick "$KUBELET_TEXT" "$kr_provider-config"
+  kr_boot_read_once kubelet "$KR_PICK"
   kr_boot_each "$KR_POD_FILES" kr_boot_manifest
   kr_boot_rows cpu_policy policyName "$KUBELET_ROOT/cpu_manager_state"
   kr_boot_need kubelet program mount
@@ -132,12 +134,19 @@ kr_boot_store() {
   kr_val runtime_root "$(ls -l "/proc/$kr_pid/fd" | sed -n 's,.* -> \(.*\)/io[.a-z1]*bolt/meta.db$,\1,p')"
 }
 
+# kr_boot_imports FILE: print the patterns of the files that containerd's configuration imports, except its conf.d.
+kr_boot_imports() {
+  [ -f "$1" ] || return 0
+  awk '/^[ \t]*imports[ \t]*=/ { is_list = 1 } is_list { sub(/#.*/, ""); print } /]/ { is_list = 0 }' "$1" |
+    grep -oE "[\"'][^\"', ]+[\"']" | tr -d "\"'" | sed "s,^[^/],${1%/*}/&," | grep -vxF "${1%/*}/conf.d/*.toml"
+}
+
 # kr_boot_containerd PROGRAM: report the configuration as the program on disk merges it, and what that names.
 kr_boot_containerd() {
   kr_pick "$KR_NEXT" config
   kr_boot_need containerd --config "$KR_PICK"
   set -- "$1" "${KR_PICK:-/etc/containerd/config.toml}"
-  for kr_f in "$2" "${2%/*}"/conf.d/*.toml; do
+  for kr_f in "$2" "${2%/*}"/conf.d/*.toml $(kr_boot_imports "$2"); do
     kr_val runtime_config "$kr_f"
     kr_guarded "$kr_f" toml
     KR_DATED=$KR_DATED$NL$kr_f
@@ -145,6 +154,7 @@ kr_boot_containerd() {
   kr_boot_is_binary "$1" || return 0
   kr_dump=$(kr_limit 15 "$1" --config "$2" config dump </dev/null) ||
     { kr_boot_test runtime_config "$1" --config "$2" config dump; return 0; }
+  kr_out runtime_defaults kr_limit 15 "$1" config default
   kr_dump=$(printf '%s\n' "$kr_dump" | kr_boot_settings)
   kr_text runtime_settings "$kr_dump"
   kr_boot_store
@@ -224,13 +234,46 @@ kr_boot_images() {
   done
 }
 
+# kr_boot_read_once PROGRAM PATH…: report when the running program started, and the files that it only read then.
+kr_boot_read_once() {
+  kr_since "$1" || return 0
+  kr_reader="$1 $KR_SINCE"
+  shift
+  for kr_f in "$@"; do
+    [ -e "$kr_f" ] || continue
+    kr_val read_once "$kr_reader $kr_f"
+    KR_DATED=$KR_DATED$NL$kr_f
+  done
+}
+
+# kr_boot_component PROGRAM TEXT MANIFEST: report the configuration files that the flags in TEXT name. Certificates,
+# kubeconfigs and the encryption configuration have checks of their own.
+kr_boot_component() {
+  kr_pick "$2" config-file
+  kr_named=$KR_PICK$NL$(kr_needs_files "$@" |
+    sed -n "/ca-\{0,1\}file|/d; /-authority|/d; s/^val${TAB}named_file${TAB}[^|]*|[^|]*|//p")
+  # shellcheck disable=SC2086 # a list of paths
+  kr_boot_read_once "$1" $kr_named
+  if [ -f "$3" ] && kr_since "$1"; then
+    kr_val manifest "$1 $KR_SINCE $3"
+    KR_DATED=$KR_DATED$NL$3
+  fi
+}
+
 kr_boot_runtime() {
   KR_CNI_BIN='' kr_dump=''
   case $KR_RUNTIME in
     containerd) kr_boot_command containerd containerd; kr_boot_containerd "$kr_main" ;;
-    crio) kr_boot_command crio crio ;;
+    crio)
+      kr_boot_command crio crio
+      kr_pick "$KR_NEXT" config-dir /etc/crio/crio.conf.d
+      kr_parts=$KR_PICK
+      kr_pick "$KR_NEXT" config /etc/crio/crio.conf
+      kr_boot_read_once crio "$KR_PICK" "$kr_parts" "$kr_parts"/* /etc/containers/storage.conf ;;
     docker)
       kr_boot_command docker dockerd
+      kr_pick "$KR_NEXT" config-file /etc/docker/daemon.json
+      kr_boot_read_once dockerd "$KR_PICK"
       kr_boot_need docker data /var/lib/docker
       kr_lookup "$(kr_yaml /etc/docker/daemon.json)" data-root
       kr_boot_need docker data "$KR_PICK" ;;
@@ -387,6 +430,10 @@ kr_boot_starts() {
     "kube-scheduler:$SCHEDULER_UNIT"; do
     [ -z "${kr_pair#*:}" ] || kr_boot_command "${kr_pair#*:}" "${kr_pair%%:*}"
   done
+  kr_boot_component etcd "$ETCD_TEXT" "$ETCD_MANIFEST"
+  kr_boot_component kube-apiserver "$APISERVER_TEXT" "$APISERVER_MANIFEST"
+  kr_boot_component kube-controller-manager "$KCM_TEXT" "$KCM_MANIFEST"
+  kr_boot_component kube-scheduler "$SCHEDULER_TEXT" "$SCHEDULER_MANIFEST"
   kr_pick "$ETCD_TEXT" data-dir
   kr_boot_need etcd data "$KR_PICK"
   [ -z "$APISERVER_TEXT" ] || kr_boot_need kube-apiserver data "$KR_PKI"

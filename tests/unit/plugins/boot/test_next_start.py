@@ -115,7 +115,6 @@ HARMLESS = {
     "reservations": lambda: setting("", "systemReserved: {cpu: 100m, pid: '99'}\nenforceNodeAllocatable: [pods]"),
     "a truth value and a number as Kubernetes spells them": lambda: setting("", "failSwapOn: n\nmaxPods: 1e2"),
     "a comment": lambda: setting("", "# ours"),
-    "an unknown key": lambda: setting("", "noSuchSetting: 1"),
     "valid settings": lambda: setting(
         "", "maxPods: 200\nevictionHard:\n  memory.available: 200Mi\n  nodefs.available: 1%"
     ),

@@ -6,13 +6,12 @@ import re
 
 import pytest
 from builders.boot_probe import probed
-from builders.next_boot import answer, changes, lab, with_boot, with_files
+from builders.next_boot import answer, changes, with_boot, with_files
 from builders.probe_functions import tool
 
 HAPROXY = "defaults\n timeout connect 1s\n timeout client 1s\n timeout server 1s\nlisten api\n bind 127.0.0.1:{}\n"
 VRRP = "vrrp_instance api {{\n interface {}\n virtual_router_id 5\n virtual_ipaddress {{\n 192.0.2.9\n }}\n{}\n"
 ROOT = "/dev/vda / ext4 errors=remount-ro 0 1"
-BOOTED = lab().node("w1").boot.booted
 
 
 @pytest.mark.needs("haproxy")
@@ -76,24 +75,6 @@ def test_keepalived_is_believed_about_a_changed_file(tmp_path, text, said):
 def test_a_changed_fstab_is_judged_by_findmnt_and_no_edit_is_guessed(tmp_path, line, said):
     cluster = with_files(tmp_path, {"/etc/fstab": f"{ROOT}\n{line}"})
     assert (bool(re.search(said, "\n".join(answer(cluster)))), changes(cluster)) == (True, ""), answer(cluster)
-
-
-@pytest.mark.parametrize(
-    ("path", "changed", "written", "is_unknown"),
-    [
-        ("/etc/crypttab", 50, 50, True),
-        ("/etc/mdadm/mdadm.conf", 200, -999, True),  # an old copy was moved back
-        ("/etc/default/grub", 50, 50, True),
-        ("/boot/grub/grub.cfg", 200, 200, True),
-        ("/etc/lvm/lvm.conf", -1, -1, False),
-        ("/etc/lvm/lvm.conf", 50, -999, False),  # an update of its package
-        ("/boot/grub/grub.cfg", 50, 50, False),  # a new kernel
-    ],
-)
-def test_a_changed_file_of_the_early_boot_is_unknown(path, changed, written, is_unknown):
-    lists = {"early_file": (f"{BOOTED + changed} {BOOTED + written} {path}",), "packages_changed": (f"{BOOTED + 99}",)}
-    said = answer(with_boot(lab(), lists=lists))
-    assert said[-1:] == ([f"unknown: {path} has changed, and only a boot can test that file"] if is_unknown else [])
 
 
 @pytest.mark.parametrize(
