@@ -22,9 +22,12 @@ if kr_have journalctl; then
     kr_evidence_piece "$kr_u" kr_log_end 20 "$kr_u" 20000 $(($(date +%s) - 86400))
   done
 elif kr_have dmesg; then kr_evidence_piece kernel dmesg; fi
-# Of each container of a static pod the last two logs: a crash loop's reason often appears in the older one.
+# Of the control plane and its load balancers the last two logs: a crash loop's reason often appears in the older one.
 for kr_d in /var/log/pods/kube-system_*_????????????????????????????????/*; do
-  [ -d "$kr_d" ] || continue
+  case ${kr_d##*/} in
+    etcd | kube-apiserver | kube-controller-manager | kube-scheduler | kube-vip | keepalived | haproxy | nginx-proxy) ;;
+    *) continue ;; # a static pod may be an application
+  esac
   # shellcheck disable=SC2012 # names made by kubelet
   for kr_f in $(ls -1t "$kr_d"/*.log 2>/dev/null | head -n 2); do
     # A static pod whose manifest was changed has two directories.

@@ -36,6 +36,7 @@ SECOND: dict[str, int] = {
     "addon_node": 20,
     "addon_objects": 30,
     "pod_runs": 30,
+    "pod_logs": 40,
     "cold_names": 30,
     "clients": 25,
     "packets": 40,
@@ -49,11 +50,18 @@ _NEXT_BOOT = {"boot": 90}
 # Time limit for finding the node's paths, which comes first. If that times out, the probe reports no section.
 DISCOVERY = 15
 
+# The filter for the text of applications, and what tells it the values that a pod was given.
+_PLAIN = ("known_words", "plain_text")
+_OF_PODS = (*_PLAIN, "fields", "pod_values")
 # The extra sh files of sections that span several files.
 _MORE = {
     "host": ("kernel", "volumes", "etcd_unseen"),
     "clients": ("changes", "balancers"),
     "pod_runs": ("changes",),
+    "pod_logs": _OF_PODS,
+    "messages": _OF_PODS,
+    "addon_node": _OF_PODS,
+    "addon_objects": _PLAIN,
     "pki": ("identity",),
     "proxy_age": ("packets",),
     "kubelet": ("churn",),

@@ -43,9 +43,63 @@ KR_URLS='
     return out safe_logins(text)
   }'
 
+# without_quotes(LINE): drop what the kubelet and the runtime repeat of a pod: its commands, variables and mount
+# options, the output of its probes and hooks, and its termination message.
+# Its state: quote_mark has the words that began the last such text, and in_quote is set while that text goes on.
+KR_QUOTES='
+  BEGIN {
+    QUOTE = " output=|[Pp]robe (failed|errored|warning)[a-z ]*: |probe for .* (failed|errored|succeeded with)|" \
+      "[Pp]robe errored|&(v1\\.)?(Container|Event|Pod|PodSpec|PodStatus)[{]|ContainerStateTerminated[{]|" \
+      "failed to patch status|Event(\\(v1| occurred)|[Ll]ifecycle hook|P(reStop|ostStart) hook|execute PostStartHook|" \
+      "with command |ExecSync|[Ss]tdin[Dd]ata|(invalid|process) environment variable|Mounting arguments:"
+    # What the kubelet itself says about a probe.
+    OF_PROBER = "( output=\"|probe failed: )(Get \\\\*\"https?://[][0-9a-f.:]+[^ \"]*\": )?" \
+      "((dial|read) tcp [][0-9a-f.:>-]+ ((connect|read): )?)?(HTTP probe failed with statuscode: [0-9]+|EOF|" \
+      "connection re(fused|set by peer)|no route to host|i/o timeout|context deadline exceeded|command timed out|" \
+      "net/http: (TLS handshake timeout|request canceled))"
+    KLOG = "(^|: |[FP] )[IWEF][0-9][0-9][0-9][0-9] [0-9:.]+ +[0-9]+ [^ ]+\\] "
+  }
+  # Return what a dropped text says in the words of the kubelet: why it has failed, and with which pod.
+  function after_quote(text,   pod, is_over) {
+    if (match(text, / pod="[a-z0-9.-]+\/[a-z0-9.-]+"/)) pod = substr(text, RSTART, RLENGTH)
+    if (quote_mark ~ /Container/) is_over = sub(/.*[}] start failed/, " start failed", text)
+    else if (quote_mark ~ /patch/) is_over = sub(/.*[}]\\*" for pod /, " for pod ", text)
+    else if (quote_mark ~ /Mounting/) is_over = sub(/.*Output: /, " Output: ", text)
+    if (!is_over) return pod
+    in_quote = 0
+    return without_program(text)
+  }
+  # The name of a program may be a whole command. Those of the pods in kube-system explain a wrong manifest.
+  function without_program(text) {
+    if (text ~ /mount/) gsub(/ -o [^ ]+/, " -o blanked", text)
+    if (!index(text, "exec")) return text
+    if (text ~ /exec: \\*"\/[^ "]*"|executable file `\/[^ `]*`/) return text
+    if (text ~ /pod="kube-system\/|_kube-system\(|for \\*"(etcd|kube-[a-z-]+)\\*"/ &&
+      text !~ /exec: \\*"[^"]* |file `[^`]* /) return text
+    if (text ~ /container process/) {
+      if (!sub(/exec: \\*".*\\*": stat .*: no such file/, "exec: blanked: no such file", text))
+        sub(/exec: \\*".*\\*":/, "exec: blanked:", text)
+    }
+    gsub(/executable file `[^`]*`/, "executable file blanked", text)
+    return text
+  }
+  function without_quotes(text,   end, has_head) {
+    has_head = text ~ KLOG
+    if (has_head || text ~ /time="[0-9]|systemd\[1\]: |^[a-z-]+\.service: /) { in_quote = 0; in_klog = has_head }
+    if (in_quote) return "blanked" after_quote(text)
+    if (!match(text, QUOTE)) return without_program(text)
+    end = RSTART + RLENGTH - 1; quote_mark = substr(text, RSTART, RLENGTH)
+    if (match(text, OF_PROBER) && RSTART <= end) end = RSTART + RLENGTH - 1
+    if (substr(text, end + 1) ~ /^"?$/ && text ~ OF_PROBER) return text
+    # Structured lines escape the ends of lines, unless they announce further lines.
+    in_quote = in_klog && (text !~ KLOG "\"" || text ~ /=<$/)
+    return without_program(substr(text, 1, end)) (substr(text, end, 1) ~ /[ ={]/ ? "" : " ") "blanked" \
+      after_quote(substr(text, end + 1))
+  }'
+
 # safe_text(TEXT) is for a line of unknown form, safe_setting(NAME, VALUE) and safe_variable(NAME, VALUE) for one value,
 # safe_word(WORD) and safe_words(TEXT) for a command. Callers set in_file unless the text is a log.
-KR_RULES=$KR_URLS'
+KR_RULES=$KR_URLS$KR_QUOTES'
   BEGIN {
     split("pass,pw,secret,token,cred,auth,cookie,header,key,sig,pin,psk,dsn,-user,-p ,-p\",-p=,-u ,applied," \
       "args,argv,command,cmd,env", STEMS, ",")
@@ -182,6 +236,7 @@ KR_RULES=$KR_URLS'
   # Return a line of a log without secrets. Programs repeat the commands, variables and values that they reject.
   function safe_line(text,   name) {
     if (in_key && text ~ /(^|[ \t"])[A-Za-z0-9+\/=]+(\r?$|\\n")|(Proc-Type|DEK-Info): |^$/) return "blanked"
+    if (!in_file) text = without_quotes(text)
     in_key = text ~ /-BEGIN [A-Z ]*PRIVATE KEY-/ && text !~ /-END /
     match(text, /^[ \t]*(- )?/)
     if (is_due && RLENGTH > due_at) return substr(text, 1, RLENGTH) "blanked"
@@ -189,7 +244,7 @@ KR_RULES=$KR_URLS'
     if (gsub(/,ValueFrom:/, "\n", text) || index(text, "EnvVar{")) gsub(/,Value:[^\n]+/, ",Value:blanked", text)
     gsub(/\n/, ",ValueFrom:", text)
     if (match(text, /Exec[A-Za-z]+=[^ ]+ /) || match(text, /COMMAND=[^ ]+ /) || match(text, /command \047/) ||
-      match(text, /Mounting arguments: /) || match(text, /environment assignment/) || match(text, /^ *value: /))
+      match(text, /environment assignment/) || match(text, /^ *value: /))
       text = substr(text, 1, RSTART + RLENGTH - 1) "blanked"
     if (match(text, /" for (flag )?\\*"?-[A-Za-z0-9-]+/)) {
       name = substr(text, RSTART, RLENGTH); sub(/^[^-]*/, "", name)

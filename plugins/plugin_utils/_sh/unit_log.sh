@@ -8,6 +8,8 @@
 kr_log_of() {
   kr_log_seconds=$1 kr_of=${2%.service}.service
   shift 2
+  # Docker's log driver journald stores the lines of all containers under Docker's unit, but not through its stdout.
+  [ "$kr_of" != docker.service ] || set -- "$@" _TRANSPORT=stdout
   kr_limit "$kr_log_seconds" journalctl "$@" --no-pager "_SYSTEMD_UNIT=$kr_of" + _UID=0 "UNIT=$kr_of" \
     + _UID=0 "COREDUMP_UNIT=$kr_of" </dev/null
 }

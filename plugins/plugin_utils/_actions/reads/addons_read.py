@@ -7,6 +7,7 @@ from dataclasses import replace
 from functools import partial
 
 from ..._diagnose.addons.suspects import detail_paths, list_paths, nodes_to_ask, providers, reader
+from ..._diagnose.workloads.roles import NAMES
 from ..._inspect.addons.addon_facts import AddonFacts, parse, with_objects
 from ..._inspect.records import Section
 from ...model import Cluster
@@ -34,7 +35,7 @@ def is_known(cluster: Cluster, host: str) -> bool:
 
 def read_addons(ask: _Ask, cluster: Cluster, host: str, pods: Sequence[str]) -> AddonFacts:
     """Ask the host about these pods. The reader also lists the workloads, and then reads what belongs to them."""
-    given = {"PODS": _listed(pods), "WORKLOADS": _listed(providers(cluster).get(host, ()))}
+    given = {"PODS": _listed(pods), "WORKLOADS": _listed(providers(cluster).get(host, ())), "ADDONS": NAMES}
     if not _is_reader(cluster, host):
         return parse(ask(host, ["addon_node"], given)["addon_node"])
     lists = list_paths(cluster)

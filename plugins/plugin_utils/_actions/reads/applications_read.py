@@ -26,11 +26,13 @@ from ..._inspect.applications.applications import Applications, NodeRuns
 from ..._inspect.applications.gathering import Api, gather
 from ..._inspect.lists import Listed, read_lists
 from ..._repair.apiserver.apiserver_plan import asking_args
+from ..._run.judgement import judged
 from ..._run.proving import LAST_PHASE
 from ..._run.store import RunStore
 from ...model import Cluster, Node
 from ..look import in_parallel
 from .addons_read import whole_objects
+from .pod_logs import started_pods, unread_pods, with_logs
 from .read import ClusterRead, Known, Reader
 from .sections import MOST_NODES, ask_sections
 
@@ -43,6 +45,7 @@ _LIMIT = 90  # seconds
 _AT_ONCE = 100  # whole objects that a node blanks within the time of one section
 _OTHERS = 10  # nodes that are only asked for their boots
 _HOUR = 3600
+_Due = Literal["read", "logs", "forget"]
 
 
 def list_workloads(work: Reader, cluster: Cluster, names: Collection[str] | None = ()) -> Applications:
@@ -111,13 +114,19 @@ def _api_away(store: RunStore, cluster: Cluster) -> tuple[int, int]:
     return lost, back
 
 
-def _due(known: Known) -> Iterator[Literal["read", "forget"]]:
+def _due(known: Known) -> Iterator[_Due]:
     """Read for the operator and for the last phase. Between other phases, only if a finding explains a workload."""
     scope, cluster, at = known.scope, known.observed, known.store.note(READ_AT)
     if scope.purpose in ("wait", "trial") or cluster.asks_next_boot:
         return
     is_changed = any(step.state in ("done", "failed") for step in known.store.steps(since=at))
     if at is not None and not is_changed and not any(node.seen_at and node.seen_at > at for node in cluster.nodes):
+        if (
+            cluster.applications
+            and started_pods(cluster.applications)
+            and unread_pods(cluster, known.judgement.findings)
+        ):
+            yield "logs"  # a later read has led to a finding about a pod
         return
     is_wanted = scope.asks_pods and not set(scope.phases) - {LAST_PHASE}
     if is_wanted or (cluster.applications and any(finding.explains for finding in known.judgement.findings)):
@@ -126,19 +135,24 @@ def _due(known: Known) -> Iterator[Literal["read", "forget"]]:
         yield "forget"
 
 
-def _read(work: Reader, known: Known, due: Sequence[Literal["read", "forget"]]) -> Applications | None:
+def _read(work: Reader, known: Known, due: Sequence[_Due]) -> Applications | None:
     store, cluster = known.store, known.observed
     if "forget" in due:
         return None
+    if "logs" in due:
+        return with_logs(work, store, cluster, unread_pods(cluster, known.judgement.findings))
     store.put_note(READ_AT, datetime.now(timezone.utc))
     names = (*required_workloads(cluster.settings), *ran_before(cluster))
     facts = list_workloads(work, cluster, {name.rpartition("/")[2] for name in names})
     down = store.note(_DOWN) or {}
     facts = replace(facts, nodes=_runs(work, store, cluster, _to_ask(facts, cluster)), down_before=down)
     facts = replace(facts, api_away=_api_away(store, cluster))
-    judged = accounts(replace(cluster, applications=facts, now=datetime.now(timezone.utc)))
-    store.put_note(_DOWN, {name: account.since for name, account in judged.items() if account.outage} | down)
-    return facts
+    down_now = accounts(replace(cluster, applications=facts, now=datetime.now(timezone.utc)))
+    store.put_note(_DOWN, {name: account.since for name, account in down_now.items() if account.outage} | down)
+    if not started_pods(facts):
+        return facts
+    cluster = replace(cluster, applications=facts)
+    return with_logs(work, store, cluster, unread_pods(cluster, judged(cluster).findings))
 
 
 ClusterRead("applications", 35, "the workloads", _due, _read).register()

@@ -8,8 +8,10 @@ from collections.abc import Iterator
 from ansible.module_utils.parsing.convert_bool import boolean
 
 from ..._diagnose.inquiry import logs_to_read
+from ..._diagnose.workloads.roles import NAMES
 from ..._inspect.logs import messages
 from ..._inspect.logs.messages import Messages
+from .pod_logs import public_names
 from .read import Known, NodeRead, Reader
 from .sections import ask_sections
 
@@ -35,7 +37,7 @@ def _read(work: Reader, known: Known, host: str, pods: tuple[str, ...]) -> Messa
     facts = known.cluster.node(host).host
     units = dict.fromkeys(("kubelet", *(unit.name for unit in (facts.units if facts else ()) if unit.load == "loaded")))
     names = (pod.replace("/", "_") for pod in pods if re.fullmatch(r"[a-z0-9-]+/[a-z0-9.-]+", pod))
-    given = {"UNITS": " ".join(units), "PODS": " ".join(names)}
+    given = {"UNITS": " ".join(units), "PODS": " ".join(names), "ADDONS": NAMES, "PUBLIC": public_names(known.cluster)}
     return messages.parse(ask_sections(work, known.cluster, host, ["messages"], given)["messages"], pods)
 
 

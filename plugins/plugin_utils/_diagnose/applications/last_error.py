@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import shlex
 from dataclasses import dataclass
 
 from ..._inspect.applications.applications import Container, NodeRuns, Pod
@@ -23,7 +24,7 @@ class LastError:
     text: str = ""
     # True if the application itself has logged it. The others are those of the kubelet or a controller.
     is_logged: bool = False
-    # "the container web has ended with exit code 1"
+    # "the container web ends with exit code 1", and the command that shows the whole of a logged error.
     ending: str = ""
 
 
@@ -42,8 +43,10 @@ def last_error(pod: Pod, runs: NodeRuns | None, of_node: Pods | None) -> LastErr
     started = max((container.running_since for container in pod.containers), default=0)
     event = next((event for event in known if event.last >= started), None)
     if event is not None and event.reason == "Unhealthy":
-        said = next(filter(None, (_logged(pod, container, runs, errors_only=True) for container in failing)), "")
-        return LastError(said, is_logged=True, ending=event.message) if said else LastError(event.message)
+        for container in failing:
+            if said := _logged(pod, container, runs, errors_only=True):
+                return LastError(said, is_logged=True, ending=f"{event.message}; {_whole_log(pod, container)}")
+        return LastError(event.message)
     return LastError(("" if started else _of_kubelet(pod, of_node)) or (innermost(event.message) if event else ""))
 
 
@@ -65,8 +68,26 @@ def _crash(pod: Pod, container: Container, runs: NodeRuns | None) -> LastError |
     how += ", and has not yet run for longer than before that" if container.is_on_probation else ""
     if ending.reason in ("StartError", "ContainerCannotRun"):
         return LastError(innermost(ending.message), ending=how)
-    said = "" if ending.reason == "OOMKilled" else _logged(pod, container, runs, errors_only=False) or ending.message
-    return LastError(said or how, is_logged=bool(said), ending=how)
+    if ending.reason == "OOMKilled":
+        return LastError(how, ending=how)
+    if said := _logged(pod, container, runs, errors_only=False):
+        return LastError(said, is_logged=True, ending=f"{how}; {_whole_log(pod, container)}")
+    left = runs.words.get(f"{pod.uid}/{container.name}/termination", ()) if runs else ()
+    # Only the archives of earlier versions have the message from the API.
+    if said := cleaned(" ".join(line.text for line in left)) or ending.message:
+        return LastError(said, is_logged=True, ending=f"{how}; the whole message: {_kubectl(pod, 'describe', 'pod')}")
+    return LastError(how, ending=how)
+
+
+def _whole_log(pod: Pod, container: Container) -> str:
+    """Name the command that shows the line as the application has written it."""
+    previous = " --previous" if container.is_on_probation else ""
+    return f"the whole line: {_kubectl(pod, 'logs')} -c {shlex.quote(container.name)}{previous}"
+
+
+def _kubectl(pod: Pod, *verb: str) -> str:
+    space, __, name = pod.name.partition("/")
+    return shlex.join(("kubectl", "-n", space, *verb, name))
 
 
 def _logged(pod: Pod, container: Container, runs: NodeRuns | None, *, errors_only: bool) -> str:

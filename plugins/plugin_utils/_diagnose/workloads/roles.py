@@ -7,7 +7,7 @@ from dataclasses import dataclass
 
 from ..._inspect.pods.pods import WaitingPod
 
-__all__ = ["CODES", "DNS", "NETWORK", "OF_FILES", "PROXY", "STORAGE", "Role", "role_of", "workload_of"]
+__all__ = ["CODES", "DNS", "NAMES", "NETWORK", "OF_FILES", "PROXY", "STORAGE", "Role", "role_of", "workload_of"]
 
 
 @dataclass(frozen=True)
@@ -42,6 +42,8 @@ _ROLES = (
     Role("addon.failing", r"kube-vip.*|(metallb-)?speaker|metallb-controller", "virtual addresses may not answer"),
     Role("addon.failing", r"metrics-server", "autoscalers get no metrics"),
 )
+# An expression for the names of all add-ons, for Python and for grep -E.
+NAMES = "|".join(role.names for role in _ROLES)
 # Teams run programs with these names, too. Such a workload is only an add-on in the namespaces of its installers.
 _ALSO_OF_TEAMS = ("coredns", "kube-dns", "kube-proxy", "canal", "speaker")
 _OF_THE_CLUSTER = re.compile(r"kube-system|calico-system|metallb(-system)?|coredns|kube-dns")

@@ -19,7 +19,10 @@ kr_addon_logs() {
   done
 }
 
-kr_addon_words() { kr_limit 3 tail -n 2000 "$1" | tr -d '\000' | kr_last_words; }
+kr_addon_words() {
+  kr_limit 3 tail -n 2000 "$1" | tr -d '\000' | kr_last_words |
+    if kr_is_of_cluster "${1%/*}"; then cat; else kr_of_pod "${1%/*}"; fi
+}
 
 kr_cni_file() { kr_val cni_file "$1"; kr_guarded "$1" json; }
 

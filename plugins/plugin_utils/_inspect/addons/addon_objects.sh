@@ -42,8 +42,32 @@ kr_addon_lists() (
 # stays:            {"object":{"a/last-applied-configuration":"{\"env\":[{\"name\":\"A\",\"value\":\"hunter2\"}]}"}}
 # stays:            {"object":{"metadata":{"annotations":{"note":"hunter2"}}}}
 # stays:            {"object":{"data":{"a":"bgpPeers: 10.0.0.1:65000:hunter2:false"},"args":["10.0.0.1:1:hunter2"]}}
+# stays:            {"object":{"terminated":{"exitCode":1,"reason":"Error","message":"no such file /hunter2"}}}
+# stays:            {"object":{"reason":"Unhealthy","message":"Readiness probe failed: hunter2"}}
+# stays:            {"object":{"reason":"FailedPostStartHook","message":"Exec lifecycle hook ([hunter2]) failed"}}
+# stays:            {"object":{"reason":"SyncFailed","message":"cannot log in with hunter2"}}
+# stays:            {"object":{"reason":"StartError","message":"container process: exec: \"/a hunter2\": not found"}}
 kr_safe_objects() {
-  awk -v brief="${KR_SET_BRIEF:-}" "$KR_RULES"'
+  kr_plain_awk "$KR_RULES"'
+    BEGIN {
+      # The reasons with which Kubernetes writes a message of its own. Operators and applications write events, too.
+      OF_KUBERNETES = "^(Failed(Create|Scheduling|Mount|MapVolume|AttachVolume|CreatePodSandBox|KillPod|Sync)?|" \
+        "FailedCreatePodContainer|FailedPlacement|FailedDaemonPod|BackOff|NetworkNotReady|NodeNotReady|Evicted|" \
+        "DNSConfigForming|InspectFailed|(CrashLoop|ImagePull)BackOff|ErrImage(Never)?Pull|InvalidImageName|" \
+        "(Create|Run)Container(Config)?Error|ImageInspectError|StartError|ContainerCannotRun|Unschedulable|" \
+        "SchedulingGated|SchedulerError|NodeAffinity|NodePorts|OutOf[a-z]+|UnexpectedAdmissionError)$"
+    }
+    # Return a message without the text of an application. What a pod has written itself, its termination message or
+    # the output of its probe, is dropped: only the node of that pod knows which values it was given.
+    function of_message(text, reason, owner) {
+      if (reason ~ OF_KUBERNETES || reason == "" && owner == "") return safe_setting("message", without_quotes(text))
+      if (owner == "exitCode") return ""
+      if (reason ~ /Hook|^(Unhealthy|ProbeWarning)$/) {
+        if (text !~ QUOTE) return "blanked"
+        text = without_quotes(text); sub(/blanked.*/, "blanked", text)
+      }
+      return plain_line(swap(text, "\001", "\\"))
+    }
     function swap(text, from, to,   out, at) {
       while ((at = index(text, from))) { out = out substr(text, 1, at - 1) to; text = substr(text, at + length(from)) }
       return out text
@@ -86,13 +110,14 @@ kr_safe_objects() {
       return safe_setting(key, text) == text ? "" : "blanked"
     }
     # Strings are the even parts between quotes. Meanwhile, \001 is an escaped backslash and \002 an escaped quote.
-    function of_json(text,   part, n, i, out, key, name, zone, before) {
+    function of_json(text,   part, n, i, out, key, name, zone, before, reason, owner) {
       gsub(/\\\\/, "\001", text); gsub(/\\"/, "\002", text); n = split(text, part, "\""); out = part[1]
       for (i = 2; i < n; i += 2) {
         text = swap(part[i], "\002", "\"")
-        if (part[i - 1] ~ /[}]/) zone = name = ""
+        if (part[i - 1] ~ /[}]/) zone = name = reason = owner = ""
         if (part[i + 1] ~ /^:/) {
           before = key; key = text
+          if (key ~ /^(exitCode|lastTransitionTime|involvedObject)$/) owner = key
           if (key ~ /^(annotations|data|binaryData)$/ && part[i + 1] == ":{") zone = key
           if (key != "args" || before != "command") { is_strict = before == "exec"; last_flag = "" }
           at_program = key == "command"
@@ -100,7 +125,10 @@ kr_safe_objects() {
           sub(/\\n$/, "", text)
           out = out (brief || text !~ /^[{]".*[}]$/ ? "null" : of_json(swap(text, "\001", "\\"))) part[i + 1]
           continue
+        } else if (key == "message" && zone == "") {
+          text = of_message(text, reason, owner)
         } else {
+          if (key == "reason") reason = text
           if (key == "name") name = text
           gsub(/[0-9]+\.[0-9.]+:[0-9]+:[^ ,\\]+/, "blanked", text) # a peer of BGP: ADDRESS:AS:PASSWORD
           if (key ~ /^(command|args)$/ && text ~ /^[^-].* /) last_flag = "-c" # a script
@@ -113,5 +141,5 @@ kr_safe_objects() {
     BEGIN { in_file = 1 }
     !/^[{]/ { print; next }
     (at = index($0, "\"object\":{")) { print of_json("{" substr($0, at)); next }
-    { print "{}" }'
+    { print "{}" }' -v brief="${KR_SET_BRIEF:-}"
 }

@@ -195,7 +195,8 @@ class NodeRuns:
     boots: tuple[Boot, ...] = ()
     # UID/CONTAINER -> the times of its last starts, the oldest first.
     starts: dict[str, tuple[int, ...]] = field(default_factory=dict)
-    # UID/CONTAINER -> the end of its newest log that has a line.
+    # UID/CONTAINER -> the end of its newest log that has a line; UID/CONTAINER/termination -> its termination message.
+    # Only of the pods that a finding is about, and filtered by plain_text.sh.
     words: dict[str, tuple[Line, ...]] = field(default_factory=dict)
 
 

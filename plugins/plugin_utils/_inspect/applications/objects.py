@@ -2,7 +2,6 @@
 
 from __future__ import annotations
 
-import re
 from collections.abc import Iterable, Iterator
 from typing import Any
 
@@ -23,12 +22,6 @@ __all__ = [
 ]
 
 _MESSAGE = 600  # characters
-# What follows these words may be a command, a variable or mount options.
-_QUOTES = re.compile(
-    r"Mounting (?:command|arguments):.*?(?=Output:|$)|(?<=exec: )\"[^/\"][^\"]*\"|(?<=nvironment variable).*"
-    r"|(?<=ook \().*(?=\) for Container)|(?<=command ')[^']*",
-    re.DOTALL,
-)
 _NO_SOURCE = {"accessModes", "capacity", "claimRef", "nodeAffinity", "mountOptions"}
 
 
@@ -167,4 +160,4 @@ def attachment_of(whole: ApiObject) -> Attachment:
 
 
 def _text(message: str | None) -> str:
-    return excerpt(" ".join(_QUOTES.sub("", message or "").split()), _MESSAGE)
+    return excerpt(" ".join((message or "").split()), _MESSAGE)

@@ -1,4 +1,4 @@
-"""Parse the section pod_runs."""
+"""Parse the sections pod_runs and pod_logs."""
 
 from __future__ import annotations
 
@@ -9,23 +9,26 @@ from ..records import Section
 from ..text.logs import Line, lines
 from .applications import Boot, NodeRuns
 
-__all__ = ["parse"]
+__all__ = ["parse", "parse_logs"]
 
 _TIME = re.compile(r"\d{4}-\d\d-\d\d \d\d:\d\d:\d\d")
 
 
 def parse(section: Section | str) -> NodeRuns:
-    """Parse the section. A text is the reason why there is none."""
+    """Parse the section pod_runs. A text is the reason why there is none."""
     if isinstance(section, str):
         return NodeRuns(unread=section)
     rows = re.findall(r"(?m)^(\S+/\S+)((?: \d+)+)$", section.text("starts"))
     starts = {name: tuple(map(int, times.split())) for name, times in rows}
     alive = max(map(int, re.findall(r"(?m)^\d+$", section.text("alive"))), default=0)
-    words: dict[str, tuple[Line, ...]] = {}
-    for name, output in section.outputs.items():
-        if name.endswith(".log") and (said := lines(output.text)):
-            words.setdefault(name.rpartition("/")[0], said)
-    return NodeRuns(boots=_boots(section, alive), starts=starts, words=words)
+    return NodeRuns(boots=_boots(section, alive), starts=starts)
+
+
+def parse_logs(section: Section | str) -> dict[str, tuple[Line, ...]]:
+    """Parse the section pod_logs into the value of NodeRuns.words."""
+    if isinstance(section, str):
+        return {}
+    return {name: said for name, output in section.outputs.items() if (said := lines(output.text))}
 
 
 def _boots(section: Section, alive: int) -> tuple[Boot, ...]:

@@ -1,5 +1,5 @@
 # shellcheck shell=sh
-# Section pod_runs: when this node booted, and the starts and last words of the containers of KR_SET_UIDS.
+# Section pod_runs: when this node booted, and the starts of the containers of KR_SET_UIDS.
 kr_section_pod_runs() {
   kr_boots
   # The kubelet makes a file for the termination message of each start, and keeps it as long as the pod.
@@ -7,17 +7,7 @@ kr_section_pod_runs() {
   kr_pods_at=$KR_PICK/pods
   kr_out starts kr_pod_starts
   if kr_newest 1; then kr_out alive kr_last_alive; fi
-  for kr_uid in ${KR_SET_UIDS:-}; do
-    for kr_d in /var/log/pods/*_"$kr_uid"/*; do
-      # shellcheck disable=SC2012 # names made by kubelet, by time
-      for kr_f in $(ls -1t "$kr_d"/*.log 2>/dev/null | head -n 2); do
-        kr_out "$kr_uid/${kr_d##*/}/${kr_f##*/}" kr_pod_words "$kr_f"
-      done
-    done
-  done
 }
-
-kr_pod_words() { kr_limit 3 tail -n 200 "$1" | tr -d '\000' | kr_last_words | tail -n 12; }
 
 # kr_file_times DIRECTORY…: print TIME PATH for each file, the newest first.
 kr_file_times() { kr_limit 5 find "$@" -type f -exec stat -c '%Y %n' {} + 2>/dev/null | sort -rn; }

@@ -90,7 +90,8 @@ kr_ending_container() {
 kr_last_words() {
   awk "$KR_RULES"'
     {
-      text = $0
+      text = $0 = without_quotes(substr($0, 1, 16384)) # now, because the line that begins a quote may be a routine one
+      if (in_quote && text ~ /^blanked/) next
       if (!sub(/^[0-9-]+T[^ ]+ (std(out|err) [FP]|[^ ]+ [^ :]+:) ?/, "", text) && sub(/^[{]"log":"/, "", text)) {
         sub(/(\\n)?","stream":.*/, "", text); sub(/^(\\t|\\u0009)/, "\t", text); sub(/\\u003c$/, "<", text)
       }
@@ -108,7 +109,9 @@ kr_last_words() {
       if (text ~ /=<$/) goes_on = 3 # a message of several lines
       said[++n % 40] = substr($0, 1, 4000)
     }
-    END { for (i = n > 40 ? n - 39 : 1; i <= n; i++) print substr(safe_line(said[i % 40]), 1, 1200) }'
+    END {
+      for (i = n > 40 ? n - 39 : 1; i <= n; i++) { in_quote = 0; print substr(safe_line(said[i % 40]), 1, 1200) }
+    }'
 }
 
 # kr_ending_paths FILE…: print ctime and mode of each existing path that the log, the flags or these files name. A file

@@ -1,6 +1,7 @@
 # shellcheck shell=sh
 # Section messages: the distinct errors of the last day, each with its times. The sources are the system, the units
-# KR_SET_UNITS, the pods of the cluster's own namespaces, and the pods KR_SET_PODS (NAMESPACE_NAME).
+# KR_SET_UNITS, the control plane, the add-ons, and the pods KR_SET_PODS (NAMESPACE_NAME).
+# KR_SET_ADDONS is an expression for the names of add-ons.
 kr_section_messages() {
   kr_day=$(($(date +%s) - 86400))
   kr_val now "$((kr_day + 86400))"
@@ -13,7 +14,7 @@ kr_section_messages() {
     for kr_d in /var/log/pods/"$kr_p"_*/*; do kr_container "$kr_d" yes; done
   done
   # shellcheck disable=SC2012 # names made by kubelet, the container that has started last first
-  for kr_d in $(ls -1dt /var/log/pods/kube-*/* /var/log/pods/*-system_*/* 2>/dev/null | head -n 60); do
+  for kr_d in $(ls -1dt /var/log/pods/*/* 2>/dev/null | kr_of_cluster | head -n 60); do
     kr_container "$kr_d" ''
   done
 }
@@ -24,17 +25,36 @@ kr_unit_messages() { kr_log_end 8 "$1" 10000 "$kr_day" | kr_messages yes ''; }
 kr_system_messages() (
   TZ=UTC0
   export TZ
-  kr_limit 8 journalctl --no-pager -o short-iso -n 3000 -p warning | kr_messages '' warning
+  kr_limit 8 journalctl --no-pager -o short-iso -n 3000 -p warning | kr_messages '' warning |
+    kr_plain_messages
   kr_limit 8 journalctl --no-pager -o short-iso -n 3000 PRIORITY=5 PRIORITY=6 SYSLOG_IDENTIFIER=kernel \
     SYSLOG_IDENTIFIER=systemd-networkd SYSLOG_IDENTIFIER=NetworkManager SYSLOG_IDENTIFIER=dhclient | kr_messages '' ''
 ) 2>/dev/null
+
+# kr_plain_messages <MESSAGES: filter the messages of all programs that are no part of the system or of Kubernetes.
+# guard:            { echo '@ error 1 1 1 0 0 0 shop'; sed 's/^/ /' FILE; } | kr_plain_messages
+# leaves the node:  connection refused
+# stays:            cannot log in with hunter2
+kr_plain_messages() {
+  # shellcheck disable=SC2016 # fields of awk
+  kr_plain_awk '
+    /^@ / {
+      is_of_system = $NF ~ /^(kernel|systemd(-[a-z-]+)?|NetworkManager|dhclient|firewalld|chronyd|ntpd|multipathd)$/ ||
+        $NF ~ /^(iscsid|haproxy|Keepalived[a-z_]*|kubelet|kube-[a-z-]+|etcd|containerd|(cri-)?dockerd|crio)$/
+    }
+    { print (/^@ / || is_of_system ? $0 : " " plain_line(substr($0, 2))) }'
+}
 
 # kr_container DIRECTORY LAST: report the messages of a container's last two runs, unless that was done.
 kr_container() {
   case $kr_reported in *" $1 "*) return ;; esac
   kr_reported="$kr_reported$1 "
-  [ ! -d "$1" ] || kr_out "pod ${1#/var/log/pods/}" kr_container_messages "$@"
+  [ -d "$1" ] || return 0
+  if kr_is_of_cluster "$1"; then kr_out "pod ${1#/var/log/pods/}" kr_container_messages "$@"
+  else kr_out "pod ${1#/var/log/pods/}" kr_application_messages "$@"; fi
 }
+
+kr_application_messages() { kr_container_messages "$@" | kr_of_pod "$1" messages; }
 
 kr_container_messages() {
   # shellcheck disable=SC2012 # names made by kubelet, by time
@@ -114,26 +134,13 @@ kr_messages() {
       } else if (who != "systemd") own = ""
       text = ""
     }
-    # Blank what the kubelet and the runtime quote from a pod: commands, variables, mount options, output of probes.
-    function unquoted(line) {
-      if (in_spec && !sub(/.*[}] start failed/, "start failed", line)) return ""
-      sub(/&Container[{].*[}] start failed/, "start failed", line)
-      in_spec = sub(/&Container[{].*/, "", line)
-      if (line !~ /output="(Get |HTTP probe|dial |command timed out)/ && sub(/ output=.*/, "", line)) in_spec = 1
-      if (line ~ /container process/) sub(/exec: \\*".*\\*":/, "exec: blanked:", line)
-      gsub(/executable file `[^`]*`/, "executable file blanked", line)
-      sub(/hook [(]\[.*\][)]/, "hook", line); sub(/with command \[.*\]/, "with command blanked", line)
-      gsub(/ -o [^ ]+/, " -o blanked", line)
-      if (match(tolower(line), /stdindata|invalid environment variable/)) line = substr(line, 1, RSTART + RLENGTH - 1)
-      return line
-    }
     function show(key,   lines, total, number, line, kept) {
       printf "@ %s %.0f %.0f %d %d %d %d %s\n", levels[key], first[key], last[key], count[key], pause[key],
         earlier[key], is_last[key], programs[key]
-      in_key = is_due = in_spec = 0
+      in_key = is_due = in_quote = in_klog = 0
       total = split(said[key], lines, "\n")
       for (number = 1; number <= total; number++) {
-        line = safe_line(unquoted(lines[number]))
+        line = safe_line(lines[number])
         if (length(line) > 1500) line = substr(line, 1, 500) " ... " substr(line, length(line) - 994)
         if (line ~ /^[ \t]*$/) continue
         if (++kept <= 8 || number > total - 12) print " " line

@@ -26,7 +26,7 @@ BOOTS = (
     ("journal", "boots"),
     [*((line, (Boot(100, 0), Boot(1000, 800))) for line in BOOTS), ("", (Boot(1000, 700),))],
 )
-def test_starts_boots_and_last_words_are_read_from_the_files_of_the_kubelet(tmp_path, shell, journal, boots):
+def test_starts_and_boots_are_read_from_the_files_of_the_kubelet(tmp_path, shell, journal, boots):
     written = {
         "kubelet/pods/u-1/containers/app/a": 200,
         "kubelet/pods/u-1/containers/app/c": 1030,
@@ -45,7 +45,7 @@ def test_starts_boots_and_last_words_are_read_from_the_files_of_the_kubelet(tmp_
     script = f"{second_look(tmp_path)}\n{sh_file('pod_runs.sh').read_text()}\n{given}\nkr_section_pod_runs"
     runs = pod_runs.parse(probe_section(shell, script, tools, root=tmp_path))
     assert (runs.starts, runs.boots) == ({"u-1/app": (200, 1010, 1030)}, boots)
-    assert {name: said[-1].text for name, said in runs.words.items()} == {"u-1/app": "wrong password=blanked"}
+    assert runs.words == {}
 
 
 def test_a_row_tells_the_workload_of_a_pod_and_whether_it_has_ended(tmp_path, shell):

@@ -335,21 +335,6 @@ def test_the_claims_volumes_and_attachments_of_a_waiting_pod_are_read():
     )
 
 
-@pytest.mark.parametrize(
-    "message",
-    [
-        "mount failed: Mounting command: mount Mounting arguments: -o hunter2 /x Output: access denied",
-        'unable to start container process: exec: "login hunter2": executable file not found',
-        "Exec lifecycle hook ([login hunter2]) for Container \"app\" failed - error: command 'login hunter2' exited",
-    ],
-)
-def test_an_error_is_quoted_without_its_command_or_mount_options(message):
-    pod = waiting("ContainerCreating", HOUR - 20, starts=[WEEK]) | {"events": [("Failed", message, 30)]}
-    cluster = rebooted().workload("Deployment", "shop/web", pod).read()
-    assert message.split()[-1] in findings(cluster)[0].summary
-    assert "hunter2" not in repr(cluster.applications)
-
-
 @pytest.mark.parametrize(("ended", "expected"), [(320, {"shop/web": "unknown"}), (HOUR - 5, {})])
 def test_a_crash_loop_counts_also_in_a_moment_in_which_its_container_is_ready(ended, expected):
     cluster = changed(quiet_cluster(), "w1", "kubelet", active_for=HOUR)
