@@ -24,7 +24,7 @@ rc=0
 .venv/bin/pytest -n 3 --dist worksteal tests/unit tests/inputs | tee "$said" || rc=$?
 counts >"$last"
 # Inside a test, the first build would show no progress for minutes.
-if [ "$rc" -eq 0 ] && ! PYTHONPATH=lab .venv/bin/python -m kr_lab.build v1.31 legacy >/dev/null; then
+if [ "$rc" -eq 0 ] && ! PYTHONPATH=lab .venv/bin/python -m kr_lab.build v1.31 >/dev/null; then
   rc=1
   echo "building the lab's components: 1 failed in ${SECONDS}s" | tee -a "$last"
 fi

@@ -37,4 +37,4 @@ prove:
   - {at: m2, sh: "[ $(df -P / | awk 'NR == 2 { print $5 + 0 }') -lt 90 ]"}
   - {at: m3, sh: "[ -z \"$(swapon --show)\" ] && grep -q '^/swap.img' /etc/fstab"}
   - {at: w1, sh: "systemctl is-enabled kubelet && systemctl is-active kubelet"}
-everyday: true
+each_release: true

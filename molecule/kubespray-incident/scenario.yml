@@ -16,4 +16,4 @@ prove:
       done
       [ -L /etc/kubernetes/pki ]
       [ "$(stat -c %a /etc/etcd.env)" = 640 ]
-everyday: true
+each_release: true

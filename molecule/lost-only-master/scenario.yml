@@ -28,4 +28,4 @@ also:
   kubeconfig_refresh: [m1]
   kubelet_credential: [m1]
 shows: ["apiserver: valid until", "copied [^ ]*etcd:[^ ]* from the backup", "restored [^ ]*kuberevive-[0-9a-f]{12}-"]
-everyday: true
+each_release: true

@@ -35,4 +35,4 @@ prove:
       ! curl -sf -m 10 --cacert $pki/ca.crt --cert $pki/server.crt --key $pki/server.key -d '{"key":"AA=="}' \
           https://127.0.0.1:2379/v3/kv/range
 ends: refused
-everyday: true
+each_release: true

@@ -116,6 +116,7 @@ class Story:
         False  # nothing of its faults outlasts the repair: its lab serves the next scenario of the same kind
     )
     everyday: bool = False  # make test plays it too; `like` does not pass this on
+    each_release: bool = False  # make test-release plays it even if others cover the same; nor does `like` pass this on
 
     @property
     def nodes(self) -> tuple[str, ...]:
@@ -221,6 +222,7 @@ def read_story(path: Path) -> Story:
     """Parse a scenario file, and reject unknown keys. `like: NAME` takes the defaults from that scenario."""
     raw: dict[str, Any] = yaml.safe_load(path.read_text(encoding="utf-8"))
     raw.setdefault("everyday", False)
+    raw.setdefault("each_release", False)
     while like := raw.pop("like", ""):
         raw = {**yaml.safe_load((path.parents[1] / like / path.name).read_text(encoding="utf-8")), **raw}
     known = set(Story.__dataclass_fields__) - {"name"}

@@ -72,5 +72,5 @@ def _cover(stories: Sequence[Story], subjects: Callable[[Story], frozenset[objec
 def release_tier() -> Tier:
     """Choose the tier. It only changes when a scenario does."""
     stories = [story for story in all_stories() if not story.must_fail]
-    played = _cover(stories, covered_by)
+    played = _cover(stories, covered_by) | {story.name for story in stories if story.each_release}
     return Tier(played, _cover([story for story in stories if story.name in played], undone_by))

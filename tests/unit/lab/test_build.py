@@ -126,7 +126,7 @@ def test_kubernetes_stamp_carries_the_version_kubeadm_asks_for() -> None:
 
 
 @pytest.mark.parametrize("name", ["v1.31", "legacy"])
-def test_the_profiles_of_make_test_compile_no_kubernetes(name):
+def test_the_profiles_of_the_demo_compile_no_kubernetes(name):
     assert {recipe.kind for recipe in load_plan(name).components if recipe.name == "kubernetes"} == {"conda"}
 
 

@@ -31,12 +31,17 @@ def test_a_scenario_can_be_played(story: Story) -> None:
 
 def test_make_test_compiles_no_kubernetes() -> None:
     """CI has no time for that."""
-    assert {story.profile for story in STORIES if story.everyday} == {"v1.31", "legacy"}
+    assert {story.profile for story in STORIES if story.everyday} == {"v1.31"}
 
 
-def test_make_test_does_not_play_a_scenario_because_it_is_like_one_of_its_own() -> None:
-    everyday = {story.name for story in STORIES if story.everyday}
-    assert everyday & {"compound-legacy", "compound-1-18"} == {"compound-legacy"}
+def test_no_tier_plays_a_scenario_because_it_is_like_one_of_its_own() -> None:
+    pinned = {story.name for story in STORIES if story.everyday or story.each_release}
+    assert pinned & {"compound-legacy", "compound-1-18"} == {"compound-legacy"}
+
+
+def test_the_labs_of_make_test_have_awkward_bystanders() -> None:
+    for story in (story for story in STORIES if story.everyday and not story.must_fail):
+        assert {"fault": "workload.bystanders"} in story.breaks, story.name
 
 
 def test_a_story_says_where_and_when_it_is_interrupted(tmp_path: Path) -> None:

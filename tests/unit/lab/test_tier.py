@@ -18,6 +18,9 @@ def test_it_covers_everything_and_has_no_scenario_to_spare():
     played, everything = release_tier().played, union(covered_by, STORIES)
     assert union(covered_by, played) == everything
     assert {kind for kind, __ in everything} >= {"finding", "repair", "consent", "profile", "layout", "machine"}
+    pinned = {name for name, story in STORIES.items() if story.each_release}
+    assert pinned <= played
+    played -= {name for name in pinned if union(covered_by, played - {name}) == everything}
     assert [name for name in played if union(covered_by, played - {name}) == everything] == []
     assert len(played) < len(STORIES) / 2
 
