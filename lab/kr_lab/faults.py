@@ -61,7 +61,7 @@ def _read_step(name: str, raw: dict[str, Any]) -> Step:
 
 def read_fault(path: Path) -> Fault:
     """Parse and validate a fault file."""
-    raw = yaml.safe_load(path.read_text(encoding="utf-8"))
+    raw = yaml.load(path.read_text(encoding="utf-8"), yaml.CSafeLoader)
     for key in ("says", "nodes", "steps"):
         if key not in raw:
             raise LabError(f"lab/faults/{path.name}: '{key}' is missing")

@@ -218,13 +218,17 @@ class Story:
         return any(fnmatchcase(code, pattern) for pattern in (*self.follows, *SYMPTOMS))
 
 
+def _loaded(path: Path) -> Any:
+    return yaml.load(path.read_text(encoding="utf-8"), yaml.CSafeLoader)
+
+
 def read_story(path: Path) -> Story:
     """Parse a scenario file, and reject unknown keys. `like: NAME` takes the defaults from that scenario."""
-    raw: dict[str, Any] = yaml.safe_load(path.read_text(encoding="utf-8"))
+    raw: dict[str, Any] = _loaded(path)
     raw.setdefault("everyday", False)
     raw.setdefault("each_release", False)
     while like := raw.pop("like", ""):
-        raw = {**yaml.safe_load((path.parents[1] / like / path.name).read_text(encoding="utf-8")), **raw}
+        raw = {**_loaded(path.parents[1] / like / path.name), **raw}
     known = set(Story.__dataclass_fields__) - {"name"}
     if unknown := set(raw) - known:
         raise ValueError(f"{path}: unknown {', '.join(sorted(unknown))}; known: {', '.join(sorted(known))}")
