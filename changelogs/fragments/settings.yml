@@ -9,7 +9,7 @@ breaking_changes:
     **A path with a variable of the shell is refused,** such as ``kuberevive_backup: $HOME/backups``. Write ``~``. If you have a directory named ``$HOME`` beside
     your inventory, move its backups and reports to the new place.
 bugfixes:
-  - "**On a terminal,** ``recover`` offers to wait for a cluster or an application that is still starting."
+  - "**On a terminal,** ``recover`` offers to wait for machines, a cluster or an application that are still starting."
   - >-
     **Logins.** For an unknown or changed SSH host key, a refused login or missing root rights, the next step names the remedy instead of the node's console.
     ``make-inventory`` names ``--accept-host-keys``, and its inventory is readable by the user of the scheduled jobs, unless its SSH options may contain a password.

@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import os
+import re
 import textwrap
 from collections import Counter
 from collections.abc import Collection, Mapping, Sequence
@@ -31,11 +32,15 @@ from kuberevive.playbooks import Result
 
 __all__ = ["Terminal", "repair"]
 
+_BOOT_MINUTES = 10  # as long as a recovery waits by itself after a shutdown
+_WAIT_FOR_BOOT = f"No node answers. Wait up to {_BOOT_MINUTES} minutes for the machines to boot?"
+# The errors of SSH about a machine that is off or booting.
+_NO_ANSWER = re.compile(r"timed out|No route to host|Connection (refused|reset|closed)|is unreachable|is booting up")
 _MOST = 3  # questions about one repair between two runs
 
 
 class _Run(Protocol):
-    def __call__(self, allow: Sequence[str], *, check: bool = False) -> Result: ...
+    def __call__(self, allow: Sequence[str], *, check: bool = False, **more: Sequence[str]) -> Result: ...
 
 
 class Terminal:
@@ -80,6 +85,8 @@ def repair(
             "The preview again, with your consent." if asked.consents else "First a preview, which changes nothing."
         )
         result = run(allow, check=True)
+        if has_canaries and not has_run and _is_silent(result) and _agrees(terminal, _WAIT_FOR_BOOT):
+            result = run(allow, check=True, kuberevive_boot_seconds=f"{_BOOT_MINUTES}m")
         if not _has_report(result):
             return result
         if more := _consents(result, asked, terminal):
@@ -95,7 +102,7 @@ def repair(
             return result
         for change in () if terminal.shows_report else changes:
             terminal.say(change, "  ")
-        if terminal.ask(f"{question} [y/N]") not in ("y", "yes"):
+        if not _agrees(terminal, question):
             terminal.say("Nothing more was changed." if has_run else "Nothing was changed.")
             return result
         foreseen, result, has_run = result.kinds, run(allow), True
@@ -109,6 +116,16 @@ def repair(
         if not more and (not waiting or any(each["state"] in ("failed", "refused") for each in result.report["done"])):
             return result
         allow = [*_allowed(result), *more]
+
+
+def _agrees(terminal: Terminal, question: str) -> bool:
+    return terminal.ask(f"{question} [y/N]") in ("y", "yes")
+
+
+def _is_silent(preview: Result) -> bool:
+    """Tell whether no node has answered over SSH. Then no node could say that the cluster is starting."""
+    nodes = preview.report.get("nodes", ())
+    return bool(nodes) and all(not node["reachable"] and _NO_ANSWER.search(node["why"]) for node in nodes)
 
 
 def _without_changes(preview: Result, has_run: bool) -> str:

@@ -135,6 +135,27 @@ def test_a_recovery_offers_to_wait_for_what_is_still_starting(finding, answers: 
     assert operator.answers == []
 
 
+@pytest.mark.parametrize(
+    ("why", "answers", "waits"),
+    [
+        ("connect to host m1 port 22: No route to host", ["y"], ["10m"]),
+        ("connect to host m1 port 22: Connection refused", [""], []),
+        ("root@m1: Permission denied (publickey).", [], []),
+    ],
+)
+def test_a_recovery_offers_to_wait_if_no_machine_has_booted_yet(why: str, answers: list[str], waits: list[str]) -> None:
+    asked, operator = [], Operator(*answers)
+
+    def run(allow: Sequence[str], *, check: bool = False, **more: str) -> Result:
+        assert check, "this yes allows no change"
+        asked.extend(more.values())
+        return Result(2, {"done": [], "nodes": [{"reachable": False, "why": why}]})
+
+    repair(run, [], operator, has_canaries=True)
+    assert asked == waits
+    assert operator.answers == []
+
+
 def test_no_repair_without_a_report() -> None:
     with pytest.raises(UsageError, match="kuberevive_report_dir"):
         repair(lambda allow, check=False: Result(2, actions={"judge": {}}), [], Operator())
