@@ -32,7 +32,7 @@ from ansible.plugins.callback.default import CallbackModule as AnsiblesOwn
 from ..plugin_utils._report.colours import colour_of
 from ..plugin_utils._report.progress import event, layer_of
 from ..plugin_utils._report.terminal import Tone
-from ..plugin_utils._run.task_results import parts
+from ..plugin_utils._run.task_results import failure_of, parts
 
 # The result of these actions is about the whole cluster, so it is printed without a host.
 _OF_ALL_HOSTS = (".cluster_nodes", ".backup", ".shutdown")
@@ -101,6 +101,9 @@ class CallbackModule(AnsiblesOwn):  # type: ignore[misc]  # Ansible has no type 
             self._say(layer_of(done["kind"]), host, text, seconds)
         elif str(task.action).endswith(_OF_ALL_HOSTS) and data.get("changed"):
             self._say("", "", data["msg"])
+        elif str(task.action) == "ansible.builtin.debug":  # a role's message for the operator, as a list of lines
+            for line in data["msg"]:
+                self._say("", "", line)
         elif (data.get("changed") and not done) or (str(task.action).endswith(".evidence") and data.get("path")):
             self._say("", host, _sentence(task, data, "changed"))
 
@@ -119,7 +122,7 @@ class CallbackModule(AnsiblesOwn):  # type: ignore[misc]  # Ansible has no type 
             self._say(layer_of(done["kind"]), host, text, seconds, "critical")
         elif str(task.action) != "ansible.builtin.fail":  # `fail` only sets the exit code after the report
             where = "" if str(task.action).endswith((".backup", ".shutdown")) else host
-            self._say("", where, _sentence(task, data, data.get("msg") or "failed"), tone="critical")
+            self._say("", where, _sentence(task, data, failure_of(data) or "failed"), tone="critical")
 
     def v2_runner_on_unreachable(self, result: Any) -> None:
         """Print why the host is unreachable."""

@@ -15,14 +15,25 @@ from scenarios.nodes import ask, put, succeeds
 from scenarios.runs import LIMIT, Run, lab, play
 from scenarios.story import ROOT, Story
 
-__all__ = ["CONTROL", "alerts", "arm", "by_hand", "by_timer", "install", "metrics", "schedule", "until"]
+__all__ = [
+    "CONTROL",
+    "METRICS",
+    "alerts",
+    "arm",
+    "by_hand",
+    "by_timer",
+    "install",
+    "metrics",
+    "remove",
+    "schedule",
+    "until",
+]
 
 CONTROL = "c1"
 _CONFIG = "/etc/kuberevive"
 _RESULTS = "/var/lib/kuberevive-run/results"
-_METRICS = "/var/lib/prometheus/node-exporter"
+METRICS = "/var/lib/prometheus/node-exporter"
 _SETTINGS: dict[str, Any] = {
-    "scheduled_renewal_metrics_dir": _METRICS,
     "scheduled_renewal_defaults": {
         "clusters_dir": "clusters",
         "ssh_key": "ssh_key",
@@ -43,13 +54,18 @@ _PROMETHEUS: dict[str, Any] = {
 }
 
 
-def install(story: Story, state: str = "present", **more: object) -> Run:
-    """What the operator runs once on the control machine, or to be rid of it."""
+def install(story: Story, name: str = "schedule-present", *arguments: str, **more: object) -> Run:
+    """What the operator runs once on the control machine."""
     if not (story.out / "backup.pub").exists():
         make_key(story)
     backup = {"kuberevive_backup_recipients": (story.out / "backup.pub").read_text(encoding="utf-8").strip()}
-    parts = json.dumps({**_SETTINGS, "scheduled_renewal_backup": backup, "scheduled_renewal_state": state, **more})
-    return play(story, "schedule-renewal", f"schedule-{state}", "-e", parts)
+    parts = json.dumps({**_SETTINGS, "scheduled_renewal_backup": backup, **more})
+    return play(story, "schedule-renewal", name, "-e", parts, *arguments)
+
+
+def remove(story: Story, name: str) -> Run:
+    """Remove the jobs, with no option of the installation."""
+    return play(story, "schedule-renewal", name, "-e", "scheduled_renewal_state=absent")
 
 
 def schedule(story: Story) -> None:
@@ -57,6 +73,9 @@ def schedule(story: Story) -> None:
 
     The first diagnosis then has another alert fire: of what will be renewed. Both stay in alerts.json.
     """
+    preview = install(story, "schedule-check", "--check")
+    if preview.rc or succeeds(story, CONTROL, "test -e /opt/kuberevive"):
+        raise SystemExit(f"scenario {story.name}: schedule-renewal --check failed, or installed: see {preview.log}")
     done = install(story)
     if done.rc:
         raise SystemExit(f"scenario {story.name}: schedule-renewal ended with rc {done.rc}: see {done.log}")

@@ -37,11 +37,23 @@ def _end(story: Story, path: str) -> float:
     return float(ask(story, "m1", f'date -d "$(openssl x509 -noout -enddate -in {path} | cut -d= -f2)" +%s'))
 
 
+def _traces_in(story: Story, directory: str) -> list[str]:
+    """Return our files in a directory of the control machine, and our entries in its access control list."""
+    listing = ask(story, unattended.CONTROL, f"ls -A {directory} && getfacl --omit-header -p {directory}")
+    return [line for line in listing.splitlines() if "kuberevive" in line]
+
+
 def test_without_key_and_inventory_it_refused_and_somebody_was_told(story: Story) -> None:
     assert _read(story, "refused/job.json")["rc"] == 3
     journal = (story.out / "refused/journal.txt").read_text(encoding="utf-8")
     assert any(line.startswith("kuberevive-run: clusters_dir ") for line in journal.splitlines()), journal
     assert _read(story, "alerts.json")["refused"] == ["KubereviveJobCouldNotRun"]
+
+
+def test_the_installation_named_the_steps_that_were_left(story: Story) -> None:
+    output = (story.out / "schedule-present/output.txt").read_text(encoding="utf-8")
+    assert "Steps that are left on c1" in output
+    assert "/etc/kuberevive/clusters/NAME/hosts.yml" in output
 
 
 def test_before_it_an_alert_told_of_certificates_that_end(story: Story) -> None:
@@ -186,8 +198,17 @@ def test_by_force_over_a_relay(story: Story, tmp_path: Path) -> None:
 
 def test_it_goes_without_a_trace_but_what_is_the_operators(story: Story) -> None:
     """Last of all."""
-    assert unattended.install(story, "absent").rc == 0
-    again = unattended.install(story, "absent")
+    other = "/srv/textfiles"
+    assert unattended.install(story, "schedule-moved", scheduled_renewal_metrics_dir=other).rc == 0
+    assert _traces_in(story, unattended.METRICS) == []
+    unattended.by_hand(story, "diagnose", "diagnosed-again")
+    assert {"kuberevive-diagnose.prom", "user:kuberevive:rwx"} <= set(_traces_in(story, other))
+    removed = unattended.remove(story, "schedule-absent")
+    assert removed.rc == 0
+    assert _traces_in(story, other) == []
+    assert "Kept: /etc/kuberevive" in removed.text
+    assert "Kept: /var/lib/kuberevive-run" in removed.text
+    again = unattended.remove(story, "schedule-absent-again")
     assert (again.rc, again.changed) == (0, 0)
     for path in ("/opt/kuberevive", "/etc/systemd/system/kuberevive-run@.service", "/etc/kuberevive/jobs.yml"):
         assert not succeeds(story, unattended.CONTROL, f"test -e {path}"), path

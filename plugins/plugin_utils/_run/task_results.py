@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from typing import Any
 
-__all__ = ["parts"]
+__all__ = ["failure_of", "parts"]
 
 
 def parts(result: Any) -> tuple[str, Any, dict[str, Any]]:
@@ -12,3 +12,12 @@ def parts(result: Any) -> tuple[str, Any, dict[str, Any]]:
     if hasattr(result, "task"):
         return str(result.host), result.task, result.result
     return str(result._host), result._task, result._result
+
+
+def failure_of(data: dict[str, Any]) -> str:
+    """Return why a task has failed. Ansible's own message for a loop or a command gives no reason."""
+    failed_items = [item for item in data.get("results") or () if isinstance(item, dict) and item.get("failed")]
+    if failed_items:
+        return "; ".join(dict.fromkeys(map(failure_of, failed_items)))
+    last_error = str(data.get("stderr") or "").strip().rpartition("\n")[2]
+    return ": ".join(filter(None, (str(data.get("msg") or "").strip(), last_error)))

@@ -12,7 +12,7 @@ scheduled_renewal_state_dir: /var/lib/kuberevive-run
 # Python interpreter of the virtualenv, 3.11 or newer; empty: that of the distribution, see vars/.
 scheduled_renewal_python: ""
 # Directory of node_exporter's textfile collector; empty: no metrics.
-scheduled_renewal_metrics_dir: ""
+scheduled_renewal_metrics_dir: /var/lib/prometheus/node-exporter
 # MiB that must be free for artifacts before a job starts.
 scheduled_renewal_min_free_mb: 500
 # Keys that apply to all jobs (docs/scheduled.md). Paths are relative to the configuration directory.

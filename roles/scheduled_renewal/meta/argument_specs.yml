@@ -13,7 +13,7 @@ argument_specs:
       - Stores no secrets. Inventories and the SSH key are referenced by path, and never written or removed.
     options:
       scheduled_renewal_state:
-        description: V(absent) removes everything except your own configuration, the state directory and the user.
+        description: V(absent) removes everything except your own configuration, the state directory and the user. It needs no other option.
         type: str
         choices: [present, absent]
         default: present
@@ -42,7 +42,7 @@ argument_specs:
           - Directory of node_exporter's textfile collector. If empty, no metrics are written.
           - If the user cannot write there, an access control list entry is added; owner, group and mode stay unchanged.
         type: str
-        default: ""
+        default: /var/lib/prometheus/node-exporter
       scheduled_renewal_min_free_mb:
         description: MiB that must be free for artifacts before a job starts.
         type: int

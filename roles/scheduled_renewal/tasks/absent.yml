@@ -4,44 +4,43 @@
   vars:
     __scheduled_renewal_timers_kept: []
 
-- name: Check whether the service is installed
-  ansible.builtin.stat:
-    path: "{{ __scheduled_renewal_units }}/kuberevive-run@.service"
-  register: scheduled_renewal_service_seen
-
 - name: Stop running jobs
   ansible.builtin.systemd_service:
     name: "kuberevive-run@{{ scheduled_renewal_item }}.service"
     state: stopped
-  loop: "{{ __scheduled_renewal_jobs.keys() | list }}"
+  loop: "{{ __scheduled_renewal_old_jobs }}"
   loop_control:
     loop_var: scheduled_renewal_item
-  when: scheduled_renewal_service_seen.stat.exists
+  when: __scheduled_renewal_old_service | length > 0
 
 - name: Clean up the metrics directory
   ansible.builtin.include_tasks: metrics_absent.yml
-  when: scheduled_renewal_metrics_dir | length > 0
+  when: __scheduled_renewal_old_metrics_dir | length > 0
 
-- name: Remove installed files
-  ansible.builtin.file:
-    path: "{{ scheduled_renewal_item }}"
-    state: absent
-  loop: "{{ own }}"
-  loop_control:
-    loop_var: scheduled_renewal_item
-  vars:
-    own:
-      - "{{ __scheduled_renewal_units }}/kuberevive-run@.service"
-      - "{{ scheduled_renewal_home }}"
-      - "{{ scheduled_renewal_config_dir }}/jobs.yml"
-      - "{{ scheduled_renewal_config_dir }}/ansible.cfg"
+- name: Remove the code and the configuration
+  ansible.builtin.include_tasks: files_absent.yml
 
 - name: Reload systemd
   ansible.builtin.systemd_service:
     daemon_reload: true
 
+- name: Clear the failed state of the jobs
+  ansible.builtin.command:
+    argv: [systemctl, reset-failed, "kuberevive-run@*"]
+  changed_when: false
+
+- name: Look for what is kept
+  ansible.builtin.stat:
+    path: "{{ scheduled_renewal_item.path }}"
+  loop:
+    - {path: "{{ __scheduled_renewal_old_config_dir }}", why: "your inventories, SSH key and known_hosts"}
+    - {path: "{{ __scheduled_renewal_old_state_dir }}", why: "reports and backups of past runs, and their owner, the user {{ __scheduled_renewal_old_user }}"}
+    - {path: "{{ '' if ansible_check_mode else __scheduled_renewal_old_home }}", why: files that this role has not installed}
+  loop_control:
+    loop_var: scheduled_renewal_item
+    label: "{{ scheduled_renewal_item.path }}"
+  register: scheduled_renewal_kept
+
 - name: List what is kept
   ansible.builtin.debug:
-    msg:
-      - "Kept, because it is your configuration: {{ scheduled_renewal_config_dir }} (inventories, SSH key, known_hosts)"
-      - "Kept, because it contains the reports of past runs: {{ scheduled_renewal_state_dir }} and its owner, user {{ scheduled_renewal_user }}"
+    msg: "{{ lookup('ansible.builtin.template', 'kept.txt.j2').splitlines() }}"

@@ -3,6 +3,7 @@
   ansible.builtin.package:
     name: "{{ __scheduled_renewal_packages }}"
     state: present
+  register: scheduled_renewal_packages
 
 - name: Check the Python version and its venv module
   ansible.builtin.command:
@@ -52,13 +53,16 @@
     virtualenv_command: "{{ __scheduled_renewal_interpreter }} -m venv"
     umask: "0022" # readable by the user
   vars: *interpreter
+  when: &has_pip not (ansible_check_mode and scheduled_renewal_packages is changed) # --check has not installed what pip needs
 
 - name: Install the library for S3
   ansible.builtin.pip:
     name: boto3==1.45.10
     virtualenv: "{{ scheduled_renewal_home }}/venv"
     umask: "0022"
-  when: __scheduled_renewal_backup_places | select('match', 's3://') | list | length > 0
+  when:
+    - *has_pip
+    - __scheduled_renewal_backup_places | select('match', 's3://') | list | length > 0
 
 - name: Package the collection
   ansible.builtin.command:

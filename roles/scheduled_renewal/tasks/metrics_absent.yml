@@ -1,21 +1,12 @@
 ---
-- name: Find metrics files
-  ansible.builtin.find:
-    paths: "{{ scheduled_renewal_metrics_dir }}"
-    patterns: "kuberevive-*.prom"
-  register: scheduled_renewal_metrics_found
-
-- name: Remove metrics files
-  ansible.builtin.file:
-    path: "{{ scheduled_renewal_item }}"
-    state: absent
-  loop: "{{ scheduled_renewal_metrics_found.files | map(attribute='path') }}"
-  loop_control:
-    loop_var: scheduled_renewal_item
+- name: Remove the metrics of all jobs
+  ansible.builtin.include_tasks: metrics_files_absent.yml
+  vars:
+    __scheduled_renewal_metrics_names: .+
 
 - name: Read the access control list
   ansible.builtin.command:
-    argv: [getfacl, --omit-header, --absolute-names, "{{ scheduled_renewal_metrics_dir }}"]
+    argv: [getfacl, --omit-header, --absolute-names, "{{ __scheduled_renewal_old_metrics_dir }}"]
   changed_when: false
   check_mode: false
   failed_when: false # without getfacl or the directory, the user has no entry
@@ -23,6 +14,6 @@
 
 - name: Remove the user from the access control list
   ansible.builtin.command:
-    argv: [setfacl, --remove, "user:{{ scheduled_renewal_user }}", "{{ scheduled_renewal_metrics_dir }}"]
+    argv: [setfacl, --remove, "user:{{ __scheduled_renewal_old_user }}", "{{ __scheduled_renewal_old_metrics_dir }}"]
   changed_when: true
-  when: "('user:' ~ scheduled_renewal_user ~ ':') in (scheduled_renewal_metrics_acl.stdout | default(''))"
+  when: "('user:' ~ __scheduled_renewal_old_user ~ ':') in (scheduled_renewal_metrics_acl.stdout | default(''))"

@@ -42,3 +42,4 @@
   loop: "{{ __scheduled_renewal_timers.keys() | list }}"
   loop_control:
     loop_var: scheduled_renewal_item
+  when: not (ansible_check_mode and scheduled_renewal_timer_files is changed) # --check has not written the timers

@@ -37,3 +37,15 @@ __scheduled_renewal_timers: >-
   {{ (__scheduled_renewal_backup_timer if __scheduled_renewal_has_backup else {})
      | combine(__scheduled_renewal_reboot_timer if scheduled_renewal_check_reboot | bool else {})
      | combine(__scheduled_renewal_recover_timer if scheduled_renewal_recover_at_boot | bool else {}, scheduled_renewal_timers) }}
+# The settings of the installation that this run has found (tasks/installed.yml). Without one, those of this run.
+__scheduled_renewal_old_service: "{{ scheduled_renewal_old_service.content | default('') | b64decode }}"
+__scheduled_renewal_old_user: >-
+  {{ __scheduled_renewal_old_service | regex_findall('(?m)^User=(.+)$') | first | default(scheduled_renewal_user) }}
+__scheduled_renewal_old_home: >-
+  {{ __scheduled_renewal_old_service | regex_findall('(?m)^ExecStart=(.+)/bin/kuberevive-run ') | first | default(scheduled_renewal_home) }}
+__scheduled_renewal_old_config_dir: >-
+  {{ scheduled_renewal_old_command.content | default('') | b64decode | regex_findall('"--jobs-file", "(.+)/jobs[.]yml"')
+     | first | default(scheduled_renewal_config_dir) }}
+__scheduled_renewal_old_state_dir: "{{ scheduled_renewal_old_settings.state_dir | default(scheduled_renewal_state_dir) }}"
+__scheduled_renewal_old_metrics_dir: "{{ scheduled_renewal_old_settings.metrics_dir | default(scheduled_renewal_metrics_dir) or '' }}"
+__scheduled_renewal_old_jobs: "{{ scheduled_renewal_old_settings.jobs | default(__scheduled_renewal_jobs) | list }}"

@@ -278,6 +278,8 @@ def tasks(place: Path, name: str, user: str, directory: Path, given: dict[str, A
         "scheduled_renewal_user": user,
         "scheduled_renewal_metrics_dir": str(directory),
         "scheduled_renewal_state": "present",
+        "scheduled_renewal_old_service": {},
+        "scheduled_renewal_old_settings": {},
         "ansible_facts": {"service_mgr": "systemd", "os_family": "Debian"},
         **(given or {}),
     }

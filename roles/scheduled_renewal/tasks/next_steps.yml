@@ -16,11 +16,10 @@
   register: scheduled_renewal_validated
   changed_when: false
   failed_when: scheduled_renewal_validated.rc not in [0, 3]
+  when: not ansible_check_mode
 
-- name: Report jobs that cannot run yet
+- name: Name the steps that are left
   ansible.builtin.debug:
-    msg: "{{ scheduled_renewal_item.stderr_lines }}"
-  loop: "{{ scheduled_renewal_validated.results | selectattr('rc', 'defined') | rejectattr('rc', 'eq', 0) }}"
-  loop_control:
-    loop_var: scheduled_renewal_item
-    label: "job {{ scheduled_renewal_item.scheduled_renewal_item }} cannot run yet"
+    msg: "{{ lookup('ansible.builtin.template', 'next_steps.txt.j2').splitlines() }}"
+  vars:
+    __scheduled_renewal_refused: "{{ scheduled_renewal_validated.results | selectattr('rc', 'defined') | rejectattr('rc', 'eq', 0) }}"
