@@ -48,11 +48,24 @@ def test_what_is_installed(venv: Path, tmp_path: Path) -> None:
     assert "name a control plane node or an inventory" in run(venv / "bin/kuberevive", "runs", cwd=tmp_path).stderr
     assert "--jobs-file" in run(venv / "bin/kuberevive-run", "--help", cwd=tmp_path).stdout
     (collection,) = venv.glob("lib/*/site-packages/ansible_collections/kuberevive/cluster")
-    for folder in ("docs", "meta", "playbooks", "plugins", "roles", "src/kuberevive_run"):
+    for folder in ("docs", "extras", "meta", "playbooks", "plugins", "roles", "src/kuberevive_run"):
         files = [path for path in (ROOT / folder).rglob("*") if path.is_file() and path.suffix != ".pyc"]
         assert [path for path in files if not (collection / path.relative_to(ROOT)).is_file()] == []
     listing = ("-m", "ansible", "playbook", "kuberevive.cluster.recover_power_loss", "--list-tags")
     assert run(venv / "bin/python", *listing, cwd=tmp_path).returncode == 0
+
+
+def test_the_links_of_the_installed_manual_lead_somewhere(venv: Path) -> None:
+    (collection,) = venv.glob("lib/*/site-packages/ansible_collections/kuberevive/cluster")
+    links = [
+        page.parent / target
+        for page in collection.rglob("*.md")
+        for target in re.findall(r"\]\(([^)#:\s]+)[)#]", page.read_text(encoding="utf-8"))
+    ]
+    assert collection / "CHANGELOG.md" in links
+    assert [link for link in links if not link.exists()] == []
+    assert "/blob/HEAD/CONTRIBUTING.md)" in (collection / "README.md").read_text(encoding="utf-8")
+    assert os.access(collection / "extras/ups/kuberevive-ups", os.X_OK)
 
 
 def test_a_diagnosis_from_one_address(venv: Path, tmp_path: Path) -> None:
