@@ -136,17 +136,20 @@ class _Section:
         return BadInput(f"{self.where}: {key} {problem}{self._line(key)}")
 
     def inherit(self, defaults: _Section) -> None:
-        """Take each key that this job lacks from the defaults, also inside of extra_vars and notify."""
+        """Take each key that this job lacks or leaves empty from the defaults, also inside of extra_vars and notify."""
+        empty = {key for key, value in self.data.items() if value is None}
+        self.data = _with_values(self.data)
         # A job that names its clusters in one way does not inherit the other.
         replaced = _CLUSTERS if self.data.keys() & _CLUSTERS else ()
         for key, value in defaults.data.items():
             own = self.data.get(key)
             if key in _MERGED and isinstance(own, dict) and value is not None:
-                self.data[key] = merged = _Mapping({**defaults.take(key, dict, {}), **own})
+                given = _with_values(own) if key == "notify" else own  # null is a value for a variable
+                self.data[key] = merged = _Mapping({**defaults.take(key, dict, {}), **given})
                 merged.lines = {**getattr(value, "lines", {}), **getattr(own, "lines", {})}
             elif key not in self.data and key not in replaced:
                 self.data[key] = value
-        self.lines = {**defaults.lines, **self.lines}
+        self.lines = defaults.lines | {key: line for key, line in self.lines.items() if key not in empty}
 
     def take(self, key: str, kind: type[T], default: T) -> T:
         """Return the key's value, or the default if unset; raise BadInput if the value has the wrong type."""
@@ -184,6 +187,11 @@ class _Section:
         if not all(isinstance(item, str) and item for item in value):
             raise self.wrong(key, f"must be a list of words, not {_short(value)}; numbers need quotes")
         return tuple(value)
+
+
+def _with_values(mapping: Mapping[str, Any]) -> dict[str, Any]:
+    """Return the entries that have a value. YAML gives None to a key whose entries are commented out."""
+    return {key: value for key, value in mapping.items() if value is not None}
 
 
 def _by_commas(text: str) -> list[str]:
@@ -304,14 +312,18 @@ def _variables(parts: _Section) -> dict[str, Any]:
 
 
 def _notify(parts: _Section) -> Notify | None:
-    """Parse a job's notify section; return None if the job has none."""
+    """Parse a job's notify section; return None if the job has none, or wants no outcome."""
     if parts.data.get("notify") is None:
         return None
     own = _Section(parts.data["notify"], f"{parts.where}: notify", _NOTIFY)
     command = own.strings("command", _command)
+    wanted: tuple[str, ...] = NOTIFIED
+    if own.data.get("outcomes") is not None:
+        wanted = tuple(key.lower() for key in own.strings("outcomes", listed))
+    if not wanted:
+        return None
     if not command:
         raise BadInput(f"{own.where} names no command: command: [program, argument]")
-    wanted = tuple(key.lower() for key in own.strings("outcomes", listed)) or NOTIFIED
     for key in wanted:
         if key not in STATES:
             raise own.wrong("outcomes", f"must be some of {', '.join(STATES)}: {key!r} is no outcome")

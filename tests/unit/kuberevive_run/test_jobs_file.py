@@ -168,7 +168,22 @@ def test_a_job_adds_to_the_variables_and_the_notification_of_the_defaults(tmp_pa
     )
     assert job.extra_vars == {"a": True, "b": 2, "until": ["2027-03-31", "2027-03-31 10:00:00"], "mode": 0o644}
     assert job.notify == jobs.Notify(("mail",), ("failed",))
-    assert written(tmp_path, "    notify:\ndefaults: {notify: {command: mail}}").notify is None
+
+
+@pytest.mark.parametrize(
+    "empty", ["extra_vars:", "notify:", "notify: {command: }", "keep:", "ssh_key:", "inventories:"]
+)
+def test_a_key_without_a_value_is_inherited(tmp_path: Path, empty: str) -> None:
+    defaults = "defaults: {extra_vars: {a: 1}, notify: {command: mail}, keep: 3, ssh_key: /key}"
+    job = written(tmp_path, f"    {empty}\n{defaults}")
+    assert job == written(tmp_path, defaults)
+    assert job.notify == jobs.Notify(("mail",))
+
+
+@pytest.mark.parametrize("own", ["{outcomes: []}", "{outcomes: ''}", "{command: other, outcomes: []}"])
+@pytest.mark.parametrize("defaults", ["", "defaults: {notify: {command: mail, outcomes: broken}}"])
+def test_without_outcomes_nobody_is_notified(tmp_path: Path, own: str, defaults: str) -> None:
+    assert written(tmp_path, f"    notify: {own}\n{defaults}").notify is None
 
 
 def test_a_repeated_key_still_reaches_the_metrics(tmp_path: Path) -> None:
