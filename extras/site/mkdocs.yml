@@ -38,6 +38,7 @@ nav:
       - safety.md
       - consents.md
       - undo.md
+      - leftovers.md
       - secrets.md
   - Be prepared:
       - backup.md

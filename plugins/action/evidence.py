@@ -13,10 +13,12 @@ from pathlib import Path
 from typing import Any
 
 from ansible.errors import AnsibleConnectionFailure, AnsibleError
+from ansible.utils.display import Display
 
 from ..plugin_utils._actions.look import in_parallel
 from ..plugin_utils._actions.offline import facts_to_save
 from ..plugin_utils._actions.step_base import StepBase
+from ..plugin_utils._actions.unwinding import unwinding
 from ..plugin_utils._report.private_file import private_file
 from ..plugin_utils._report.terminal import plain
 from ..plugin_utils._run.evidence_archive import archive_path
@@ -36,18 +38,21 @@ class ActionModule(StepBase):
         check_options("evidence", self._task.args)
         variables = task_vars or {}
         self.begin(str(variables.get("inventory_hostname", "")), variables)
-        folder = Path(str(self._task.args["directory"])).expanduser() / f"evidence-{self.store.run_id}"
+        directory = Path(str(self._task.args["directory"])).expanduser()
+        folder = self.store.directory / f"evidence-{self.store.run_id}"  # it ends with the run, however that ends
         try:
             if not self._task.args.get("pack"):
                 return self._collected(folder, self.host)
             try:
                 self._collect_all(folder, [str(host) for host in self._task.args.get("hosts") or ()])
                 self._add_facts(folder)
-                return _packed(folder, archive_path(folder.parent, self.store.run_id))
+                return _packed(folder, archive_path(directory, self.store.run_id))
             finally:  # also on a full disk, where the report needs the room
                 shutil.rmtree(folder, ignore_errors=True)
         except OSError as error:  # no reason not to repair the cluster
-            return {"changed": False, "path": "", "msg": f"the evidence could not be written: {error}"}
+            why = f"the evidence could not be written: {error}"
+            Display().warning(why)
+            return {"changed": False, "path": "", "msg": why, "not_written": why}
 
     def _add_facts(self, folder: Path) -> None:
         """Write all that a diagnosis needs below `folder`, unless no node responds."""
@@ -108,7 +113,7 @@ def _packed(folder: Path, archive: Path) -> dict[str, Any]:
     files = sorted(path for path in folder.rglob("*") if path.is_file())
     rows = [f"{path.stat().st_size:>10}  {path.relative_to(folder)}" for path in files]
     _put(folder, "INDEX", "\n".join(["     bytes  file", *rows, ""]).encode())
-    with private_file(archive) as file, tarfile.open(archive, "w:gz", file) as packed:
+    with unwinding(), private_file(archive) as file, tarfile.open(archive, "w:gz", file) as packed:
         for path in sorted(folder.iterdir()):
             packed.add(path, arcname=f"{folder.name}/{path.name}")
     size = archive.stat().st_size / 1024 / 1024

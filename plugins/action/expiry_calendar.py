@@ -76,4 +76,4 @@ def _wrong(result: dict[str, Any], sentence: str, quiet: bool) -> dict[str, Any]
     if not quiet:
         return {**result, "failed": True, "msg": sentence}
     warning = f"The certificate report was not written: {sentence}"
-    return {**result, "changed": False, "files": [], "warnings": [warning]}
+    return {**result, "changed": False, "files": [], "not_written": sentence, "warnings": [warning]}

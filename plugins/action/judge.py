@@ -22,7 +22,7 @@ from ..plugin_utils._actions.motion import note_stillness
 from ..plugin_utils._actions.own_playbooks import output_hint, say_found
 from ..plugin_utils._actions.previews import kinds_to_prompt, note_told, told_before
 from ..plugin_utils._actions.reads.read import Scope
-from ..plugin_utils._actions.reporting import Report, completed
+from ..plugin_utils._actions.reporting import Published, Report, completed
 from ..plugin_utils._actions.screen import say
 from ..plugin_utils._actions.step_base import StepBase
 from ..plugin_utils._repair.plan import rank
@@ -69,12 +69,16 @@ class ActionModule(StepBase):
             self.leave()
         if phases:
             self.store.put_note(_PHASES, {*(self.store.note(_PHASES) or ()), *phases})
-        saved = report.save(Path(str(args["report_dir"])).expanduser()) if args.get("report_dir") else ""
+        published = Published()
+        if args.get("report_dir"):
+            published = report.publish(Path(str(args["report_dir"])).expanduser(), self.store.spare_reports)
+        saved = "" if published.error else published.path
         if scope.is_shown:
             self._show(report, scope, keep(report, Path(saved).parent) if saved and scope.is_verdict else "")
         elif phases and self.store.note(_TOLD) is None:  # a role in a site's own playbook
             say_found(self.store, judgement, cluster, phases, self.batch)
-        return {**result, "changed": False, **result_of(judgement, report, phases), "report": saved}
+        files = {"report": saved, "not_written": published.error}
+        return {**result, "changed": False, **result_of(judgement, report, phases), **files}
 
     def _settled(self, scope: Scope) -> tuple[Judgement, Cluster]:
         """Evaluate, and with the option `wait` evaluate again while a failed health test may still pass."""

@@ -23,7 +23,8 @@ from ansible.plugins.callback import CallbackBase
 
 from ..plugin_utils._repair import registry
 from ..plugin_utils._run import call
-from ..plugin_utils._run.task_results import parts
+from ..plugin_utils._run.store import RunStore
+from ..plugin_utils._run.task_results import failure_of, parts
 
 _OURS = "kuberevive.cluster."
 # The keys of a task's result that the command gets.
@@ -53,10 +54,16 @@ class CallbackModule(CallbackBase):  # type: ignore[misc]  # Ansible has no type
         action = str(task.action).removeprefix(_OURS)
         kept = self._actions.setdefault(action, {}).setdefault(host, {})
         kept.update({key: data[key] for key in _KEPT if key in data})
+        if data.get("not_written"):
+            self._errors.append(str(data["not_written"]))
         written = []
         if action == "judge":
             self._phases.update(data.get("phases", ()))
-            written = [data["report"]] if data.get("report") else []
+            if data.get("report"):
+                written = [data["report"]]
+            elif data.get("not_written"):
+                self._report = {}  # an earlier report of this run is outdated
+                written = [RunStore.of_this_run().spare_reports / "report.json"]
         elif action == "expiry_calendar" and "judge" not in self._actions:
             written = data.get("files", [])[:1]
         for path in written:
@@ -69,7 +76,7 @@ class CallbackModule(CallbackBase):  # type: ignore[misc]  # Ansible has no type
         if "public_key" in data:
             self._actions.setdefault("backup", {})[host] = {"public_key": data["public_key"]}
         if str(task.action) != "ansible.builtin.fail":
-            self._errors.append(str(data.get("msg") or f"{task.name} failed"))
+            self._errors.append(failure_of(data) or f"{task.name} failed")
 
     def v2_runner_on_unreachable(self, result: Any) -> None:
         """Record an unreachable host as an error."""

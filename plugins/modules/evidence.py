@@ -10,14 +10,14 @@ short_description: Collect logs and facts of the nodes, without secrets
 version_added: 1.0.0
 description:
   - Copies the logs of the last day (kubelet, container runtime, control plane, kernel), disks and processes of a node
-    to the control machine.
+    to the control machine. They are kept until the end of the run, or until O(pack) has written the archive.
   - The archive also gets the facts behind the run's last report, so that C(kuberevive diagnose --evidence) can judge
     it. Without such a report, O(pack) first reads what a diagnosis would read after M(kuberevive.cluster.node_info).
   - Keys, tokens, passwords and credentials in URLs are replaced on the node. Read the files before you give them to
     others, because a log can contain secrets of an unusual form.
 options:
   directory:
-    description: Directory on the control machine.
+    description: Directory of the archive on the control machine.
     type: path
     required: true
   hosts:
@@ -26,7 +26,7 @@ options:
     elements: str
     default: []
   pack:
-    description: Write one archive of everything that this run has collected there, with an index, instead of
+    description: Write one archive of everything that this run has collected, with an index, instead of
       collecting.
     type: bool
     default: false
@@ -60,6 +60,10 @@ EXAMPLES = r"""
 """
 
 RETURN = r"""
+not_written:
+  description: Why the logs or the archive could not be written.
+  returned: if that is so
+  type: str
 path:
   description: The archive.
   returned: with O(pack)

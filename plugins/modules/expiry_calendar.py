@@ -62,6 +62,10 @@ could_not_tell:
   elements: str
   returned: when the calendar could be made
   sample: [w7]
+not_written:
+  description: Why no file was written.
+  type: str
+  returned: with O(quiet), if that is so
 files:
   description: Paths of the files that were written.
   type: list

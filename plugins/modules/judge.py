@@ -155,6 +155,10 @@ report:
   description: The path of C(report.json); empty if none was written.
   type: str
   returned: always
+not_written:
+  description: Why the report could not be written; empty if it was, or if none was wanted.
+  type: str
+  returned: always
 not_reached:
   description: The hosts that could not be inspected.
   type: list

@@ -4,6 +4,7 @@ from __future__ import annotations
 
 import json
 import os
+import tempfile
 from collections.abc import Mapping
 from pathlib import Path
 from typing import Any
@@ -13,6 +14,7 @@ from ansible_collections.kuberevive.cluster.plugins.plugin_utils._actions.report
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._report import report as files
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._report.calendar import calendar_text
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._report.calendar.calendar import calendar
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._report.own_files import report_path
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._report.terminal import filled, plain, width
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._run import call, rerun
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._run.evidence_archive import ArchiveError
@@ -36,8 +38,10 @@ def diagnose_archive(request: Request) -> dict[str, Any]:
     os.environ[call.VARIABLE] = call.Call("kuberevive", [], typed, "").encoded()
     try:
         report = judge_archive(path, rerun.repair_command({}))
-        saved = _save(report, Path(directory).expanduser()) if directory else {}
-        where = f"Report: {Path(directory) / 'report.html'}" if saved else ""
+        saved, errors = _save(report, Path(directory).expanduser()) if directory else ({}, [])
+        where = ""
+        if saved and not errors:
+            where = f"Report: {Path(directory) / report_path(Path(directory).expanduser(), 'report.html').name}"
         text = report.text(painted, full=bool(request.options.get("verbosity")), files=where)
     except ArchiveError as error:
         raise UsageError(plain(f"{path}: {error}")) from None
@@ -52,7 +56,7 @@ def diagnose_archive(request: Request) -> dict[str, Any]:
     )
     lines = [*filled(note, width(), rest=""), text.rstrip("\n"), ""]
     process.write(2 if request.own.json else 1, "\n".join(lines).encode(errors="replace"))
-    return {**saved, "exit_code": _NOT_HEALTHY if report.end[1] else 0, "errors": []}
+    return {**saved, "exit_code": _NOT_HEALTHY if report.end[1] else 0, "errors": errors}
 
 
 def _report_directory(request: Request) -> str:
@@ -74,12 +78,19 @@ def _report_directory(request: Request) -> str:
     return str(variables[_DIRECTORY] or "") if _DIRECTORY in variables else report_directory(request)
 
 
-def _save(report: Report, directory: Path) -> dict[str, Any]:
-    """Write the files of a diagnosis, and return the content of report.json, or nothing if it could not be written."""
-    if not (saved := report.save(directory)):
-        return {}
+def _save(report: Report, directory: Path) -> tuple[dict[str, Any], list[str]]:
+    """Write the files of a diagnosis. Return the content of report.json, and why files could not be written."""
+    with tempfile.TemporaryDirectory(prefix="kuberevive-") as spare:
+        published = report.publish(directory, Path(spare))
+        content = json.loads(Path(published.path).read_text(encoding="utf-8")) if published.path else {}
+    if published.error:
+        return content, [published.error]
     cluster = report.cluster
     certificates = calendar(cluster, [node.name for node in (*cluster.hosts, *cluster.unseen)])
-    files.put(directory, "certificates.json", calendar_text.as_json(certificates, report.run_id))
-    content: dict[str, Any] = json.loads(Path(saved).read_text(encoding="utf-8"))
-    return content
+    try:
+        files.put(directory, "certificates.json", calendar_text.as_json(certificates, report.run_id))
+    except OSError as error:
+        why = f"certificates.json could not be written into {directory}: {error}"
+        process.write(2, f"kuberevive: {why}\n".encode(errors="replace"))
+        return content, [why]
+    return content, []

@@ -5,7 +5,6 @@ from __future__ import annotations
 import json
 import locale
 import os
-import signal
 import sys
 import tempfile
 import time
@@ -51,13 +50,16 @@ def main(argv: Sequence[str] | None = None) -> int:
         _say(1, f"kuberevive {version} (ansible-core {core_version}, Python {sys.version.split()[0]})")
         return 0
     try:
-        outcome = _run(named(words[0]), words[1:])
+        with process.interruptible():
+            outcome = _run(named(words[0]), words[1:])
     except (UsageError, OSError) as error:
         _say(2, f"kuberevive: {error}")
         outcome = {"exit_code": _WRONG, "errors": [str(error)]}
-    except (KeyboardInterrupt, process.Interrupted) as end:
+    except process.Interrupted as end:
         _say(2, "\nkuberevive: interrupted")
-        outcome = {"exit_code": getattr(end, "exit_code", 128 + signal.SIGINT), "errors": ["interrupted"]}
+        if end.child:
+            _remove_notes(end.child)
+        outcome = {"exit_code": end.exit_code, "errors": ["interrupted"]}
     if "--json" in words:
         _say(1, json.dumps(outcome, indent=2, sort_keys=True))
     return int(outcome["exit_code"])
@@ -109,6 +111,14 @@ def _run(command: Command, words: Sequence[str]) -> dict[str, Any]:
         if values := {host: each[key] for host, each in result.actions.get(action, {}).items() if key in each}:
             outcome[name] = sorted(set(values.values()) - {""}) if name == "files" else values
     return outcome
+
+
+def _remove_notes(child: int) -> None:
+    """Remove the facts that an interrupted ansible-playbook has left in its temporary directory."""
+    # Not earlier, for the same reason as in _run.
+    from ansible_collections.kuberevive.cluster.plugins.plugin_utils._report import interrupted  # noqa: PLC0415
+
+    interrupted.remove_notes(child)
 
 
 def _prepare() -> None:

@@ -6,22 +6,44 @@ import os
 import signal
 import subprocess
 import threading
-from collections.abc import Mapping, Sequence
-from contextlib import suppress
+from collections.abc import Callable, Iterator, Mapping, Sequence
+from contextlib import AbstractContextManager, contextmanager, suppress
 from typing import IO
 
-__all__ = ["Interrupted", "run", "write"]
+__all__ = ["Interrupted", "interruptible", "run", "write"]
 
-_SIGNALS = (signal.SIGINT, signal.SIGTERM)
+_SIGNALS = (signal.SIGINT, signal.SIGTERM, signal.SIGHUP)
 _DRAIN_TIME = 2  # seconds to wait for the child's remaining output; a process that it left may keep the pipe open
 
 
-class Interrupted(Exception):
-    """A signal has ended the program."""
+class Interrupted(BaseException):
+    """A signal has ended the program. Like KeyboardInterrupt, this passes every `except Exception`."""
 
-    def __init__(self, number: int) -> None:
+    def __init__(self, number: int, child: int = 0) -> None:
         super().__init__(number)
         self.exit_code = 128 + number
+        # The process id of the child that has ended with the signal; 0 if none was running.
+        self.child = child
+
+
+def interruptible() -> AbstractContextManager[None]:
+    """Let a signal raise Interrupted in the block, so that its temporary files are removed."""
+
+    def interrupt(number: int, __: object) -> None:
+        raise Interrupted(number)
+
+    return _handling(interrupt)
+
+
+@contextmanager
+def _handling(handler: Callable[[int, object], None]) -> Iterator[None]:
+    """Handle the signals in the block, except those that are ignored, as under nohup."""
+    before = {each: signal.signal(each, handler) for each in _SIGNALS if signal.getsignal(each) != signal.SIG_IGN}
+    try:
+        yield
+    finally:
+        for number, earlier in before.items():
+            signal.signal(number, earlier)
 
 
 def write(descriptor: int, data: bytes) -> None:
@@ -37,26 +59,29 @@ def run(argv: Sequence[str], environment: Mapping[str, str], output: int) -> int
     targets = [each if os.isatty(each) else subprocess.PIPE for each in (output, 2)]
     if targets[1] == subprocess.PIPE and os.path.sameopenfile(output, 2):
         targets[1] = subprocess.STDOUT  # one pipe keeps the order of the lines
-    child = subprocess.Popen(argv, env=environment, stdout=targets[0], stderr=targets[1])
+    # SIGHUP would kill Ansible, but not its workers. So the child ignores that signal, and gets SIGTERM instead.
+    on_hangup = signal.signal(signal.SIGHUP, signal.SIG_IGN)
+    try:
+        child = subprocess.Popen(argv, env=environment, stdout=targets[0], stderr=targets[1])
+    finally:
+        signal.signal(signal.SIGHUP, on_hangup)
 
     def pass_on(number: int, __: object) -> None:
         received.append(number)
         # A second interruption would end Ansible while it cleans up after the first.
         if number != signal.SIGINT or not _is_in_foreground():
-            child.send_signal(number)
+            child.send_signal(signal.SIGTERM if number == signal.SIGHUP else number)
 
-    before = {each: signal.signal(each, pass_on) for each in _SIGNALS if signal.getsignal(each) != signal.SIG_IGN}
     pipes = [(pipe, to) for pipe, to in ((child.stdout, output), (child.stderr, 2)) if pipe]
     relays = [threading.Thread(target=_relay, args=each, daemon=True) for each in pipes]
-    for relay in relays:
-        relay.start()
-    code = child.wait()
-    for number, handler in before.items():
-        signal.signal(number, handler)
+    with _handling(pass_on):
+        for relay in relays:
+            relay.start()
+        code = child.wait()
     for relay in relays:
         relay.join(_DRAIN_TIME if received or code < 0 else None)
     if received or code < 0:
-        raise Interrupted(received[0] if received else -code)
+        raise Interrupted(received[0] if received else -code, child.pid)
     return code
 
 

@@ -14,7 +14,6 @@ from configparser import ConfigParser
 from configparser import Error as ConfigError
 from contextlib import suppress
 from dataclasses import dataclass, replace
-from datetime import datetime, timezone
 from multiprocessing.connection import Connection
 from pathlib import Path
 from typing import Any
@@ -23,6 +22,7 @@ import ansible_runner
 from ansible.config.manager import find_ini_config_file
 
 from kuberevive_run import inputs, reports
+from kuberevive_run.artifacts import create, prune
 from kuberevive_run.jobs import Job, Settings
 from kuberevive_run.lock import Held, hold
 from kuberevive_run.outcome import Result, State
@@ -171,7 +171,6 @@ def _arguments(task: Task, artifacts: Path, watch: _Watch) -> dict[str, Any]:
         "extravars": {**task.job.extra_vars, "kuberevive_report_dir": str(artifacts / "report")},
         "envvars": {**_ansible(task), _MARK: str(artifacts)},
         "settings": {"pexpect_timeout": _POLL},
-        "rotate_artifacts": task.job.keep,
         "quiet": True,
         "event_handler": watch.event,
         "cancel_callback": watch.over,
@@ -210,10 +209,8 @@ def _attempts(task: Task, started: float, asked: Callable[[], str]) -> Result:
 
 def _run(task: Task, started: float, asked: Callable[[], str]) -> Result:
     """Run the playbook with ansible-runner, and build the result from its events and reports."""
-    ident = datetime.fromtimestamp(started, timezone.utc).strftime("%Y%m%dT%H%M%S.%fZ")
-    artifacts = task.directory / "artifacts" / ident
-    found = artifacts / "report"
-    found.mkdir(mode=0o700, parents=True)
+    artifacts = create(task.directory / "artifacts", started)
+    prune(artifacts, task.job.keep)
     # ansible-runner would merge the files that it left in env/ into every later run.
     if (task.directory / "env").exists():
         shutil.rmtree(task.directory / "env")
@@ -221,7 +218,7 @@ def _run(task: Task, started: float, asked: Callable[[], str]) -> Result:
     runner = ansible_runner.run(**_arguments(task, artifacts, watch))
     if watch.state:
         _kill_leftovers(artifacts)
-    report = reports.read(found, started)
+    report = reports.read(artifacts / "report", started)
     result = Result(
         *(task.job.name, task.cluster, "healthy", "", started, time.time()),
         rc=runner.rc,

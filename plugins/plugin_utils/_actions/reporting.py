@@ -18,6 +18,7 @@ from .._repair.step_report import StepReport, Wait
 from .._report import no_cause, report
 from .._report.colours import colour_of
 from .._report.node_ranges import NodeNames
+from .._report.own_files import report_path
 from .._report.page.page import Page, as_html, as_markdown, page_of, summary_of
 from .._report.report_text import as_text, items_of
 from .._report.terminal import Paint, Tone, plain, width
@@ -27,7 +28,7 @@ from .._run.rerun import DEFAULT
 from ..model import Cluster, Judgement
 from .precheck import with_obstacles
 
-__all__ = ["Report", "completed", "painted"]
+__all__ = ["Published", "Report", "completed", "painted"]
 
 
 def completed(
@@ -59,6 +60,14 @@ def _foretold(judgement: Judgement, cluster: Cluster, inside: Collection[str]) -
             f"the plan may list repairs as refused that earlier steps make possible; report this bug: {why}"
         )
         return judgement
+
+
+@dataclass(frozen=True)
+class Published:
+    """Where report.json can be read, and why it is not in the report directory, if it is not."""
+
+    path: str = ""
+    error: str = ""
 
 
 @dataclass(frozen=True)
@@ -145,28 +154,40 @@ class Report:
             display.display(self.text(None, full=display.verbosity > 0, files=files), log_only=True)
 
     def save(self, directory: Path) -> str:
-        """Write report.json and, if the report is shown, its pages. Return the path of the first, or "" if none."""
-        saved = ""
-        try:
-            page = None if self.show == "nothing" else self._page(directory)
-            saved = report.save(
-                directory,
-                self.judgement,
-                self.cluster,
-                would=self.would,
-                done=self.done,
-                run_id=self.run_id,
-                repairs=self.show == "end",
-                no_cause=no_cause.as_data(self.inquiry, self.evidence),
-                again=self.again,
-                summary=summary_of(page) if page else None,
-            )
-            if page:
-                report.put(directory, "report.html", as_html(page))
-                report.put(directory, "report.md", as_markdown(page))
-        except OSError as error:  # no reason not to repair the cluster
-            Display().warning(f"no report could be written into {directory}: {error}")
+        """Write report.json and, if the report is shown, its pages. Return the path of the first. Raises OSError."""
+        page = None if self.show == "nothing" else self._page(directory)
+        saved = report.save(
+            directory,
+            self.judgement,
+            self.cluster,
+            would=self.would,
+            done=self.done,
+            run_id=self.run_id,
+            repairs=self.show == "end",
+            no_cause=no_cause.as_data(self.inquiry, self.evidence),
+            again=self.again,
+            summary=summary_of(page) if page else None,
+        )
+        if page:
+            report.put(directory, "report.html", as_html(page))
+            report.put(directory, "report.md", as_markdown(page))
         return saved
+
+    def publish(self, directory: Path, spare: Path) -> Published:
+        """Save the report for the operator. If that fails, warn and save it in `spare`, for the command's own use."""
+        try:
+            saved = self.save(directory)
+        except OSError as error:  # no reason not to repair the cluster
+            why = f"no report could be written into {directory}: {error}. Any report there is of an earlier run"
+            Display().warning(why)
+            try:
+                return Published(self.save(spare), why)
+            except OSError:
+                return Published("", why)
+        for name in ("report.json", "report.html", "report.md"):
+            if (path := report_path(directory, name)).name != name and self.show in ("diagnosis", "end"):
+                Display().warning(f"{directory / name} is kept, because it is not ours or was edited: see {path.name}")
+        return Published(saved)
 
     def _page(self, directory: Path) -> Page:
         logs = f"evidence-{self.run_id}.tar.gz"

@@ -2,7 +2,8 @@
 # Removes the backups of old runs: all but those of the newest KR_ARG_KEEP (0: all stay), and of these the oldest until
 # all take at most KR_ARG_MIB and a tenth of the disk. The five newest snapshots of etcd only go for their size, or
 # after 90 days; the others after 30. Always kept: the backups of this run and of unfinished repairs, and what cannot be
-# recreated: data that was moved away, mails, encryption keys. That only goes with the runs in KR_ARG_REMOVE.
+# recreated: data that was moved away, mails, encryption keys, and an operator's files in a run directory. That only
+# goes with the runs in KR_ARG_REMOVE. Also removes the temporary directories of killed repairs.
 # Requires: keep mib
 # Optional: remove
 
@@ -12,10 +13,29 @@ kr_moved_by() {
     while IFS= read -r kr_moved; do [ ! -d "$kr_moved" ] || echo "$kr_moved"; done
 }
 
+# kr_is_run_file NAME: succeed if runs give that name to an entry of their directory.
+kr_is_run_file() {
+  case $1 in
+    .byte | files | files.part | format | journal | objects | sha256 | written | *.json) ;;
+    etcd-copy | etcd-member.sha256 | etcd-owners | etcd-snapshot.db | etcd-snapshot.db.part*) ;;
+    firewall-close* | image-*.tar | unfinished-* | work | work.[0-9]*) ;;
+    *) return 1 ;;
+  esac
+}
+
+# kr_has_foreign_file DIR: succeed if somebody has added a file to the run directory.
+kr_has_foreign_file() {
+  for kr_entry in "$1"/* "$1"/.[!.]*; do
+    if [ -e "$kr_entry" ] && ! kr_is_run_file "${kr_entry##*/}"; then return 0; fi
+  done
+  return 1
+}
+
 # kr_is_needed RUN: it has something that cannot be recreated, or may have.
 kr_is_needed() {
   ! kr_too_new "$1" >/dev/null || return 0
   for kr_place in $(kr_places "$1"); do
+    ! kr_has_foreign_file "$kr_place" || return 0
     grep -qE '	(encryption_[a-z_]*@|[^	]*	pack )' "$kr_place/journal" 2>/dev/null && return 0
     for kr_mark in "$kr_place"/unfinished-*; do [ ! -e "$kr_mark" ] || return 0; done
     # A power cut may have come between the move and its line in the journal.
@@ -61,14 +81,18 @@ kr_remove_run() {
   kr_did "removed the saved files of run $1 ($(kr_mib "$kr_size"))"
 }
 
-# kr_newest_first: the name of a run begins with its time.
+# kr_newest_first: the name of a run begins with its time. Runs that are dated after this one show that the clock has
+# gone back. Their times cannot be compared with those before it, so the two groups take turns, as in history.py.
 kr_newest_first() {
   for kr_home in $KR_BACKUP_ROOTS; do
     kr_private "$kr_home" || continue
     for kr_of in "$kr_home"/????????T??????Z-????????; do
       case ${kr_of##*/} in *[!0-9a-fTZ-]*) ;; *) echo "${kr_of##*/}" ;; esac
     done
-  done | sort -ru
+  done | sort -ru | awk -v run="$KR_RUN" '
+    $0 == run { print 0, $0 }
+    $0 < run { print 2 * ++earlier, $0 }
+    $0 > run { print 2 * ++later + 1, $0 }' | sort -n | cut -d ' ' -f 2
 }
 
 kr_has_snapshot() { [ -e "/var/lib/kuberevive/$1/etcd-snapshot.db" ] && kr_private /var/lib/kuberevive; }
@@ -88,7 +112,7 @@ kr_prune() {
   [ -z "$(kr_places "$KR_RUN")" ] || kr_number=1
   for kr_earlier in $(kr_newest_first); do
     kr_counts=1
-    kr_expire_snapshot "$kr_earlier" $((kr_snapshots < 5 ? 90 : 30))
+    [ "$kr_earlier" = "$KR_RUN" ] || kr_expire_snapshot "$kr_earlier" $((kr_snapshots < 5 ? 90 : 30))
     if kr_has_snapshot "$kr_earlier"; then
       kr_snapshots=$((kr_snapshots + 1))
       [ "$kr_snapshots" -gt 1 ] || continue
@@ -106,7 +130,19 @@ kr_prune() {
   [ -z "$kr_needed" ] || kr_value needed "${kr_needed#, }"
 }
 
+# kr_remove_workplaces: a repair that was killed has left its temporary directory, with a snapshot or images in it.
+# This run holds the lock, so no other repair is at work. A backup may be, and the next backup removes its own.
+kr_remove_workplaces() {
+  kr_private /var/lib/kuberevive || return 0
+  for kr_left in /var/lib/kuberevive/.restore-????????T??????Z-???????? \
+    /var/lib/kuberevive/.images-????????T??????Z-????????; do
+    [ -d "$kr_left" ] || continue
+    rm -rf "$kr_left" && kr_note "removed $kr_left, which an interrupted run had left"
+  done
+}
+
 {
   for kr_named in ${KR_ARG_REMOVE:-}; do kr_remove_run "$kr_named"; done
   [ "$KR_ARG_KEEP" = 0 ] || kr_prune
+  kr_remove_workplaces
 } </dev/null

@@ -12,9 +12,17 @@ from pathlib import Path
 from .errors import BackupError, NameTaken
 from .streams import CHUNK, Reader, Writer
 
-__all__ = ["Directory"]
+__all__ = ["Directory", "remove_abandoned"]
 
 _ABANDONED = 3600  # seconds without a write, after which an unfinished file counts as left by a killed run
+
+
+def remove_abandoned(directory: Path) -> None:
+    """Remove the unfinished files that killed runs have left in the directory."""
+    for path in directory.glob(".kuberevive-*.part"):
+        with suppress(OSError):  # another run was faster, or the file is another user's
+            if time.time() - path.stat().st_mtime > _ABANDONED:
+                path.unlink()
 
 
 class Directory:
@@ -37,10 +45,7 @@ class Directory:
         """Create the directory, and remove the unfinished files of killed runs."""
         with self._errors("written to"):
             self._path.mkdir(mode=0o700, parents=True, exist_ok=True)
-            for each in self._path.glob(".kuberevive-*.part"):
-                with suppress(FileNotFoundError):
-                    if time.time() - each.stat().st_mtime > _ABANDONED:
-                        each.unlink()
+            remove_abandoned(self._path)
 
     @contextmanager
     def reading(self, name: str) -> Iterator[Reader]:

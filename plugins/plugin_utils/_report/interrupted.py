@@ -18,7 +18,7 @@ from .._run.store import RunStore, is_running, this_machine
 from .progress import event
 from .terminal import Line
 
-__all__ = ["left_behind"]
+__all__ = ["left_behind", "remove_notes"]
 
 
 def left_behind() -> list[Line]:
@@ -34,12 +34,20 @@ def left_behind() -> list[Line]:
     return lines
 
 
+def remove_notes(process: int) -> None:
+    """Delete the notes of a run that has just been interrupted. If it has made repairs, the next run reports these."""
+    for directory in Path(constants.DEFAULT_LOCAL_TMP).parent.glob(f"ansible-local-{process}{'?' * 8}"):
+        with suppress(OSError):
+            if not any(_recap(RunStore(directory / "kuberevive"))):
+                shutil.rmtree(directory)
+
+
 def _was_killed(directory: Path) -> bool:
-    """Return whether the run in the directory began to repair from this machine, and its process is gone."""
+    """Return whether the run in the directory was started on this machine, and its process is gone."""
     try:
         machine = (directory / "machine").read_text(encoding="utf-8")
     except OSError:
-        return False  # the run repaired nothing, or is another user's
+        return False  # the run is another user's
     process = RunStore(directory).process
     if machine.partition("/")[0] != platform.node() or not process:
         return False

@@ -9,6 +9,8 @@ from contextlib import contextmanager
 from pathlib import Path
 from typing import BinaryIO
 
+from .._backup.directory import remove_abandoned
+
 __all__ = ["private_file"]
 
 
@@ -16,7 +18,8 @@ __all__ = ["private_file"]
 def private_file(path: Path) -> Iterator[BinaryIO]:
     """Yield a new file of mode 600, which then replaces `path` atomically. After an error, nothing of it stays."""
     path.parent.mkdir(parents=True, exist_ok=True)
-    descriptor, name = tempfile.mkstemp(dir=path.parent, prefix=f".{path.name}.")
+    remove_abandoned(path.parent)
+    descriptor, name = tempfile.mkstemp(dir=path.parent, prefix=".kuberevive-", suffix=".part")
     try:
         with os.fdopen(descriptor, "wb") as file:
             yield file

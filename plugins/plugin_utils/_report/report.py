@@ -23,6 +23,7 @@ from ..codec import to_plain
 from ..model import Cluster, Judgement, Node, Outcome, Refusal, Step
 from . import choices, reboot_text
 from .consequences import with_consequences
+from .own_files import report_path, with_checksum
 from .page.connections import plain_paths
 from .private_file import private_file
 from .terminal import Tone, plain
@@ -221,10 +222,11 @@ def nodes(looked_at: Collection[Node]) -> list[dict[str, Any]]:
 
 
 def put(directory: Path, name: str, text: str) -> str:
-    """Write a private file of that name into the directory, and return its path."""
-    with private_file(directory / name) as file:
-        file.write(text.encode())
-    return str(directory / name)
+    """Write a private report into the directory, and return its path. The file of somebody else is not replaced."""
+    path = report_path(directory, name)
+    with private_file(path) as file:
+        file.write(with_checksum(name, text.encode()))
+    return str(path)
 
 
 # What to do if a tool is missing: the package that most distributions have it in.

@@ -69,7 +69,14 @@ class RunStore:
     @classmethod
     def of_this_run(cls) -> RunStore:
         """Return the store of this ansible-playbook process."""
-        return cls(Path(constants.DEFAULT_LOCAL_TMP) / "kuberevive")
+        store = cls(Path(constants.DEFAULT_LOCAL_TMP) / "kuberevive")
+        store._note_machine()
+        return store
+
+    def _note_machine(self) -> None:
+        """Record where the run's process is, so that a later run can tell when it has ended (see interrupted.py)."""
+        if not (self.directory / "machine").exists():
+            self._write(self.directory / "machine", this_machine())
 
     @property
     def run_id(self) -> str:
@@ -77,9 +84,14 @@ class RunStore:
         path = self.directory / "run_id"
         if not path.exists():
             stamp = datetime.now(timezone.utc).strftime("%Y%m%dT%H%M%SZ")
-            self._write(self.directory / "machine", this_machine())
+            self._note_machine()
             self._write(path, f"{stamp}-{secrets.token_hex(4)}", exclusive=True)
         return path.read_text(encoding="utf-8")
+
+    @property
+    def spare_reports(self) -> Path:
+        """Return the directory for the reports of a run whose report directory cannot be written."""
+        return self.directory / "reports"
 
     @property
     def process(self) -> int:

@@ -366,11 +366,20 @@ kr_put_via() {
   kr_unstage
 }
 
+# kr_remove_orphans PATH…: remove the temporary files whose name ends with the id of a process that is gone.
+kr_remove_orphans() {
+  for kr_orphan in "$@"; do
+    case ${kr_orphan##*.} in '' | *[!0-9]*) continue ;; esac
+    kill -0 "${kr_orphan##*.}" 2>/dev/null || rm -rf "$kr_orphan"
+  done
+}
+
 # kr_stage TMPDIR PATH MODE OWNER <content: write and flush a temporary file, which kr_unstage renames to PATH.
 kr_stage() {
   [ ! -d "$2" ] || kr_fail "$2 is a directory, so no file is written there: move the directory away"
   KR_STAGED_FOR=$2 KR_STAGED=$1/.kuberevive.$$
   [ ! -L "$2" ] || kr_stage_behind "$2"
+  kr_remove_orphans "${KR_STAGED%.*}".*
   if ! cat >"$KR_STAGED" || ! chmod "$3" "$KR_STAGED" || ! chown "$4" "$KR_STAGED"; then
     rm -f "$KR_STAGED"
     kr_fail "could not write $KR_STAGED_FOR: no space, or the file system is read-only"

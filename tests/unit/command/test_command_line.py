@@ -131,7 +131,7 @@ def test_a_run_outlives_the_reader_of_its_output() -> None:
     os.close(writer)
 
 
-@pytest.mark.parametrize("number", [signal.SIGINT, signal.SIGTERM])
+@pytest.mark.parametrize("number", [signal.SIGINT, signal.SIGTERM, signal.SIGHUP])
 def test_a_signal_reaches_the_run_which_is_waited_for(number: int) -> None:
     child = "trap 'sleep 0.2; echo cleaned; exit 99' INT TERM; echo started; while sleep 0.1; do :; done"
     code = "import os, signal, sys; from kuberevive import process; signal.signal(2, signal.default_int_handler)\n"

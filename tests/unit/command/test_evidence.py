@@ -92,6 +92,14 @@ def test_a_healthy_cluster_gives_exit_code_0_and_the_directory_can_be_chosen(tmp
     assert '"state": "healthy"' in said
 
 
+def test_json_has_the_report_although_it_cannot_be_written(tmp_path, diagnose):
+    (tmp_path / "file").touch()
+    code, output = diagnose(packed(tmp_path, files_of(HEALTHY)), "--json", f"-ekuberevive_report_dir={tmp_path}/file")
+    outcome = json.JSONDecoder().raw_decode(output)[0]
+    assert (code, outcome["state"]) == (0, "healthy")
+    assert outcome["errors"][0].startswith("no report could be written")
+
+
 def test_no_secret_of_the_operator_is_saved():
     settings = {"kuberevive_backup_endpoint": "https://me:hunter2@s3", "kuberevive_token": "hunter2"}
     settings["kuberevive_report_dir"] = "/home/hunter2"

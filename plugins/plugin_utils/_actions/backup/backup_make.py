@@ -2,10 +2,9 @@
 
 from __future__ import annotations
 
-import signal
 import time
 from collections.abc import Iterator, Sequence
-from contextlib import contextmanager, suppress
+from contextlib import suppress
 from dataclasses import dataclass, replace
 from datetime import datetime, timezone
 from functools import partial
@@ -38,6 +37,7 @@ from ..._repair.work import StepRefused
 from ...model import Cluster, Node
 from ..look import look
 from ..step_base import StepBase
+from ..unwinding import unwinding
 from .backup_place import kept_place
 from .backup_trial import Stage, proof_of, runs_apiserver, stage_for
 
@@ -146,7 +146,7 @@ def make(work: StepBase, cluster: Cluster, store: Store, recipients: list[Any], 
                 for blob, file in zip((dated.snapshot, *dated.images), sources, strict=True):
                     streamed(work, file, partial(packer.add, blob))
 
-        with _unwinding():
+        with unwinding():
             return Made(put_backup(store, index, write, traits_of(cluster).fingerprints), trial_seconds)
 
 
@@ -161,27 +161,6 @@ def _tried(
         proof = proof_of(work, replace(stage, master=""), snapshot.path, machines, contents, prefix)
         return replace(proof, problems=(f"the snapshot could not be copied to {stage.host}: {error}", *proof.problems))
     return proof_of(work, stage, snapshot.path, machines, contents, prefix)
-
-
-@contextmanager
-def _unwinding() -> Iterator[None]:
-    """Let the block remove its unfinished files before a signal ends the process. Ansible's handler ends it at once."""
-    received: list[int] = []
-
-    def unwind(number: int, __: object) -> None:
-        received.append(number)
-        if len(received) == 1:  # Ansible sends SIGTERM after SIGINT
-            raise KeyboardInterrupt
-
-    numbers = (signal.SIGINT, signal.SIGTERM, signal.SIGHUP)
-    before = {number: signal.signal(number, unwind) for number in numbers if signal.getsignal(number) != signal.SIG_IGN}
-    try:
-        yield
-    finally:
-        for number, handler in before.items():
-            signal.signal(number, handler)
-        if received:
-            signal.raise_signal(received[0])
 
 
 def _files(work: StepBase, cluster: Cluster) -> tuple[list[Files], list[str]]:

@@ -6,24 +6,26 @@ Both are in one folder of the report directory. Nothing depends on them, so each
 from __future__ import annotations
 
 import json
+import os
 import re
-from collections.abc import Iterable
+import shutil
 from contextlib import suppress
 from pathlib import Path
 
 from ..._diagnose.comparing.traits import OBJECTS, identity, traits_of
 from ..._inspect.comparing.last_healthy import LastHealthy
+from ..._report.own_files import is_replaceable
 from ...codec import from_untrusted, to_plain
 from ...model import Cluster
+from .history import surplus
 
-__all__ = ["FOLDER", "healthy_file", "prune", "read_healthy", "with_today"]
+__all__ = ["FOLDER", "healthy_file", "prune_clusters", "prune_runs", "read_healthy", "with_today"]
 
 FOLDER = "kuberevive-runs"
 _RUNS, _CLUSTERS = 30, 10
 _LARGEST = 64 << 20  # bytes
 _RUN = re.compile(r"\d{8}T\d{6}Z-[0-9a-f]{8}")
 _HEALTHY = re.compile(r"healthy-[0-9a-f]{16}\.json")
-_REPORTS = ("report.json", "report.html", "report.md")
 
 
 def healthy_file(directory: Path, cluster: Cluster) -> Path | None:
@@ -53,18 +55,16 @@ def with_today(directory: Path, cluster: Cluster) -> str:
     return json.dumps(to_plain(LastHealthy(kept | today)), separators=(",", ":"))
 
 
-def prune(directory: Path) -> None:
-    """Delete all but the newest runs and clusters. Whatever else somebody has put there stays."""
-    entries = [path for path in (directory / FOLDER).iterdir() if not path.is_symlink()]
-    for run in _oldest((path for path in entries if _RUN.fullmatch(path.name) and path.is_dir()), _RUNS):
+def prune_runs(current: Path) -> None:
+    """Delete the folders of old runs. One in which somebody has added or edited a file stays whole."""
+    for run in surplus(current, _RUN, _RUNS):
         with suppress(OSError):  # another run prunes, too
-            for name in _REPORTS:
-                (run / name).unlink(missing_ok=True)
-            run.rmdir()
-    for path in _oldest((path for path in entries if _HEALTHY.fullmatch(path.name) and path.is_file()), _CLUSTERS):
-        path.unlink(missing_ok=True)
+            if all(is_replaceable(path) for path in run.iterdir()):
+                shutil.rmtree(run)
 
 
-def _oldest(paths: Iterable[Path], spared: int) -> list[Path]:
-    """Return all but the newest. The name of a run has its time; a folder's own time changes when it is pruned."""
-    return sorted(paths, key=lambda path: (0 if path.is_dir() else path.stat().st_mtime, path.name))[:-spared]
+def prune_clusters(current: Path) -> None:
+    """Delete the traits of the clusters that were not seen for the longest time."""
+    with suppress(OSError):  # another run prunes, too
+        for path in surplus(current, _HEALTHY, _CLUSTERS, os.path.getmtime):
+            path.unlink()

@@ -148,8 +148,8 @@ kr_relogin() {
 kr_workplace() {
   kr_v=$(kr_backup_dir) || kr_refuse no_room "there is no place on this node for saved files: free some space first"
   KR_WORK=$kr_v/work.$$
-  for kr_left in /var/lib/kuberevive/*/work.* /run/kuberevive/*/work.* /dev/shm/kuberevive/*/work.*; do
-    kill -0 "${kr_left##*.}" 2>/dev/null || rm -rf "$kr_left"
+  for kr_home in $KR_BACKUP_ROOTS; do
+    ! kr_private "$kr_home" || kr_remove_orphans "$kr_home"/*/work.*
   done
   rm -rf "$KR_WORK"
   trap 'rm -rf "$KR_WORK"' EXIT

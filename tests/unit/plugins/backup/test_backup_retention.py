@@ -105,3 +105,15 @@ def test_any_history_of_a_cluster_and_its_copies_in_one_location(seed):
         assert all(makers[each.name] == site and each.fingerprints and each.proof for each in gone)
         assert all(each in kept for each in (new, *last.values()))
     assert removed > 10
+
+
+@pytest.mark.parametrize("behind", [timedelta(hours=30), timedelta(days=9000)])
+def test_after_the_clock_went_back_the_latest_backups_stay(behind):
+    kept = []
+    for number in range(34):
+        made = INDEX.made + timedelta(days=number) - (behind if number >= 30 else timedelta())
+        new = Receipt(str(number), made, 1, Proof(uid="u1", own=40, revision=number), fingerprints=("a",))
+        kept = sorted([*kept, new], key=lambda each: each.made)
+        gone = outdated(kept, new, 7, 4)
+        kept = [each for each in kept if each not in gone]
+    assert {"30", "31", "32", "33"} <= {each.name for each in kept}

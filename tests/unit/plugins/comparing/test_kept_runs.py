@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import json
+import os
 from dataclasses import replace
 
 import pytest
@@ -68,11 +69,38 @@ def test_the_folder_is_bounded_and_other_files_stay(tmp_path):
     (tmp_path / FOLDER / "20250101T000000Z-0123abcd").symlink_to(tmp_path)
     (tmp_path / "report.json").touch()
     run(tmp_path)
-    assert len([path for path in (tmp_path / FOLDER).glob("*/report.json") if not path.parent.is_symlink()]) == 30
+    runs = {path.parent for path in (tmp_path / FOLDER).glob("*/report.json") if not path.parent.is_symlink()}
+    assert notes.parent in runs
+    assert len(runs - {notes.parent}) == 30
     assert len(list((tmp_path / FOLDER).glob("healthy-*"))) == 10
     assert notes.exists()
     assert (tmp_path / "report.json").exists()
     assert healthy_file(tmp_path, HEALTHY).exists()
+
+
+def test_runs_that_are_newer_than_the_clock_push_out_neither_this_run_nor_the_last(tmp_path):
+    for number in range(40):
+        (own := tmp_path / FOLDER / f"21000101T00{number:04}Z-0123abcd").mkdir(parents=True)
+        (own / "report.json").touch()
+        (traits := own.parent / f"healthy-{number:016x}.json").touch()
+        os.utime(traits, (4102444800, 4102444800))
+    run(tmp_path, number=1)
+    run(tmp_path, number=2)
+    kept = sorted(path.parent.name for path in (tmp_path / FOLDER).glob("*/report.json"))
+    assert kept[:2] == ["20270101T000001Z-0123abcd", "20270101T000002Z-0123abcd"]
+    assert kept[-1] == "21000101T000039Z-0123abcd"
+    assert len(kept) == 30
+    assert healthy_file(tmp_path, HEALTHY).exists()
+
+
+def test_an_old_run_whose_report_somebody_has_edited_stays_whole(tmp_path):
+    run(tmp_path, number=1)
+    edited = tmp_path / FOLDER / "20270101T000001Z-0123abcd"
+    (edited / "report.md").write_text((edited / "report.md").read_text() + "The UPS had failed.\n")
+    for number in range(2, 40):
+        (tmp_path / FOLDER / f"20270101T00{number:04}Z-0123abcd").mkdir()
+    run(tmp_path, number=40)
+    assert sorted(os.listdir(edited)) == ["report.html", "report.json", "report.md"]
 
 
 @pytest.mark.parametrize(

@@ -37,8 +37,8 @@ def test_old_backups_go_but_none_that_nobody_can_make_again(
 
 def test_backups_that_take_too_much_go_but_for_those_of_this_run(shell: list[str], tmp_path: Path) -> None:
     for run in RUNS[:3]:
-        (tmp_path / "vault" / run).mkdir(parents=True)
-        (tmp_path / "vault" / run / "large").write_bytes(os.urandom(2_000_000))
+        (tmp_path / "vault" / run / "files").mkdir(parents=True)
+        (tmp_path / "vault" / run / "files/large").write_bytes(os.urandom(2_000_000))
     step(shell, tmp_path, "run_prune.sh", run=RUNS[2], keep="10", mib="1")
     assert os.listdir(tmp_path / "vault") == [RUNS[2]]
 
@@ -149,3 +149,42 @@ def test_the_backups_of_an_unfinished_repair_stay(shell: list[str], tmp_path: Pa
     (tmp_path / "vault" / RUNS[0] / "unfinished-coredns").touch()
     step(shell, tmp_path, "run_prune.sh", run=RUNS[2], keep="1", mib="2048")
     assert sorted(os.listdir(tmp_path / "vault")) == [RUNS[0], RUNS[2]]
+
+
+def test_the_snapshot_of_this_run_stays_although_the_clock_was_set_forward(shell: list[str], tmp_path: Path) -> None:
+    snapshot = tmp_path / "vault" / RUNS[0] / "etcd-snapshot.db"
+    snapshot.parent.mkdir(parents=True)
+    snapshot.touch()
+    os.utime(snapshot, (0, 0))
+    step(shell, tmp_path, "run_prune.sh", run=RUNS[0], keep="10", mib="2048")
+    assert snapshot.exists()
+
+
+def test_runs_that_are_newer_than_the_clock_do_not_push_out_the_last_run(shell: list[str], tmp_path: Path) -> None:
+    for run in RUNS:
+        (tmp_path / "vault" / run).mkdir(parents=True)
+    step(shell, tmp_path, "run_prune.sh", run=RUNS[1], keep="3", mib="2048")
+    assert sorted(os.listdir(tmp_path / "vault")) == [RUNS[0], RUNS[1], RUNS[-1]]
+
+
+@pytest.mark.parametrize("name", ["notes.txt", "etcd-snapshot.db.bak", ".keep", "my copy"])
+def test_a_run_directory_with_the_file_of_an_operator_stays_whole(shell: list[str], tmp_path: Path, name: str) -> None:
+    annotated = tmp_path / "vault" / RUNS[0]
+    (annotated / "files").mkdir(parents=True)
+    (annotated / name).touch()
+    (tmp_path / "vault" / RUNS[1]).mkdir()
+    answer = step(shell, tmp_path, "run_prune.sh", run=RUNS[1], keep="1", mib="2048")
+    assert set(os.listdir(annotated)) == {"files", name}
+    assert answer.values == {"needed": RUNS[0]}
+
+
+def test_the_temporary_directories_of_killed_repairs_are_removed(shell: list[str], tmp_path: Path) -> None:
+    vault = tmp_path / "vault"
+    left = [f".restore-{RUNS[0]}", f".images-{RUNS[0]}"]
+    # A backup may run beside a repair.
+    others = [f".backup-{RUNS[0]}", ".restore-notes"]
+    for name in (*left, *others):
+        (vault / name).mkdir(parents=True)
+    answer = step(shell, tmp_path, "run_prune.sh", run=RUNS[1], keep="10", mib="2048")
+    assert sorted(os.listdir(vault)) == others
+    assert len(answer.lines) == len(left)

@@ -1,0 +1,1 @@
+../../plugins/plugin_utils/_actions/comparing/history.py
