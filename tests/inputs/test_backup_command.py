@@ -31,4 +31,6 @@ def test_the_question_is_asked_although_no_other_repair_is_due(tmp_path):
     command = kuberevive(tmp_path, "recover", "-i", str(hosts))
     assert command.expect_exact(["This needs your consent: node.rebuild=w1", pexpect.EOF]) == 0, command.before
     command.sendline("no")
-    assert ("nothing that this command would change" in command.read(), command.wait()) == (True, 2)
+    command.expect_exact("Wait for what is still starting")  # the recorded leases are old by now
+    command.sendline("n")
+    assert ("Nothing was changed" in command.read(), command.wait()) == (True, 2)

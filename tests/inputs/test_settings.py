@@ -197,7 +197,7 @@ def test_a_path_that_only_the_current_directory_has_is_warned_of(prod):
 
 
 def test_the_first_play_takes_templates_and_consents_of_the_nodes(prod):
-    (prod / "group_vars/all/more.yml").write_text("kuberevive_backup_recipients: '{{ inventory_dir }}/a.pub'\n")
+    (prod / cluster_directory.SETTINGS).write_text("kuberevive_backup_recipients: '{{ inventory_dir }}/a.pub'\n")
     set_for_nodes(prod, allow=["repair.apply=swap_off"])
     tasks = [
         {"kuberevive.cluster.preflight": {"allow": []}, "register": "checked"},
