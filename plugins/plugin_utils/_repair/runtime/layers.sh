@@ -23,9 +23,33 @@ kr_layers_places() {
 
 kr_members() { nice tar --quoting-style=literal --numeric-owner -tvf "$1" 2>/dev/null; }
 
+# Read the differences that tar has named, an empty line, and the list of the blob's members. Print the damaged members
+# and their hard links, by their stored names. Fail if a difference matches no member. tar names a file once for each
+# copy in the blob that it differs from, and spells that name in its own way.
+# shellcheck disable=SC2016 # fields of awk
+KR_LAYER_MATCH='
+  function path_of(name) {
+    name = "/" name "/"
+    while (sub(/\/[.]?\//, "/", name)) continue
+    return name
+  }
+  function is_damaged(path) { return path in differences && differences[path] >= copies[path] }
+  !is_listing { if ($0 == "") is_listing = 1; else differences[path_of($0)]++; next }
+  { name = $0; sub(/^[^ ]+ +[^ ]+ +[^ ]+ +[^ ]+ +[^ ]+ /, "", name); target = "" }
+  /^l/ { name = substr(name, 1, index(name, " -> ") - 1) }
+  /^h/ { at = index(name, " link to "); target = path_of(substr(name, at + 9)); name = substr(name, 1, at - 1) }
+  { path = path_of(name); copies[path]++; sub(/\/$/, "", name) }
+  /^[-ldh]/ && path != "/" && (path in differences || target in differences) { names[++n] = name; targets[n] = target }
+  END {
+    for (path in differences) if (!(path in copies)) exit 1
+    for (i = 1; i <= n; i++) {
+      if ((is_damaged(path_of(names[i])) || is_damaged(targets[i])) && !printed[names[i]]++) print names[i]
+    }
+  }'
+
 # kr_unlike DIRECTORY BLOB: print the files, links and directories of the blob that the directory lacks, or has with
-# other content. Owners and times do not count, nor whiteouts, nor a name that the blob has twice. Fail if tar cannot
-# read the blob, or if the whole directory is lost and needs whiteouts, which only the runtime can make.
+# other content. Owners and times do not count, nor whiteouts. Fail if tar cannot read the blob, if it names a file that
+# is not known as a member, or if the whole directory is lost and needs whiteouts, which only the runtime can make.
 kr_unlike() {
   if [ -d "$1" ]; then
     kr_said=$(nice tar --quoting-style=literal -df "$2" -C "$1" 2>&1)
@@ -39,13 +63,8 @@ kr_unlike() {
     case $NL$kr_names in *"$NL".wh.* | */.wh.*) return 1 ;; esac
   fi
   [ -n "$kr_names" ] || return 0
-  { printf '%s\n\n' "$kr_names"; kr_members "$2"; } | awk '
-    !listing { if ($0 == "") listing = 1; else { sub(/\/$/, ""); unlike[$0] }; next }
-    { name = $0; sub(/^[^ ]+ +[^ ]+ +[^ ]+ +[^ ]+ +[^ ]+ /, "", name); sub(/\/$/, "", name); target = "" }
-    /^l/ { name = substr(name, 1, index(name, " -> ") - 1) }
-    /^h/ { at = index(name, " link to "); target = substr(name, at + 9); name = substr(name, 1, at - 1) }
-    /^[-ldh]/ && (name in unlike || target in times) && !times[name]++ { found[++n] = name }
-    END { for (i = 1; i <= n; i++) if (times[found[i]] == 1) print found[i] }' | kr_inside "$1"
+  kr_names=$({ printf '%s\n\n' "$kr_names"; kr_members "$2"; } | awk "$KR_LAYER_MATCH") || return 1
+  [ -z "$kr_names" ] || printf '%s\n' "$kr_names" | kr_inside "$1"
 }
 
 kr_layers_compare() {

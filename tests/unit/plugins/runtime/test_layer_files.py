@@ -4,6 +4,7 @@ from __future__ import annotations
 
 import hashlib
 import io
+import posixpath
 import shutil
 import tarfile
 from pathlib import Path
@@ -55,6 +56,9 @@ class Store:
         for blob, directory in zip(self.blobs, (self.base, self.top), strict=True):
             with tarfile.open(blob) as archive:
                 members = [m for m in archive if ".wh." not in m.name and not m.name.startswith("run/")]
+                for member in members:  # as a runtime does
+                    member.name = posixpath.normpath(member.name.lstrip("/"))
+                    member.linkname = member.linkname.lstrip("/") if member.islnk() else member.linkname
                 archive.extractall(directory, members)
         labels = ",".join(f"containerd.io/gc.ref.content.l.{n}=sha256:{b.name}" for n, b in enumerate(self.blobs))
         ctr = f"""shift 4
@@ -204,3 +208,49 @@ def test_without_gnu_tar_an_image_of_the_control_plane_is_still_replaced(tmp_pat
     with pytest.raises(StepRefused, match="no other node has web:1"):
         list(image_copy_apply.restore(nodes, step, "web:1"))
     assert nodes.asked == [("image", "w1"), ("image", "w2")]
+
+
+@pytest.mark.parametrize("lead", ["/", "./", "//", "/./"])
+def test_a_layer_is_compared_and_restored_however_it_spells_its_names(tmp_path, shell, lead):
+    """ko and Buildpacks write absolute names."""
+    names = [f"{lead}ko-app/controller", f"{lead}ko-app/data", f"{lead}ko-app/twin"]
+    top = dict(zip(names, (PROGRAM, b"text", f"=> {names[0]}"), strict=True))
+    nodes = Nodes(tmp_path, shell, layers=(BASE, top))
+    assert (nodes.damage().parts, nodes.damage().unread) == ((), "")
+    (nodes.own.top / "ko-app/controller").write_bytes(b"")
+    (nodes.own.top / "ko-app/data").unlink()
+    assert named(nodes.damage()) == names
+    assert nodes.restore()
+    assert nodes.own.files() == nodes.peer.files()
+    shutil.rmtree(nodes.own.top)
+    assert nodes.restore()
+    assert nodes.own.files() == nodes.peer.files()
+
+
+def test_a_file_that_the_blob_has_twice_is_damaged_if_it_is_like_neither_copy(tmp_path, shell):
+    nodes = Nodes(tmp_path, shell, layers=(BASE, {"bin/web": b"older", "/bin/web": PROGRAM}))
+    assert (nodes.damage().parts, nodes.damage().unread) == ((), "")
+    (nodes.own.top / "bin/web").write_bytes(b"")
+    assert nodes.restore()
+    assert (nodes.own.top / "bin/web").read_bytes() == PROGRAM
+
+
+def test_a_difference_that_matches_no_member_leaves_the_layer_to_another_node(tmp_path, shell):
+    nodes = Nodes(tmp_path, shell, layers=(BASE, {"bin/../web": PROGRAM}))
+    (nodes.own.top / "web").write_bytes(b"")
+    assert nodes.damage().unread
+    assert nodes.restore("w2")
+    assert nodes.own.files() == nodes.peer.files()
+
+
+def test_an_absolute_name_never_leads_to_the_files_of_the_node(tmp_path, shell):
+    outside = tmp_path / "of-the-node"
+    outside.mkdir()
+    (outside / "pid").write_text("the node's own")
+    nodes = Nodes(tmp_path, shell, layers=({"run": f"-> {outside}"}, TOP))
+    archive = tmp_path / "layer.tar"
+    archive.write_bytes(packed({"/run/pid": b"1", f"{outside}/pid": b"2"}))
+    args = {"directory": nodes.own.base, "archive": archive, "image": "web:1", "source": "its blob"}
+    nodes.own.machine.run("layer_files.sh", do="unpack", runtime="docker", files=f"/run/pid\n{outside}/pid", **args)
+    assert (outside / "pid").read_text() == "the node's own"
+    assert (nodes.own.base / str(outside)[1:] / "pid").read_text() == "2"
