@@ -6,6 +6,14 @@ profile: v1.31
 topology: 1+1
 next_boot:
   - says: ['^m1: would come back$', '^w1: would come back$']
+  # The kubelet would exit with this setting, which no rule knows.
+  - before: "echo 'memoryManagerPolicy: Static' >>/var/lib/kubelet/config.yaml"
+    rc: 2
+    finds: [boot.setting_rejected]
+    says: ['^m1: could not tell', 'only a start can test memoryManagerPolicy', '^w1: would come back$']
+  # Files that have changed, and have only evaluated settings.
+  - before: sed -i /memoryManagerPolicy/d /var/lib/kubelet/config.yaml; echo '# ours' >>/etc/containerd/config.toml; sync
+    says: ['^m1: would come back$']
   - faults: [boot.files_lost, boot.settings_edited]
     rc: 2
     finds:

@@ -16,17 +16,8 @@ from builders.sh_files import sh_text
 __all__ = ["probed"]
 
 _SCRIPTS = (
-    "base",
-    "probe_lib",
-    "redact",
-    "process",
-    "pod_needs",
-    "mounts",
-    "units",
-    "boot",
-    "boot_machine",
-    "boot_packages",
-    "boot_starts",
+    *("base", "probe_lib", "redact", "process", "discover", "pod_needs", "mounts", "units"),
+    *("boot", "boot_machine", "boot_packages", "boot_starts"),
 )
 
 

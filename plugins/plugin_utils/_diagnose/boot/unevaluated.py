@@ -23,7 +23,7 @@ __all__ = ["unevaluated"]
 _OF_LOGGING = re.compile(r"v=\d?|log-level=(debug|info|warn|error)?")
 # The settings of containerd that runtime.py and programs.py compare with the machine, and the level of its log.
 _OF_CONTAINERD = re.compile(
-    r"(version|root|grpc\.address|sandbox_image|pinned_images\.sandbox|cni\.(bin|conf)_dir)=.*"
+    r"(version|root|(.*\.)?grpc\.address|sandbox_image|pinned_images\.sandbox|cni\.(bin|conf)_dir)=.*"
     r"|(.*\.)?snapshotter=\"(overlayfs|native)\"|containerd\.default_runtime_name=.*"
     r"|containerd\.runtimes\.[\w-]+\.(runtime_type=\"io\.containerd\.runc\.v2\"|options\.systemdcgroup=(true|false))"
     r"|containerd\.runtimes\.runc\.options\.binaryname=.*|registry\.config_path=\"/[\w./-]+\""

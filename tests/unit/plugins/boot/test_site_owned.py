@@ -233,7 +233,8 @@ def test_a_new_kubelet_that_refuses_cgroup_v1_is_named(version, has_v2, line, is
 
 @pytest.mark.parametrize("socket", ["/run/containerd/containerd.sock", "/run/other.sock"])
 def test_the_socket_of_containerd_is_also_read_from_its_plugin(socket):
-    cluster = with_text(lab(), "/etc/containerd/config.toml", "", f'address = "{socket}"')
+    lines = f'[plugins."io.containerd.server.v1.grpc"]\naddress = "{socket}"'
+    cluster = with_text(lab(), "/etc/containerd/config.toml", "", lines)
     settings = {"grpc.address": "", "plugins.io.containerd.server.v1.grpc.address": socket}
     said = answer(with_boot(cluster, runtime_settings=settings))
     assert ["where the kubelet connects" in line for line in said] == ([True] if "other" in socket else [])
