@@ -42,7 +42,7 @@ def ask_power(variables: Mapping[str, Any], host: str, system_uuid: str) -> Powe
         except subprocess.TimeoutExpired:
             os.killpg(shell.pid, signal.SIGKILL)
             return Power(why=f"it has not answered within {scaled(_SECONDS)} s")
-    return power_of(shell.returncode, output.decode(errors="replace"), system_uuid)
+    return power_of(shell.returncode, output.decode(errors="replace"), system_uuid, command)
 
 
 def _command(hosts: Mapping[str, Any], host: str) -> str:

@@ -51,6 +51,11 @@ def has_booted(node: Node) -> bool:
     return node.host is not None and node.host.machine.partition(" ")[0] not in ("", fenced_boot(node))
 
 
+def _holds_successor_back(pod: HeldPod) -> bool:
+    keeps_name = pod.owner not in _UNHINDERED
+    return keeps_name or pod.is_awaited or (pod.has_storage and not pod.shares_storage)
+
+
 @dataclass(frozen=True)
 class Stranded:
     """A silent node with its facts."""
@@ -79,12 +84,17 @@ class Stranded:
         return [pod for pod in own if pod.has_storage or pod.is_awaited or pod.owner not in _UNHINDERED]
 
     @property
+    def blocking(self) -> list[HeldPod]:
+        """Return the writers whose name, volume or strategy keeps a successor from starting on another node."""
+        return [pod for pod in self.writers if _holds_successor_back(pod) and not pod.is_pinned]
+
+    @property
     def waiting(self) -> list[HeldPod]:
         """Return the pods that would start elsewhere if the node were freed, and not otherwise."""
-        late = [pod for pod in self.evicted if self.is_overdue and not pod.is_terminating and pod not in self.bound]
-        return [
-            pod for pod in self.evicted if pod in self.writers or (pod in late and pod.owner not in ("DaemonSet", ""))
-        ]
+        blocking, bound = self.blocking, self.bound
+        movable = (pod for pod in self.evicted if pod.owner not in ("DaemonSet", "") and not pod.is_pinned)
+        late = [pod for pod in movable if self.is_overdue and not pod.is_terminating and pod not in bound]
+        return [pod for pod in self.evicted if pod in blocking or pod in late]
 
     @property
     def attachments(self) -> dict[str, str]:
@@ -93,9 +103,15 @@ class Stranded:
         return {name: volume for name, volume in self.facts.attachments.items() if volume not in kept}
 
     @property
+    def awaited_volumes(self) -> list[str]:
+        """Return the attached volumes that another node may want, and only gets once they are detached."""
+        of_pinned = {volume.name for pod in self.facts.pods if pod.is_pinned for volume in pod.volumes}
+        return [name for name in self.attachments.values() if name not in of_pinned and name not in self.facts.shared]
+
+    @property
     def can_be_freed(self) -> bool:
         """Tell whether freeing the node would let anything start elsewhere."""
-        return bool(self.waiting or self.attachments)
+        return bool(self.waiting or self.awaited_volumes)
 
     @property
     def is_fenced_by_others(self) -> bool:
@@ -110,13 +126,28 @@ class Stranded:
         hardware = self.host.host.hardware if self.host is not None and self.host.host is not None else ""
         return not (hardware and self.facts.system_uuid) or hardware.lower() == self.facts.system_uuid.lower()
 
+    @property
+    def still_running(self) -> list[str]:
+        """Return the names of all pods in which SSH shows a process, except those of DaemonSets. Writers come first."""
+        if self.facts.running is None or not self.is_seen:
+            return []
+        known, writers = {pod.uid: pod for pod in self.facts.pods}, {pod.uid for pod in self.writers}
+        running = (pod for pod in self.facts.running.pods if pod.is_running)
+        names = []
+        for pod in sorted(running, key=lambda pod: pod.uid not in writers):
+            if pod.uid not in known:
+                names.append(pod.name)
+            elif known[pod.uid].owner != "DaemonSet":
+                names.append(known[pod.uid].name)
+        return names
+
     def in_use(self) -> Iterator[str]:
         """Yield what SSH shows the node to use, or to be able to start."""
-        running, names = self.facts.running, {pod.uid: pod.name for pod in self.writers}
+        running, writers = self.facts.running, {pod.uid for pod in self.writers}
         if running is None:
             return
-        if pods := [names[pod.uid] for pod in running.pods if pod.is_running and pod.uid in names]:
-            yield f"it still runs {briefly(pods)}"
+        if any(pod.is_running and pod.uid in writers for pod in running.pods):
+            yield f"it still runs {briefly(self.still_running)}"
         mounted = {v.name for pod in running.pods for v in pod.volumes if v.is_mounted and not v.is_local}
         if volumes := sorted(mounted) or list(running.staged):
             yield f"it has mounted {briefly(volumes)}"

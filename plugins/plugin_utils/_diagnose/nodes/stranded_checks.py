@@ -43,7 +43,7 @@ def pods_stranded(node: Node, cluster: Cluster) -> Iterator[Verdict]:
             continue
         names = {name, held.host.name if held.host else name, *held.there.addresses}
         is_expected = bool(expected_down(cluster.settings) & names)
-        if name not in gone and (held.can_be_freed or (held.writers and not is_expected)):
+        if name not in gone and (held.can_be_freed or (held.blocking and not is_expected)):
             verdicts.append(_found("node.pods_stranded", held, dict(_pods(held)), is_expected))
         if not is_expected and (volumes := dict(_local_volumes(held))):
             verdicts.append(_found("node.volume_stranded", held, volumes, is_expected))
@@ -71,10 +71,10 @@ def _pods(held: Stranded) -> Iterator[tuple[str, str]]:
     for pod in held.waiting:
         volumes = f"; its volumes: {briefly([volume.name for volume in pod.volumes])}" if pod.volumes else ""
         yield pod.name, f"{pod.name} cannot start elsewhere while {name} may still run it{volumes}"
-    for pod in (pod for pod in held.writers if pod.is_tolerant):
+    for pod in (pod for pod in held.blocking if pod.is_tolerant):
         yield pod.name, f"{pod.name} tolerates every taint: only a return of {name}, or its deletion, frees that pod"
     named = {volume.name for pod in held.waiting for volume in pod.volumes}
-    for volume in (volume for volume in held.attachments.values() if volume not in named):
+    for volume in (volume for volume in held.awaited_volumes if volume not in named):
         yield f"the volume {volume}", f"{volume} is attached to {name}"
 
 

@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 import re
-from collections.abc import Iterator, Sequence
+from collections.abc import Collection, Iterator, Sequence
 from dataclasses import dataclass, field
 from typing import NamedTuple
 from urllib.parse import parse_qs, parse_qsl
@@ -19,6 +19,8 @@ _Row = dict[str, list[str]]
 _SHARED_LISTS = 6  # those before the two lists of each node
 _TOLERATION = ("key", "operator", "effect", "seconds")  # in the order of the API
 _OWN_TO_POD = {"name", "configMap", "secret", "projected", "downwardAPI", "emptyDir", "gitRepo", "image", "csi"}
+# The types of volume that many nodes mount at once.
+_FILE_SHARES = {"nfs", "cephfs", "glusterfs", "azureFile"}
 _FENCING_GROUP = re.compile(r"remediation\.medik8s\.io|poison-pill\.medik8s\.io")
 _FENCING_IMAGE = re.compile(
     r"node-healthcheck|(self-node|fence-agents|machine-deletion)-remediation|poison-pill|kube-fencing|fencing-agent"
@@ -36,6 +38,8 @@ class HeldVolume(NamedTuple):
     is_local: bool = False
     # It is a directory of whichever node its pod runs on.
     is_host_path: bool = False
+    # Kubernetes lets a pod on another node use it while the silent node still has it.
+    is_shared: bool = False
 
 
 class HeldPod(NamedTuple):
@@ -55,6 +59,10 @@ class HeldPod(NamedTuple):
     is_tolerant: bool = False
     # Its Deployment has the strategy Recreate, and so waits for its end.
     is_awaited: bool = False
+    # A successor on another node gets all its storage while this pod still exists.
+    shares_storage: bool = False
+    # Its specification lets it run on this node only.
+    is_pinned: bool = False
 
 
 class Sign(NamedTuple):
@@ -80,6 +88,8 @@ class SilentNode:
     pods: tuple[HeldPod, ...] = ()
     # The name of each VolumeAttachment -> its PersistentVolume.
     attachments: dict[str, str] = field(default_factory=dict)
+    # Those of the attached volumes that other nodes can attach, too.
+    shared: tuple[str, ...] = ()
     # The claimed volumes that no other node can have.
     local: tuple[HeldVolume, ...] = ()
     # The installed programs that fence nodes or free their pods.
@@ -109,19 +119,22 @@ def parse(text: str, names: Sequence[str], others: frozenset[str]) -> dict[str, 
             continue
         node = _rows(node_list)[0]
         own, foreign = {name, *node.get("hostname", ())}, others - {name}
-        by_claim = {volume.claim: volume for volume in (_volume(row, own, foreign) for row in volumes)}
-        pods = (_pod(line.partition(" ")[2], by_claim, recreating) for line in pod_list.lines)
+        attached = {
+            _one(row, "name"): _one(row, "volume") or _one(row, "name")
+            for row in attachments
+            if row.get("node") == [name]
+        }
+        held = [_volume(row, own, foreign, attached.values()) for row in volumes]
+        by_claim = {volume.claim: volume for volume in held}
+        pods = (_pod(line.partition(" ")[2], by_claim, recreating, own, foreign) for line in pod_list.lines)
         found[name] = SilentNode(
             boot=_one(node, "boot"),
             system_uuid=_one(node, "uuid"),
             version=_one(node, "version"),
             taint=_one(node, "value") if OUT_OF_SERVICE in node.get("taint", ()) else None,
             pods=tuple(pod for pod in pods if pod is not None),
-            attachments={
-                _one(row, "name"): _one(row, "volume") or _one(row, "name")
-                for row in attachments
-                if row.get("node") == [name]
-            },
+            attachments=attached,
+            shared=tuple(volume.name for volume in held if volume.is_shared and volume.name in attached.values()),
             local=tuple(volume for volume in by_claim.values() if volume.is_local and volume.claim != "/"),
             operators=operators,
         )
@@ -150,30 +163,52 @@ def _operators(workloads: list[_Row], groups: list[_Row], longhorn: list[_Row]) 
         yield "Longhorn, by its setting node-down-pod-deletion-policy"
 
 
-def _volume(row: _Row, own_names: set[str], other_nodes: frozenset[str]) -> HeldVolume:
+def _volume(row: _Row, own_names: set[str], other_nodes: frozenset[str], attached: Collection[str]) -> HeldVolume:
     places = set(row.get("place", ()))
     is_local = bool(places & own_names and not places & other_nodes) or bool("local" in row and len(places) == 1)
     claim = f"{_one(row, 'space')}/{_one(row, 'claim')}"
-    return HeldVolume(_one(row, "name"), claim, is_local, not is_local and "path" in row)
+    name, modes = _one(row, "name"), set(row.get("mode", ()))
+    is_for_many = bool(modes & {"ReadWriteMany", "ReadOnlyMany"})
+    # ReadWriteOnce is enforced by the attachment. NFS, and a CSI driver such as that of NFS, attach nothing.
+    needs_no_attachment = ("driver" in row or "nfs" in row) and name not in attached and modes == {"ReadWriteOnce"}
+    is_shared = (is_for_many or needs_no_attachment) and not is_local and "path" not in row
+    return HeldVolume(name, claim, is_local, not is_local and "path" in row, is_shared)
 
 
-def _pod(query: str, by_claim: dict[str, HeldVolume], recreating: set[str]) -> HeldPod | None:
+def _pod(
+    query: str, by_claim: dict[str, HeldVolume], recreating: set[str], own_names: set[str], other_nodes: frozenset[str]
+) -> HeldPod | None:
     row = parse_qs(query)
     if _one(row, "phase") in ("Succeeded", "Failed") or _one(row, "owner") == "Node" or "mirror" in row:
         return None
     space, owner = _one(row, "space"), _one(row, "owner")
-    claims = (f"{space}/{claim}" for claim in row.get("claim", ()))
+    claims = [f"{space}/{claim}" for claim in row.get("claim", ())]
+    storage = set(row.get("type", ())) - _OWN_TO_POD - {"hostPath", "ephemeral"}
+    shares_claims = all(claim in by_claim and by_claim[claim].is_shared for claim in claims)
     return HeldPod(
         name=_name(row),
         uid=_one(row, "uid"),
         owner=owner,
         is_terminating="deleted" in row,
         volumes=tuple(by_claim[claim] for claim in claims if claim in by_claim),
-        has_storage=bool(set(row.get("type", ())) - _OWN_TO_POD - {"hostPath", "ephemeral"}),
+        has_storage=bool(storage),
         host_paths=tuple(row.get("path", ())),
         is_tolerant=any(map(_tolerates, _tolerations(query))),
         is_awaited=owner == "ReplicaSet" and f"{space}/{_one(row, 'parent').rpartition('-')[0]}" in recreating,
+        shares_storage=shares_claims and storage <= {"persistentVolumeClaim", *_FILE_SHARES},
+        is_pinned=_is_pinned(row, own_names, other_nodes),
     )
+
+
+def _is_pinned(row: _Row, own_names: set[str], other_nodes: frozenset[str]) -> bool:
+    """Tell whether the pod's author has chosen its node: by nodeName, by a selector, or by a required affinity."""
+    # A scheduler sets nodeName through a binding, and so owns no field.
+    if "f:nodeName" in row.get("written", ()) or _one(row, "selected") in own_names:
+        return True
+    # Terms are alternatives, and the fields do not tell to which term a rule belongs. So only a single term counts.
+    names = set(row.get("among", ()))
+    has_one_rule = len(row.get("term", ())) == 1 and row.get("rule") == ["In"]
+    return has_one_rule and bool(names & own_names) and not names & other_nodes
 
 
 def _tolerations(query: str) -> list[dict[str, str]]:

@@ -412,7 +412,12 @@ TERMS = {
     "node.is_off=HOST": Terms(
         does="confirm that {} is switched off, so that its listed pods start elsewhere",
         loses=("the pods that have no controller, and the data in emptyDirs",),
-        risks=(("if the machine is only cut off from the network, two pods write to one volume and destroy its data"),),
+        risks=(
+            (
+                "if the machine is only cut off from the network, or is a saved or hibernated guest that resumes, two "
+                "pods write to one volume and destroy its data"
+            ),
+        ),
         needs=(
             (
                 "that you have seen that the machine is off, and keep it off until the pods run elsewhere. The name of "

@@ -79,7 +79,7 @@ def _clear(held: Stranded, cluster: Cluster, asker: str, given: str) -> tuple[Fe
     empty = dict(_started_empty(held, host))
     lacking = [need for need in (consent, *empty) if need not in cluster.allow or (need == word and not has_word)]
     if lacking:
-        question = f"{name} writes no more, because {proof}, so its pods can be freed" if proof else _unproven(held)
+        question = _proven(held, proof) if proof else _unproven(held)
         asked = " ".join(lacking)
         bound = bind(asked, "node_fence", asker, covers)
         raise Refuse(question, asked, diff=(*_effects(held), *empty.values()), bound_consent=bound, covers=covers)
@@ -92,7 +92,7 @@ def _clear(held: Stranded, cluster: Cluster, asker: str, given: str) -> tuple[Fe
         "renewed": renewed(cluster, name),
         "proof": proof or "you have said that it is off",
         "addresses": list(facts.addresses),
-        "signs": "ip" if proof else "ip|arp",
+        "signs": "ip" if proof or facts.power.may_resume else "ip|arp",
         "pods": [f"{pod.uid} {_path(pod)}" for pod in held.evicted],
         "bare": [_path(pod) for pod in held.evicted if not pod.owner],
         "attachments": list(held.attachments),
@@ -131,17 +131,29 @@ def _checked_host(held: Stranded, cluster: Cluster) -> Node:
 def _proof(held: Stranded) -> str:
     """Return what proves that the node writes no more, or "". Refuse if anything shows that it may write."""
     name, is_off = held.there.name, held.facts.power.state == "off"
+    is_stopped = is_off or held.facts.power.may_resume
     danger = f"If its pods started elsewhere, two could write to one volume. Repair {name}, or turn it off"
     if held.is_seen:
         if uses := list(held.in_use()):
             raise Refuse(f"{name} does not report, but {' and '.join(uses)}. {danger}")
+        if running := held.still_running:
+            return f"SSH shows no kubelet and no shared volume, although it still runs {briefly(running)}"
         return "SSH shows no kubelet, and none of its pods and volumes"
-    if signs := [sign.text for sign in held.signs_of_life() if not (sign.is_arp and is_off)]:
-        doubt = ", although its fence command says off" if is_off else ""
+    if signs := [sign.text for sign in held.signs_of_life() if not (sign.is_arp and is_stopped)]:
+        doubt = ", although its fence command says off" if is_stopped else ""
         raise Refuse(f"{name} does not report, but may be running{doubt}: {signs[0]}. {danger}")
     if held.facts.signs is None:
         raise Refuse(f"no node could look for signs that {name} is running: run again")
     return "its fence command says off" if is_off else ""
+
+
+def _proven(held: Stranded, proof: str) -> str:
+    name = held.there.name
+    if held.still_running:
+        return (
+            f"{name} writes to no volume of another node: {proof}. Its pods can be freed, but that stops none of them"
+        )
+    return f"{name} writes no more, because {proof}, so its pods can be freed"
 
 
 def _unproven(held: Stranded) -> str:
@@ -149,6 +161,7 @@ def _unproven(held: Stranded) -> str:
     command = f"Its {FENCE_COMMAND} proves nothing, because {why}" if why else f"It has no {FENCE_COMMAND}"
     return (
         f"{held.there.name} is silent, but a node that is cut off looks the same, and goes on writing. {command}. "
+        "A saved, suspended or hibernated guest is not off: it resumes with its pods and volumes, as a second writer. "
         "Its pods are only freed on your word that you have seen the machine off"
     )
 
@@ -166,12 +179,15 @@ def _started_empty(held: Stranded, host: Node) -> Iterator[tuple[str, str]]:
 def _effects(held: Stranded) -> Iterator[str]:
     """Yield what happens to each pod and volume, for the question."""
     for pod in (pod for pod in held.evicted if pod.owner != "DaemonSet"):
+        delete = f"delete {pod.name}, which still runs" if pod.name in held.still_running else f"delete {pod.name}"
         if not pod.owner:
-            yield f"delete {pod.name}: it is saved, and nothing makes it again"
+            yield f"{delete}: it is saved, and nothing makes it again"
         elif pod in held.bound:
-            yield f"delete {pod.name}: the next one waits for its local volume on {held.there.name}"
+            yield f"{delete}: the next one waits for its local volume on {held.there.name}"
+        elif pod.is_pinned:
+            yield f"{delete}: the next one can only run on {held.there.name}"
         else:
-            yield f"delete {pod.name}: its {pod.owner} starts it elsewhere"
+            yield f"{delete}: its {pod.owner} starts it elsewhere"
     yield from (f"detach {volume} from {held.there.name}" for volume in held.attachments.values())
 
 

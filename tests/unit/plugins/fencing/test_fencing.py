@@ -12,7 +12,7 @@ from builders.silent import BOOT, OFF, UUID, attachment, deployment, node_object
 from builders.small_steps import Machine
 from builders.work import Work
 
-from ansible_collections.kuberevive.cluster.plugins.plugin_utils._inspect.fencing.power import Power
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._inspect.fencing.power import Power, power_of
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._inspect.fencing.running import (
     NodePod,
     PodVolume,
@@ -206,7 +206,7 @@ def test_only_pods_that_keep_others_from_starting_are_stranded(machine):
     ]
     facts = replace(read(machine, pods=pods, deployments=[deployment("mail", strategy="Recreate")]), power=IS_OFF)
     (finding,), (step,), _ = decided(silent(facts, FREE))
-    assert [line.split()[0][5:] for line in finding.evidence] == ["mail-5d-x", "files-5d-x", "pg-1", "db-0"]
+    assert [line.split()[0][5:] for line in finding.evidence] == ["mail-5d-x", "pg-1", "db-0"]
     (fence,) = step.args["fences"]
     assert [line.split()[0][4:] for line in fence["pods"]] == [
         *("web-5d-x", "mail-5d-x", "files-5d-x", "pg-1", "agent-x", "mailer")
@@ -254,3 +254,98 @@ def test_only_our_taint_is_removed_and_only_after_another_boot(value, boot, find
     back = replace(REACHED, kubelet=kubelet, host=replace(REACHED.host, machine=f"{boot} pid:[1] a"))
     found, planned, _ = decided(silent(None, host=back, age=5))
     assert (len(found), [step.args["taint"]["value"] for step in planned]) == (findings, [value] * steps)
+
+
+@pytest.mark.parametrize("signs", [(), (ARP,)])
+def test_a_guest_that_may_resume_needs_the_word_and_the_question_names_that_risk(database, signs):
+    facts = replace(database, power=power_of(0, "shut off", UUID), signs=signs)
+    refusal = refusal_of(silent(facts, FREE))
+    assert refusal.consent == WORD
+    assert "it resumes with its pods and volumes, as a second writer" in refusal.reason
+    assert decided(silent(facts, refusal.bound_consent))[1]
+
+
+def test_the_question_names_the_pods_that_still_run(machine):
+    pods = [pod("db-0", claim="data-db-0"), pod("queue-0", claim="queue"), pod("mailer", ""), pod("a-x", "DaemonSet")]
+    volumes = [volume("pv-1", "data-db-0"), volume("pv-2", "queue", "w1", local={"path": "/mnt/a"})]
+    alive = tuple(NodePod(f"uid-{name}", f"shop/{name}", is_running=True) for name in ("queue-0", "mailer", "a-x"))
+    facts = replace(read(machine, pods=pods, persistentvolumes=volumes), running=Running(boot=BOOT, pods=alive))
+    refusal = refusal_of(silent(facts, host=REACHED))
+    assert "it still runs shop/queue-0, shop/mailer." in refusal.reason
+    assert "writes no more" not in refusal.reason
+    assert [line.partition(",")[0] for line in refusal.diff if "which still runs" in line] == [
+        "delete shop/queue-0",
+        "delete shop/mailer",
+    ]
+
+
+def with_spec(item, **spec):
+    return {**item, "spec": {**item["spec"], **spec}}
+
+
+def affinity(*terms):
+    """Each term is an operator and the host names that it is applied to."""
+    rules = [{"key": "kubernetes.io/hostname", "operator": operator, "values": names} for operator, *names in terms]
+    required = {"nodeSelectorTerms": [{"matchExpressions": [rule]} for rule in rules]}
+    return {"nodeAffinity": {"requiredDuringSchedulingIgnoredDuringExecution": required}}
+
+
+def off_on_purpose(facts, *allow):
+    """w1 has been off for longer than its pods tolerate."""
+    cluster = silent(facts, *allow, since="2026-11-21T11:45:00Z")
+    return replace(cluster, settings={"kuberevive_expected_down": ["w1"]})
+
+
+ENDING = {"deletionTimestamp": "2026-11-21T11:50:30Z"}
+WEB = pod("web-5d-x", "ReplicaSet", claim="files", **ENDING)
+DATABASE = pod("db-0", claim="files", **ENDING)
+MANAGER = pod("instance-manager-1", "InstanceManager", managedFields=[{"fieldsV1": {"f:spec": {"f:nodeName": {}}}}])
+
+
+def held_by(machine, item, mode, is_attached):
+    volumes = [volume("pv-1", "files", csi={"driver": "nas"}, accessModes=[mode])]
+    return read(machine, pods=[item], persistentvolumes=volumes, volumeattachments=[attachment("pv-1")] * is_attached)
+
+
+@pytest.mark.parametrize(
+    ("item", "mode", "is_attached"),
+    [
+        (WEB, "ReadWriteMany", False),
+        (WEB, "ReadWriteMany", True),  # Longhorn
+        (WEB, "ReadOnlyMany", True),
+        (WEB, "ReadWriteOnce", False),  # the driver of NFS
+        (pod("web-5d-x", "ReplicaSet", volumes=[{"name": "a", "nfs": {"path": "/a"}}], **ENDING), "", False),
+        (MANAGER, "", False),
+        (with_spec(DATABASE, nodeSelector={"kubernetes.io/hostname": "w1"}), "ReadWriteOnce", True),
+        (with_spec(DATABASE, affinity=affinity(("In", "w1"))), "ReadWriteOnce", True),
+    ],
+)
+def test_a_pod_that_holds_no_successor_back_is_not_stranded_but_stays_a_writer(machine, item, mode, is_attached):
+    facts = held_by(machine, item, mode, is_attached)
+    assert decided(off_on_purpose(facts)) == ((), (), ())
+    assert decided(silent(facts)) == ((), (), ())
+    assert refusal_of(silent(facts, *GONE)).consent == WORD
+
+
+@pytest.mark.parametrize(
+    ("item", "mode", "is_attached"),
+    [
+        (WEB, "ReadWriteOnce", True),
+        (WEB, "ReadWriteOncePod", False),
+        (pod("web-5d-x", "ReplicaSet", volumes=[{"name": "a", "iscsi": {"lun": 1}}], **ENDING), "", False),
+        (pod("web-5d-x", "ReplicaSet", claim="files"), "ReadWriteMany", False),  # Kubernetes has not evicted it
+        (DATABASE, "ReadWriteMany", False),
+        (with_spec(DATABASE, affinity=affinity(("In", "w1", "m2"))), "ReadWriteOnce", True),
+        (with_spec(DATABASE, affinity=affinity(("In", "w1"), ("NotIn", "w9"))), "ReadWriteOnce", True),
+    ],
+)
+def test_a_pod_whose_successor_waits_is_stranded_also_on_a_node_that_is_off_on_purpose(
+    machine, item, mode, is_attached
+):
+    (finding,), _, _ = decided(off_on_purpose(held_by(machine, item, mode, is_attached)))
+    assert (finding.code, finding.severity) == ("node.pods_stranded", "critical")
+
+
+def test_the_question_does_not_promise_to_move_a_pinned_pod(machine):
+    refusal = refusal_of(silent(read(machine, pods=[pod("db-0", claim="data-db-0"), MANAGER])))
+    assert "delete shop/instance-manager-1: the next one can only run on w1" in refusal.diff
