@@ -64,6 +64,12 @@ class _Danger(NamedTuple):
     node: Node
     volume: Volume
     why: str
+    # Only the volume's path is unknown. That delays a step, but never needs a consent.
+    is_guess: bool = False
+
+
+def _danger(node: Node, wrong: Misplaced) -> _Danger:
+    return _Danger(node, wrong.volume, wrong.sentence, wrong.is_guess)
 
 
 def check_volumes(
@@ -78,7 +84,7 @@ def check_volumes(
 
 def check_restart(node: Node, cluster: Cluster) -> None:
     """Raise Refuse if a start of the node's kubelet, which no plan has, may let a pod start without its data."""
-    _ask(cluster, (_Danger(node, wrong.volume, wrong.sentence) for wrong in misplaced(cluster, node.name)))
+    _ask(cluster, (_danger(node, wrong) for wrong in misplaced(cluster, node.name)))
 
 
 def unseen_workers(kind: StepKind, node: Node, cluster: Cluster) -> list[str]:
@@ -93,15 +99,27 @@ def unseen_workers(kind: StepKind, node: Node, cluster: Cluster) -> list[str]:
 
 
 def _ask(cluster: Cluster, dangers: Iterable[_Danger]) -> str:
-    named = {consent_for(danger.node.name, danger.volume): danger for danger in dangers}
+    heeded = (danger for danger in dangers if not danger.is_guess or _is_or_will_be_held(danger.node, cluster))
+    named = {consent_for(danger.node.name, danger.volume): danger for danger in heeded}
     asked = {consent: danger for consent, danger in named.items() if consent not in cluster.allow}
     if not asked:
         return " ".join(named)
     nodes = {danger.node.name: danger.node for danger in asked.values()}
-    whys = "; ".join(f"on {danger.node.name}, {danger.why}" for danger in asked.values())
+    whys = _whys(asked.values())
     if all(_awaits_hold(node, cluster) for node in nodes.values()):
         raise Refuse(f"the kubelet of {', '.join(nodes)} must be stopped first ({_HOLD}): {whys}", later=True)
-    raise Refuse(f"this may start a pod without its data: {whys}", " ".join(asked))
+    certain = {consent: danger for consent, danger in asked.items() if not danger.is_guess}
+    if not certain:
+        raise Refuse(f"this waits until an API server tells the path of a volume: {whys}", later=True)
+    raise Refuse(f"this may start a pod without its data: {_whys(certain.values())}", " ".join(certain))
+
+
+def _whys(dangers: Iterable[_Danger]) -> str:
+    return "; ".join(f"on {danger.node.name}, {danger.why}" for danger in dangers)
+
+
+def _is_or_will_be_held(node: Node, cluster: Cluster) -> bool:
+    return not is_kubelet_on(node) or cluster.attempts.get((_HOLD, node.name)) == "done" or _awaits_hold(node, cluster)
 
 
 def _awaits_hold(node: Node, cluster: Cluster) -> bool:
@@ -111,7 +129,7 @@ def _awaits_hold(node: Node, cluster: Cluster) -> bool:
 def _today(step: _Step, cluster: Cluster) -> Iterator[_Danger]:
     for node, wrong in _misplaced(cluster):
         if _sets_off(step, node, wrong, cluster):
-            yield _Danger(node, wrong.volume, wrong.sentence)
+            yield _danger(node, wrong)
     for volume, point in mounted_by_hand(cluster, step.node.name) if step.enables else ():
         yield _Danger(step.node, volume, f"{volume.title} is on {point}, which the next boot does not mount")
 
@@ -126,7 +144,7 @@ def _at_next_boot(step: _Step, cluster: Cluster) -> Iterator[_Danger]:
     for volume, difference in lost_volumes(machine) if machine else ():
         if not (difference.mends and difference in mended):
             yield _Danger(node, volume, difference.summary)
-    yield from (_Danger(node, wrong.volume, wrong.sentence) for wrong in misplaced(cluster, node.name))
+    yield from (_danger(node, wrong) for wrong in misplaced(cluster, node.name))
 
 
 @once

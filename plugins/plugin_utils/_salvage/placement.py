@@ -86,7 +86,9 @@ def _add(found: Placed, ended: set[str], kind: str, data: bytes) -> None:
     elif kind == "pods":
         volumes = {text(volume, 1): text(volume, 2, 10, 1) for volume in repeated(spec, 1)}
         claims = tuple(f"{space}/{claim}" for claim in volumes.values() if claim)
-        found.pods[uid] = StoredPod(name, text(spec, 10), claims, tuple(v for v in volumes if not volumes[v]))
+        inline = tuple(volume for volume, claim in volumes.items() if not claim)
+        host_paths = tuple(filter(None, (text(volume, 2, 1, 1) for volume in repeated(spec, 1))))
+        found.pods[uid] = StoredPod(name, text(spec, 10), claims, inline, host_paths)
     elif kind == "persistentvolumeclaims":
         found.claims[name] = StoredClaim(uid, text(spec, 3))
     elif kind == "persistentvolumes":

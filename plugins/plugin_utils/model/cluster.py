@@ -171,6 +171,8 @@ class Cluster:
     salvages: dict[tuple[str, str], Salvage] = field(default_factory=dict)
     # (host, path) -> the pods and volumes in that etcd file. Only read for the source of a restore.
     placed: dict[tuple[str, str], Placed] = field(default_factory=dict)
+    # "api" or "etcd" -> the pods and volumes there. Only read if a mount is missing, and a volume's path is unknown.
+    volume_paths: dict[str, Placed] = field(default_factory=dict)
     # Host -> public key -> path of a copy of the private key. Searched for only if the cluster has lost a key.
     found_keys: dict[str, dict[str, str]] = field(default_factory=dict)
     # (host, image) -> what is damaged. Only the images with which pods fail are compared.
@@ -186,7 +188,7 @@ class Cluster:
     motions: dict[str, Motion] = field(default_factory=dict)
     # (subject, host) -> how two views of the same things differ. Only compared if a fact calls for that.
     comparisons: dict[tuple[Subject, str], Comparison] = field(default_factory=dict)
-    # What the last healthy runs have seen. Only read for a symptom without a cause, and no repair depends on it.
+    # What the last healthy runs have seen. Only read for a symptom without a cause, or for a volume that waits.
     last_healthy: LastHealthy | None = None
     # The consents that only cover what a question has shown (_repair/binding.py). Only the planner reads them.
     bound: dict[str, frozenset[str]] = field(default_factory=dict)

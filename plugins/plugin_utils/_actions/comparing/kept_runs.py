@@ -1,6 +1,6 @@
 """What outlasts a run on the controller: its own report, and the traits of the cluster when it was last healthy.
 
-Both are in one folder of the report directory. Nothing depends on them, so each may be missing, damaged or deleted.
+Both are in one folder of the report directory. A run needs neither, so each may be missing, damaged or deleted.
 """
 
 from __future__ import annotations

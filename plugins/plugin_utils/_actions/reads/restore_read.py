@@ -16,9 +16,10 @@ from ..._repair.transfer.archived import unpacked
 from ..._repair.work import StepStopped
 from ..._salvage.placement import placement
 from ..._salvage.stream import Files, ReadFailed, Stream, Unsalvageable
+from ...model import Cluster
 from .read import ClusterRead, Known, NodeRead, Reader
 
-__all__: list[str] = []
+__all__ = ["read_placed"]
 
 _File = tuple[str, str]  # host and path
 _BLOCK = 4096  # bytes; a snapshot's checksum follows its last block
@@ -36,7 +37,12 @@ def _due_file(known: Known) -> Iterator[_File]:
 
 
 def _read_file(work: Reader, known: Known, files: Sequence[_File]) -> dict[_File, Placed]:
-    (host, path), backup = files[0], known.cluster.backup
+    return {**known.cluster.placed, files[0]: read_placed(work, known.cluster, *files[0])}
+
+
+def read_placed(work: Reader, cluster: Cluster, host: str, path: str) -> Placed:
+    """Return the pods and volumes in this file of etcd, which is on the host or in the operator's backup."""
+    backup = cluster.backup
 
     def of_backup(use: Callable[[Stream], None]) -> None:
         with unpacked(work) as unpacker:
@@ -44,14 +50,12 @@ def _read_file(work: Reader, known: Known, files: Sequence[_File]) -> dict[_File
 
     try:
         if backup is not None and path == backup.name:
-            found = placement(Files(backup.index.snapshot.size // _BLOCK * _BLOCK, (), of_backup), keys_of(work))
-        elif work.streams(host):
-            found = placement(files_on(work, host, path), keys_of(work))
-        else:
-            found = Placed("the connection is neither ssh nor paramiko")
+            return placement(Files(backup.index.snapshot.size // _BLOCK * _BLOCK, (), of_backup), keys_of(work))
+        if work.streams(host):
+            return placement(files_on(work, host, path), keys_of(work))
     except (AnsibleError, ReadFailed, StepStopped, Unsalvageable) as error:
-        found = Placed(str(error) or "the transfer failed")
-    return {**known.cluster.placed, (host, path): found}
+        return Placed(str(error) or "the transfer failed")
+    return Placed("the connection is neither ssh nor paramiko")
 
 
 def _due_nodes(known: Known) -> Iterator[tuple[str, None]]:

@@ -4,10 +4,11 @@ from __future__ import annotations
 
 from collections.abc import Iterable, Iterator
 from dataclasses import dataclass
-from posixpath import dirname, normpath, relpath
+from posixpath import normpath, relpath
 from typing import Literal
 
 from ..._inspect.controllers.node_volumes import NodeVolume
+from ..._inspect.etcd.placed import Placed, StoredVolume
 from ..._inspect.host.host import HostFacts
 from ..._inspect.host.volumes import Directory, Place, Use, VolumeFacts, unescaped
 from ..._inspect.text.paths import is_below
@@ -21,6 +22,7 @@ __all__ = [
     "Volume",
     "carriers",
     "consent_for",
+    "emptied",
     "is_data",
     "is_kubelet_on",
     "is_reporting",
@@ -77,21 +79,27 @@ class Misplaced:
     mounts: tuple[str, ...]
     # unmounted: no pod runs on it yet. below: a pod runs on the directory below the missing mount. covered: the same,
     # and the mount has come since. detached: a pod still has the file system, which is no longer mounted on the node.
-    # bare: as unmounted, but only an empty directory suggests that mount.
-    state: Literal["unmounted", "bare", "below", "covered", "detached"]
+    # seen: as unmounted, but only the last healthy run has seen that mount. unknown: the volume's path is not known.
+    state: Literal["unmounted", "seen", "unknown", "below", "covered", "detached"]
+
+    @property
+    def is_guess(self) -> bool:
+        """Tell whether nothing shows that the volume has to do with the missing mount."""
+        return self.state == "unknown"
 
     @property
     def is_unused(self) -> bool:
         """Tell whether no pod has started on the wrong directory yet."""
-        return self.state in ("unmounted", "bare")
+        return self.state in ("unmounted", "seen", "unknown")
 
     @property
     def sentence(self) -> str:
         """Say what is wrong."""
         title, mount = self.volume.title, " or ".join(self.mounts)
         return {
-            "unmounted": f"{title} {'is' if self.volume.path else 'may be'} on {mount}, which is not mounted",
-            "bare": f"{title} may be on a disk that is not mounted: the pod has run, but {mount} is empty",
+            "unmounted": f"{title} is on {mount}, which is not mounted",
+            "seen": f"{title} is on {mount}, which was mounted at the last healthy run, and is not now",
+            "unknown": f"{title} may be on {mount}, which is not mounted",
             "below": f"{title} is in use on the wrong disk, because {mount} is not mounted",
             "covered": f"{title} is in use on the wrong disk: {mount} was mounted over it afterwards",
             "detached": f"{title} is in use, but {mount} is no longer mounted, so its next start is on the wrong disk",
@@ -121,7 +129,7 @@ def is_reporting(node: Node, cluster: Cluster) -> bool:
 
 @once
 def volumes_of(cluster: Cluster, host: str) -> tuple[Volume, ...]:
-    """Return the volumes that the node's records or the API have for it."""
+    """Return the volumes that the node's records, the API or the files of etcd have for it."""
     node = cluster.node(host)
     if node.host is None:
         return ()
@@ -129,12 +137,14 @@ def volumes_of(cluster: Cluster, host: str) -> tuple[Volume, ...]:
     own = [listed[name] for value in names_of(node) for name in _by_node(cluster).get(value, ())]
     names = {_real(facts, volume.path): volume.name for volume in own}
     groups: dict[tuple[str, str], list[Use]] = {}
-    for use in facts.uses:
+    stored = _stored(cluster)
+    for use in _with_stored_paths(facts, stored):
         if not (use.container in _CONTROL_PLANE and facts.pods.get(use.pod, "").startswith("kube-system/")):
             groups.setdefault((use.name or names.get(_real(facts, use.path), use.path), use.pod), []).append(use)
     by_name: dict[tuple[str, str], list[Use]] = {}
     for (name, __), uses in groups.items():
-        by_name.setdefault((name, _path(facts, uses, listed.get(name))), []).extend(uses)
+        known_path = listed[name].path if name in listed else stored.volumes.get(name, StoredVolume()).path
+        by_name.setdefault((name, _path(facts, uses, known_path)), []).extend(uses)
     found = [_volume(facts, name, path, uses) for (name, path), uses in by_name.items()]
     known = {volume.name for volume in found}
     found += [
@@ -142,7 +152,8 @@ def volumes_of(cluster: Cluster, host: str) -> tuple[Volume, ...]:
         for volume in dict.fromkeys(own)
         if volume.name not in known
     ]
-    if pods := tuple(facts.pods[uid] for uid in facts.unrecorded if not facts.pods[uid].startswith("kube-system/")):
+    unrecorded = (facts.pods[uid] for uid in facts.unrecorded if uid not in stored.pods)
+    if pods := tuple(pod for pod in unrecorded if not pod.startswith("kube-system/")):
         found.append(Volume("unrecorded", "", pods))
     plumbing = (*_PLUMBING, node.host.images, node.kubelet.root if node.kubelet else "")
     return tuple(volume for volume in found if volume.path not in _MACHINE and not _is_in_any(volume.path, plumbing))
@@ -160,34 +171,55 @@ def misplaced(cluster: Cluster, host: str) -> tuple[Misplaced, ...]:
     node = cluster.node(host)
     if node.host is None:
         return ()
-    found = [wrong for volume in volumes_of(cluster, host) if volume.path for wrong in _misplaced(node.host, volume)]
-    if not is_reporting(node, cluster):
-        named = {wrong.volume for wrong in found}
-        others = (volume for volume in volumes_of(cluster, host) if volume not in named)
-        found += [wrong for volume in others for wrong in _bare(node.host.volumes, volume)]
+    located = [volume for volume in volumes_of(cluster, host) if volume.path]
+    found = [wrong for volume in located for wrong in _misplaced(node.host, volume)]
+    named = {wrong.volume for wrong in found}
+    for point in _seen_earlier(node, cluster):
+        waiting = (volume for volume in located if not volume.is_running and volume not in named)
+        found += [Misplaced(volume, (point,), "seen") for volume in waiting if is_below(volume.path, point)]
+    # A worker starts nothing without an API server, so it loses nothing if it waits for one that tells the path.
+    if heartbeats(cluster) is None and _can_wait(node, cluster):
         found += unlocated(cluster, host)
     return tuple(found)
 
 
 def unlocated(cluster: Cluster, host: str) -> list[Misplaced]:
-    """Return the volumes without a known path that may be on a missing mount."""
-    facts = cluster.node(host).host
-    points = [point for point in _missing(facts) if not _is_in_any(point, _PLUMBING)] if facts else []
+    """Return the volumes without a known path, if a mount is missing that they may be on."""
+    node = cluster.node(host)
+    if node.host is None:
+        return []
+    missing = dict.fromkeys((*_missing(node.host), *_seen_earlier(node, cluster)))
+    points = tuple(point for point in missing if not _is_in_any(point, _PLUMBING))
     volumes = (volume for volume in volumes_of(cluster, host) if not volume.path and not volume.is_running)
-    return [Misplaced(volume, tuple(points), "unmounted") for volume in volumes if points]
+    return [Misplaced(volume, points, "unknown") for volume in volumes if points]
+
+
+def emptied(node: Node, cluster: Cluster) -> list[Volume]:
+    """Return the local volumes that are empty although their pod has run. That is a hint, and proves nothing.
+
+    Many a hostPath is always empty, and so is a directory that a provisioner has made for a claim.
+    """
+    if node.host is None or is_reporting(node, cluster):
+        return []
+    facts = node.host.volumes
+    local = (volume for volume in volumes_of(cluster, node.name) if volume.name in facts.logged)
+    waiting = (volume for volume in local if not volume.is_running and "/pvc-" not in volume.path)
+    return [volume for volume in waiting if _is_in_any(volume.path, facts.bare)]
 
 
 def must_be_held(node: Node, cluster: Cluster) -> list[Misplaced]:
-    """Return the volumes for which the node's kubelet is stopped: it would start their pods as soon as it can.
-
-    A stop must cost nothing that works, so the node has neither a control plane nor a running pod.
-    """
-    if node.host is None or node.kubelet is None or not is_kubelet_on(node):
-        return []
-    if node.host.volumes.has_running_pods or node.is_master or cluster.is_etcd_host(node) or cluster.asks_next_boot:
+    """Return the volumes for which the node's kubelet is stopped: it would start their pods as soon as it can."""
+    if not is_kubelet_on(node) or not _can_wait(node, cluster):
         return []
     waiting = (wrong for wrong in misplaced(cluster, node.name) if wrong.is_unused)
     return [wrong for wrong in waiting if consent_for(node.name, wrong.volume) not in cluster.allow]
+
+
+def _can_wait(node: Node, cluster: Cluster) -> bool:
+    """Tell whether a stopped kubelet costs nothing that works: the node has no control plane and no running pod."""
+    if node.host is None or node.kubelet is None or cluster.asks_next_boot:
+        return False
+    return not (node.host.volumes.has_running_pods or node.is_master or cluster.is_etcd_host(node))
 
 
 def carriers(facts: VolumeFacts, path: str) -> list[Place]:
@@ -234,9 +266,31 @@ def _by_node(cluster: Cluster) -> dict[str, list[str]]:
     return found
 
 
-def _path(facts: VolumeFacts, uses: list[Use], listed: NodeVolume | None) -> str:
+def _stored(cluster: Cluster) -> Placed:
+    """Return the pods and volumes that the API server has told, or else those in the files of etcd."""
+    answers = (cluster.volume_paths.get(source) for source in ("api", "etcd"))
+    return next((answer for answer in answers if answer is not None and not answer.unread), Placed())
+
+
+def _with_stored_paths(facts: VolumeFacts, stored: Placed) -> Iterator[Use]:
+    """Yield the node's uses of volumes. Where the node has lost a pod's hostPath, yield those of the stored pod."""
+    for use in facts.uses:
+        pod = stored.pods.get(use.pod)
+        is_unmounted_subpath = use.is_subpath and use.directory is None
+        if pod is not None and is_unmounted_subpath and use.name in pod.inline and use.name not in stored.volumes:
+            yield from (Use(use.pod, use.container, False, path) for path in pod.host_paths)
+        else:
+            yield use
+    for uid in facts.unrecorded:
+        if pod := stored.pods.get(uid):
+            names = (stored.claims[claim].volume for claim in pod.claims if claim in stored.claims)
+            yield from (Use(uid, "", False, "", name) for name in names if stored.volumes.get(name, StoredVolume()).path)
+            yield from (Use(uid, "", False, path) for path in pod.host_paths)
+
+
+def _path(facts: VolumeFacts, uses: list[Use], known_path: str) -> str:
     """Return the path of the volume that one pod uses in these ways, or ""."""
-    named = listed.path if listed else uses[0].path or facts.logged.get(uses[0].name, "")
+    named = known_path or uses[0].path or facts.logged.get(uses[0].name, "")
     if named:
         return _real(facts, named)
     directories = (use.directory for use in sorted(uses, key=lambda use: use.is_subpath) if use.directory)
@@ -276,17 +330,20 @@ def _misplaced(host: HostFacts, volume: Volume) -> Iterator[Misplaced]:
         yield Misplaced(volume, (mounts[-1].point,), "covered")
 
 
-def _bare(facts: VolumeFacts, volume: Volume) -> Iterator[Misplaced]:
-    """Yield the volume if its directory looks like the mount point of a disk that is in no file.
+def _seen_earlier(node: Node, cluster: Cluster) -> list[str]:
+    """Return the mount points that the last healthy run has seen on the node, and that are not mounted now.
 
-    Many a hostPath is always empty, and so is a directory that a provisioner has made for a claim.
+    A node that reports has started its pods, so a mount that it lacks was given up. A FUSE mount is often made by a
+    pod, which a stopped kubelet would never start.
     """
-    path, mounts = volume.path, _mounts_to(facts, volume.path)
-    if volume.is_running or not path or (mounts and mounts[-1].fstype in _IN_MEMORY):
-        return
-    is_disk = "/pvc-" not in path and (dirname(path) in ("/mnt", "/media") or volume.name in facts.logged)
-    for point in [point for point in facts.bare if is_below(path, point) and (is_disk or point != path)][:1]:
-        yield Misplaced(volume, (point,), "bare")
+    traits = cluster.last_healthy.traits.get(node.name) if cluster.last_healthy else None
+    if traits is None or node.host is None or not node.host.volumes.places or is_reporting(node, cluster):
+        return []
+    facts = node.host.volumes
+    mounted = {place.point for place in facts.places}
+    kinds = traits.views.get("mount", {})
+    points = (unescaped(point) for point, kind in kinds.items() if kind.partition(".")[0] != "fuse")
+    return [point for point in points if _real(facts, point) not in mounted]
 
 
 def _is_covered(facts: VolumeFacts, directory: Directory, path: str) -> bool:

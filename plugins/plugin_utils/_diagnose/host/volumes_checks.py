@@ -7,7 +7,7 @@ from collections.abc import Sequence
 from ...model import Cluster, Node
 from ..common.checklist import CouldNotTell, Found, Ok, Verdict, check
 from ..common.node_gates import briefly
-from .volumes import Misplaced, misplaced, must_be_held, unlocated
+from .volumes import Misplaced, emptied, misplaced, must_be_held, unlocated
 
 __all__: list[str] = []
 
@@ -29,10 +29,13 @@ def _unmounted(node: Node, cluster: Cluster) -> Verdict:
 
     Repair: reported only; [no step lets the pod start](safety.md#guarantees) without consent.
     """
-    if wrong := [volume for volume in misplaced(cluster, node.name) if volume.is_unused]:
+    if wrong := [volume for volume in misplaced(cluster, node.name) if volume.is_unused and not volume.is_guess]:
         return _found(wrong, "a pod that starts now does not get its data")
-    unknown = unlocated(cluster, node.name)
-    return CouldNotTell(f"{unknown[0].sentence}: no record has the path of that volume") if unknown else Ok()
+    if unknown := unlocated(cluster, node.name):
+        return CouldNotTell(f"{unknown[0].sentence}: no record has the path of that volume")
+    if empty := emptied(node, cluster):
+        return CouldNotTell(f"{empty[0].title} is empty: if it had its own disk, no file on the node says so")
+    return Ok()
 
 
 @check("host.volume_on_wrong_disk", needs=("host",), at_boot="stays")
@@ -54,4 +57,7 @@ def _start_unsafe(node: Node, cluster: Cluster) -> Verdict:
     if not (wrong := must_be_held(node, cluster)):
         return Ok()
     pods = briefly(list(dict.fromkeys(pod for one in wrong for pod in one.volume.pods)))
+    if all(one.is_guess for one in wrong):
+        summary = f"the kubelet would start {pods} before an API server can tell whether a missing mount has their data"
+        return Found("warning", summary, tuple(one.sentence for one in wrong))
     return Found("critical", f"the kubelet is about to start {pods} without the data", _evidence(wrong))

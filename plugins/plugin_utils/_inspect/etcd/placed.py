@@ -14,8 +14,10 @@ class StoredPod(NamedTuple):
     name: str
     node: str = ""
     claims: tuple[str, ...] = ()
-    # The names of its volumes that are no claims.
+    # The names of its volumes that are no claims; from an API server, of all its volumes.
     inline: tuple[str, ...] = ()
+    # The paths of those that are of the type hostPath.
+    host_paths: tuple[str, ...] = ()
 
 
 class StoredClaim(NamedTuple):

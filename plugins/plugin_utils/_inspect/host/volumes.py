@@ -73,7 +73,7 @@ class VolumeFacts:
     # The mount points with noauto in fstab, and those of them that are empty and not mounted.
     noauto: tuple[str, ...] = ()
     idle: tuple[str, ...] = ()
-    # The empty directories that are a volume of a pod that does not run, or are all that is left of its path.
+    # The empty directories that are a local volume of a pod that does not run, or are all that is left of its path.
     bare: tuple[str, ...] = ()
     # The mount points of the mount units and ZFS datasets that are not mounted.
     inactive: tuple[str, ...] = ()

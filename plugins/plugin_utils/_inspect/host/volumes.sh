@@ -8,7 +8,7 @@
 #   seen UID                                  for each pod; and pods_run, if any but a static one runs
 #   place ID PARENT MAJOR:MINOR ROOT POINT TYPE   for each mount of the machine
 #   listed POINT, noauto POINT                for the lines of fstab
-# RUNS is yes, no, or watches: the container does not run, and would follow the mounts below, as a provisioner does.
+# RUNS is yes or no.
 # The records have the pods' variables, so only paths leave the node.
 # guard:            { echo database; cat FILE; } | awk "$KR_VOLUMES"
 # leaves the node:  [{"source":"/k/pods/1/containers/db/2"},{"destination":"/data","source":"/mnt/pgdata"}]
@@ -51,7 +51,7 @@ KR_VOLUMES=$KR_FSTAB'
       if (is_docker) line = part[n] ~ /^"[^"]*","Destination":"[^"]*","RW":true/ ? "" : "\"ro\""
       else line = match(part[n], /"options": *\[[^]]*/) ? substr(part[n], RSTART, RLENGTH) : ""
       if (line ~ /"r?ro"/ && source !~ /\/pods\//) continue
-      use(source, name, runs == "no" && part[n] ~ /^[^{}]*"r(slave|shared)"/ ? "watches" : runs, inside[to])
+      use(source, name, runs, inside[to])
     }
   }
   function whole(file,   line, record) {
@@ -202,10 +202,10 @@ kr_volumes() {
   ! kr_volumes_doubt "$1" || kr_read=doubt
   [ "$kr_read" = running ] || KR_USES=$({ kr_volumes_running; kr_volumes_stored; } | awk "$KR_VOLUMES")
   kr_text volumes "$KR_USES"
-  printf '%s\n' "$KR_USES" | while IFS=$TAB read -r kr_k kr_a _ kr_b _ kr_w; do
+  printf '%s\n' "$KR_USES" | while IFS=$TAB read -r kr_k kr_a _ _ _ kr_w; do
     case $kr_k:$kr_w in
       use:*/pods/*) ;;
-      use:*) kr_volumes_real "$kr_w"; [ "$kr_b" != no ] || kr_volumes_bare ;;
+      use:*) kr_volumes_real "$kr_w" ;;
       noauto:*) ! kr_volumes_idle "$kr_a" || kr_val idle_mount "$kr_a" ;;
       listed:*) case $KR_USES in *"$TAB$kr_a$TAB"*) ;; *) kr_volumes_real "$kr_a" ;; esac ;;
     esac

@@ -35,7 +35,7 @@ StepKind(
     doc="""Stop a kubelet that would start a pod whose volume is not mounted.
 
 Only on a worker that runs no pod yet, as after a boot without an API server. The rest of the cluster can then be
-repaired. Once the file system is mounted, M(kuberevive.cluster.kubelet_start) starts the kubelet again; so does a
-reboot.
+repaired. Once the file system is mounted, or an API server shows that the volume is on another one,
+M(kuberevive.cluster.kubelet_start) starts the kubelet again; so does a reboot.
 """,
 ).register()

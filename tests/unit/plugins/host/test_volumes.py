@@ -27,6 +27,11 @@ def found(cluster):
     return {f.code: f.summary for f in findings}
 
 
+def doubt(cluster):
+    outcomes = judge(cluster, ["host"])[1]
+    return " ".join(o.why for o in outcomes if (o.code, o.host, o.state) == (UNMOUNTED, "w1", "could_not_tell"))
+
+
 def with_api(cluster, *volumes):
     return changed(cluster, "m1", "controllers", volumes=volumes)
 
@@ -79,7 +84,8 @@ def test_a_pod_runs_while_its_mount_is_missing(site, runs, words):
 def test_the_path_of_a_local_volume_comes_from_the_log_or_the_api(site):
     site.fstab = LOST_DISK
     cluster = site.pod(local="pgdata").on(kubelet_off(today()))
-    assert "the volume pgdata of store/db-0 may be on /mnt/pgdata" in found(cluster)[UNMOUNTED]
+    assert found(cluster) == {}
+    assert "the volume pgdata of store/db-0 may be on /mnt/pgdata" in doubt(cluster)
     certain = "the volume pgdata (/mnt/pgdata) of store/db-0 is on /mnt/pgdata"
     assert certain in found(with_api(cluster, PGDATA))[UNMOUNTED]
     assert found(with_api(cluster, PGDATA._replace(path="/srv/pgdata"))) == {}
@@ -102,8 +108,6 @@ def test_a_drained_node_has_no_record_of_its_volume(site):
         ({"path": "/mnt/my data"}, r"/dev/sdb /mnt/my\040data xfs nofail", "", "is on /mnt/my data"),
         ({"path": "/mnt/pgdata", "static": True}, LOST_DISK, "", "is on /mnt/pgdata"),
         ({"path": "/mnt/pgdata", "container": "etcd"}, LOST_DISK, "", "is on /mnt/pgdata"),
-        ({"subpath": "data"}, LOST_DISK, "", "the volume data of store/db-0 may be on"),
-        ({"path": "/mnt/pgdata", "unrecorded": True}, LOST_DISK, "", "of store/db-0 may be on"),
     ],
 )
 def test_other_missing_mounts(site, pod, fstab, units, words):
@@ -190,23 +194,19 @@ def test_only_bound_directories_of_nodes_leave_the_master(shell):
     assert "far" not in said
 
 
-@pytest.mark.parametrize(
-    ("pod", "has_data", "is_found"),
-    [
-        ({"local": "pgdata"}, False, True),
-        ({"local": "pgdata"}, True, False),
-        ({"path": "/base/db"}, False, True),
-        ({"path": "/base/db"}, True, False),  # somebody has cleaned up
-        ({"path": ""}, False, False),
-        ({"path": "/base/db", "propagation": "rslave"}, False, False),  # a provisioner on a node without disks
-    ],
-)
-def test_a_disk_that_is_in_no_file_leaves_an_empty_directory(site, tmp_path, pod, has_data, is_found):
+@pytest.mark.parametrize("pod", [{"subpath": "data"}, {"path": "/mnt/pgdata", "unrecorded": True}])
+def test_a_host_path_that_the_node_has_lost_is_unknown(site, pod):
+    site.fstab = LOST_DISK
+    assert "of store/db-0 may be on /mnt/pgdata" in doubt(site.pod(**pod).on(kubelet_off(today())))
+
+
+@pytest.mark.parametrize("has_data", [False, True])
+def test_an_empty_local_volume_is_only_a_hint(site, tmp_path, has_data):
     disk = tmp_path / "disk"
     disk.mkdir()
     if has_data:
         (disk / ".orders").touch()
-    site.logged("pgdata", str(disk)).pod(**{key: f"{disk}{it}" if key == "path" else it for key, it in pod.items()})
-    summary = found(site.on(kubelet_off(today()))).get(UNMOUNTED, "")
-    assert ("the pod has run, but /disk is empty" in summary) is is_found
-    assert found(site.on(today())) == {}
+    cluster = site.logged("pgdata", str(disk)).pod(local="pgdata").on(kubelet_off(today()))
+    assert found(cluster) == {}
+    assert ("pgdata (/disk) of store/db-0 is empty" in doubt(cluster)) is not has_data
+    assert doubt(site.on(today())) == ""

@@ -83,6 +83,12 @@ def compared(objects, *more, allow=(), **pods):
     return changes_since(cluster, "m1", "/a.db"), cluster
 
 
+def test_the_host_paths_of_a_pod_are_read():
+    volume = coded(1, text(1, "uploads") + coded(2, coded(1, text(1, "/mnt/uploads"))))
+    placed = snapshot(stored("pods", "shop/web", volume))
+    assert placed.pods["old-web"].host_paths == ("/mnt/uploads",)
+
+
 def test_the_file_is_read():
     placed = snapshot(*DB, pod("report", "w1", phase="Succeeded"))
     assert placed.pods == {"old-db-0": StoredPod("shop/db-0", "w1", ("shop/data-db-0",), ("nfs",))}
