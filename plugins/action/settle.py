@@ -47,14 +47,16 @@ class ActionModule(StepBase):
             return {"changed": False, "settled": False, "waits": why, "msg": why}
         groups = groups_of(variables) if node.is_master else {}  # a worker waits for its own kubelet only
         names = [*groups.get("masters", []), *groups.get("workers", [])]
+        blocked = {str(host): str(finding) for host, finding in (self._task.args.get("stuck_on") or {}).items()}
         args = wait_args(
             node,
             [n for name in names if (n := self.store.node(name)) is not None and not n.is_etcd_only],
             datetime.now(timezone.utc),
+            blocked,
         )
         args["canary"] = f"kuberevive-canary-{names_of(node)[0].lower()}" if self._wants("canary", False) else ""
         args["leaders"] = self._wants("leaders", True)
-        args["stuck"] = str(self._task.args.get("stuck") or "")
+        args["stuck"] = str(self._task.args.get("stuck") or blocked.get(self.host, ""))
         first = next(
             (n for n in groups.get("masters", []) if (m := self.store.node(n)) is not None and m.reachable), ""
         )

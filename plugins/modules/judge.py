@@ -183,8 +183,13 @@ unknown:
   type: list
   elements: dict
   returned: always
+stuck_on:
+  description: Each host or object with a problem that waiting does not cure, and the cause as C(code@host).
+  type: dict
+  returned: always
+  version_added: 2.1.0
 cannot_settle:
-  description: Whether something is wrong that waiting does not cure.
+  description: Whether something is wrong that waiting does not cure, and no other node is worth waiting for.
   type: bool
   returned: always
 may_change:

@@ -69,11 +69,16 @@ def _waiting(
 ) -> dict[str, Any]:
     """Return the result fields that tell the playbooks whether waiting can still help, and what is awaited."""
     findings = settling.expected(judgement.findings, cluster, done)
-    cannot_settle = report.cannot_settle(replace(judgement, findings=findings))
+    expected = replace(judgement, findings=findings)
+    cannot_settle = report.cannot_settle(expected) and not settling.others_may_settle(expected, cluster)
+    repaired = settling.repaired(cluster, done)
+    if proving.LAST_PHASE in phases:  # its steps come before the next wait
+        repaired |= {(step.host, code) for step in proving.late_steps(judgement, cluster) for code in step.codes}
     is_moving = any(f.settling for f in findings) or settling.is_unproven_yet(judgement, cluster)
     return {
         "settling": sum(f.settling for f in judgement.findings) + settling.is_unproven_yet(judgement, cluster),
-        "stuck": settling.stuck(findings, settling.repaired(cluster, done), phases),
+        "stuck": settling.stuck(findings, repaired, phases),
+        "stuck_on": settling.stuck_on(findings, repaired, phases),
         "cannot_settle": cannot_settle,
         "may_change": not cannot_settle and (settling.has_repaired(cluster) or is_moving),
         "awaits_restore": settling.awaits_restore(judgement),

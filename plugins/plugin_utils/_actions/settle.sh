@@ -10,7 +10,9 @@
 #   LEADERS    set to wait for the leases of the controllers, too, and for the Nodes to be Ready
 #   UNELECTED  the controllers that work without a lease
 #   ADDONS     the API paths of the Deployments and DaemonSets that must have a ready pod
-#   STUCK      a finding that needs a repair and explains the wait; the wait then ends once nothing changes
+#   STUCK      a finding of this node that needs a repair; the wait for this node then ends once nothing changes
+#   BLOCKED_BY a finding of any node that needs a repair. The add-ons and the Nodes BLOCKED_NODES then come last, and the
+#              wait for them ends once nothing changes
 #   MORE       set if the controller calls again after the time is up; nothing is written until then
 # What is tested, besides a ConfigMap:
 #   COVERED    the encrypted resources. All their objects are read, and a Secret is written
@@ -21,8 +23,10 @@
 # Needs: admin.sh backoffs.sh list.sh rows.sh
 # Requires: seconds
 # Optional: addons address at canary confs covered healthz image leaders more nodes peers stuck unasked unelected
-# Optional: works
+# Optional: blocked_by blocked_nodes works
 KR_SEEN=
+KR_NODES=${KR_ARG_NODES:-} KR_ADDONS=${KR_ARG_ADDONS:-} KR_LAST=${KR_ARG_BLOCKED_BY:-} KR_EXCUSE=
+[ -z "$KR_LAST" ] || KR_ADDONS=
 
 # kr_not_fresh: print the wanted leases that are older than 25 s, unless they were renewed since the first poll: the
 # clocks may differ. Stdin has the lines of kr_wanted, the leases of the first poll, a line @now, and the newest leases.
@@ -51,7 +55,7 @@ kr_wanted() {
   for kr_n in ${KR_ARG_LEADERS:+kube-controller-manager kube-scheduler}; do
     printf '%s\n' "${KR_ARG_UNELECTED:-}" | grep -qxF "$kr_n" || printf '@wanted kube-system/%s\n' "$kr_n"
   done
-  for kr_n in $KR_ARG_NODES; do printf '@wanted kube-node-lease/%s\n' "$kr_n"; done
+  for kr_n in $KR_NODES; do printf '@wanted kube-node-lease/%s\n' "$kr_n"; done
 }
 
 # kr_leases KUBECONFIG: print a row for each lease of a node or of a controller.
@@ -75,9 +79,10 @@ kr_read() {
 # kr_code_in RESPONSE: print the first HTTP code or error of curl in the response.
 kr_code_in() { printf '%s\n' "$1" | grep -E '^(@code=|curl: )' | head -n 1; }
 
-# kr_look: set KR_WAITS to the first thing that does not work yet, or to nothing, and KR_STALE to the old leases.
+# kr_look: set KR_WAITS to the first thing that does not work yet, or to nothing, and KR_STALE to the old leases. Set
+# KR_FOR_OTHERS if that is one of the Nodes, for which no finding of this node is an excuse.
 kr_look() {
-  KR_WAITS='' KR_STALE=''
+  KR_WAITS='' KR_STALE='' KR_FOR_OTHERS=''
   if [ -n "$KR_ARG_HEALTHZ" ] && ! kr_get /dev/null 3 "http://$KR_ARG_HEALTHZ/healthz" | grep -qx '@code=200'; then
     KR_WAITS="its kubelet to be healthy"
     return
@@ -90,6 +95,7 @@ kr_look() {
   [ -z "$kr_why" ] || { KR_WAITS="the leases to be readable from its kube-apiserver ($kr_why)"; return; }
   [ -n "$KR_SEEN" ] || KR_SEEN=$KR_LEASES
   KR_STALE=$({ kr_wanted; printf '%s\n@now\n%s\n' "$KR_SEEN" "$KR_LEASES"; } | kr_not_fresh)
+  case $KR_STALE in *kube-node-lease/*) KR_FOR_OTHERS=yes ;; esac
   if [ -n "$KR_STALE" ]; then KR_WAITS="these leases to be renewed: ${KR_STALE% }"; return; fi
   [ -n "$KR_ARG_LEADERS" ] || return 0
   kr_table=$(kr_list "$KR_CONF" 9 "/api/v1/nodes?includeObject=None" | kr_rows node)
@@ -99,8 +105,8 @@ kr_look() {
     $1 == "@wanted" { if (sub(/^kube-node-lease\//, "", $2)) w[++n] = $2; next }
     $2 ~ /^Ready(,|$)/ { ready[$1] = 1 }
     END { for (i = 1; i <= n; i++) if (!(w[i] in ready)) printf " %s", w[i] }')
-  if [ -n "$kr_old" ]; then KR_WAITS="these nodes to be Ready:$kr_old"; return; fi
-  for kr_addon in ${KR_ARG_ADDONS:-}; do
+  if [ -n "$kr_old" ]; then KR_WAITS="these nodes to be Ready:$kr_old" KR_FOR_OTHERS=yes; return; fi
+  for kr_addon in $KR_ADDONS; do
     kr_send_as_admin 8 GET "$kr_addon?pretty=0"
     case $KR_CODE:$KR_BODY in
       200:*'"readyReplicas":'[1-9]* | 200:*'"numberReady":'[1-9]*) ;;
@@ -108,6 +114,14 @@ kr_look() {
       200:*) KR_WAITS="a pod of ${kr_addon##*/} to be ready" ;;
     esac
   done
+}
+
+# kr_look_in_order: as kr_look. Once all else works, go on with what an open problem may block.
+kr_look_in_order() {
+  kr_look
+  [ -z "$KR_WAITS" ] && [ -n "$KR_LAST" ] || return 0
+  KR_NODES="$KR_NODES$NL${KR_ARG_BLOCKED_NODES:-}" KR_ADDONS=${KR_ARG_ADDONS:-} KR_EXCUSE=$KR_LAST KR_LAST=
+  kr_look
 }
 
 KR_POLICY='refused by policy: '
@@ -249,17 +263,19 @@ kr_describe_failure() {
 }
 
 # kr_no_progress: succeed if a longer wait is useless, and set KR_NO_PROGRESS to the reason: curl is missing, or nothing
-# has changed for ten seconds while KR_ARG_STUCK needs a repair. A restarted process counts as a change.
+# has changed for ten seconds while a finding explains the wait. A restarted process counts as a change.
 kr_no_progress() {
   if ! kr_have curl; then
     KR_NO_PROGRESS="there is no curl on this node to query it with"
     return 0
   fi
-  [ -n "$KR_ARG_STUCK" ] || return 1
+  kr_finding=$KR_EXCUSE
+  [ -n "$kr_finding${KR_FOR_OTHERS:-}" ] || kr_finding=${KR_ARG_STUCK:-}
+  [ -n "$kr_finding" ] || return 1
   kr_sign="${KR_WAITS%% after *} $(kr_started etcd) $(kr_started kube-apiserver)"
   if [ "$kr_sign" != "$KR_SIGN" ]; then KR_SIGN=$kr_sign KR_MOVED=$KR_TICK; fi
   [ $((KR_TICK - KR_MOVED)) -ge 10 ] || return 1
-  KR_NO_PROGRESS="nothing has changed for 10 s, and $KR_ARG_STUCK needs a repair"
+  KR_NO_PROGRESS="nothing has changed for 10 s, and $kr_finding needs a repair"
 }
 
 kr_tick
@@ -267,7 +283,7 @@ kr_begun=$KR_TICK
 KR_SIGN='' KR_MOVED=$KR_TICK KR_NO_PROGRESS='' KR_BACKOFF_AT=0
 while :; do
   kr_forget_unanswered
-  kr_look
+  kr_look_in_order
   kr_tick
   kr_took=$((KR_TICK - kr_begun))
   if [ "$KR_TICK" -ge "$KR_BACKOFF_AT" ]; then

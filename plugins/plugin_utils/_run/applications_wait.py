@@ -10,6 +10,7 @@ from .._diagnose.applications.following import CODES
 from .._diagnose.applications.outages import has_had_outage
 from .._diagnose.applications.progress import next_try, worth_waiting_until
 from .._diagnose.applications.wording import state_of, title_of
+from .._diagnose.views.leases import names_of
 from ..model import Cluster, Judgement
 from . import settling
 
@@ -38,10 +39,14 @@ class ApplicationsWait:
         down = {f.object: known[f.object] for f in judgement.findings if f.code in CODES and f.object in known}
         self._note(down, now)
         deadline = max(self.began, self._progress) + self.limit
-        if now >= deadline or settling.stuck(settling.expected(judgement.findings, cluster)):
+        if now >= deadline:
             return ""
+        blocked = settling.stuck_on(settling.expected(judgement.findings, cluster))
+        blocked_nodes = {name for node in cluster.nodes if node.name in blocked for name in names_of(node)}
         changed, is_recent = max(self.repaired, self._progress), has_had_outage(cluster, _RECENT)
-        for account in down.values():
+        for name, account in down.items():
+            if name in blocked or (account.pod and account.pod.node in blocked_nodes):
+                continue
             until = worth_waiting_until(account, cluster, changed, self.began if is_recent else 0)
             due = next_try(account.pod, cluster) if account.pod else 0
             if now < until and due < deadline:

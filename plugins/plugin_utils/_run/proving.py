@@ -148,7 +148,8 @@ def awaited(findings: Collection[Finding]) -> list[Finding]:
 def patience(judgement: Judgement, cluster: Cluster, seconds: int) -> int:
     """Return how many of these seconds the failed functions are worth waiting for.
 
-    The wait is brief if something seems to need a repair, because a starting add-on can look like a lasting fault.
+    The wait is brief if a repair follows, or if an open problem may explain all that fails: a starting add-on can look
+    like a lasting fault.
     """
     if has_stalled(cluster):
         return 0
@@ -158,8 +159,21 @@ def patience(judgement: Judgement, cluster: Cluster, seconds: int) -> int:
     is_behind = may_be_starting and bool(unserved(cluster)) and _has_answers(cluster)
     if not is_behind and not awaited(findings):
         return 0
-    is_stuck = settling.stuck(findings) or any(each.code == "host.unreachable" for each in findings)
-    return min(seconds, _BRIEFLY) if is_stuck or late_steps(judgement, cluster) else seconds
+    is_brief = _is_all_blocked(findings, cluster) or bool(late_steps(judgement, cluster))
+    return min(seconds, _BRIEFLY) if is_brief else seconds
+
+
+def _is_all_blocked(findings: tuple[Finding, ...], cluster: Cluster) -> bool:
+    """Tell whether a problem is open, and nothing is awaited on a node that has none."""
+    blocked = {*settling.stuck_on(findings), *(each.host for each in findings if each.code == "host.unreachable")}
+    if not blocked:
+        return False
+    known = {each.id: each for each in findings}
+    for finding in awaited(findings):
+        root = (finding, *causes_of(finding, known))[-1]
+        if root.settling and finding.host not in blocked and not finding.object:
+            return False
+    return not any(settling.starts_addon(node) for node in cluster.nodes if node.name not in blocked)
 
 
 def _has_answers(cluster: Cluster) -> bool:

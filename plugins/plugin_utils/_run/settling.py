@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from collections.abc import Collection, Iterable
+from collections.abc import Collection, Iterable, Mapping
 from dataclasses import replace
 from datetime import datetime
 from typing import Any
@@ -38,8 +38,11 @@ __all__ = [
     "has_repaired",
     "is_still",
     "is_unproven_yet",
+    "others_may_settle",
     "repaired",
+    "starts_addon",
     "stuck",
+    "stuck_on",
     "to_watch",
     "wait_args",
     "what_is_down",
@@ -107,8 +110,7 @@ def to_watch(judgement: Judgement, cluster: Cluster, *, has_waited: bool = False
     hopeful = [f for f in judgement.findings if f.settling and f.host in nodes and not repeats(f, cluster)]
     hosts = [each.host for each in hopeful if each.severity == "critical"]
     if has_waited or (unserved(cluster) and (hosts or judgement.unproven)):
-        waiting = ((name, node.kubelet.needs.pods.waiting) for name, node in nodes.items() if node.kubelet is not None)
-        hosts += [name for name, pods in waiting if any(role_of(workload_of(pod)) for pod in pods)]
+        hosts += [name for name, node in nodes.items() if starts_addon(node)]
         hosts += [each.host for each in judgement.unproven if each.host in nodes]
     if not has_waited and all(has_just_started(cluster, nodes[host]) for host in hosts):
         return {}
@@ -117,6 +119,11 @@ def to_watch(judgement: Judgement, cluster: Cluster, *, has_waited: bool = False
         host: sorted({name for each in hopeful if each.host == host for name in _PROGRAMS.get(each.code, ())})
         for host in (*central, *list(dict.fromkeys(hosts))[:_WATCHED])
     }
+
+
+def starts_addon(node: Node) -> bool:
+    """Tell whether the pod of an add-on waits on this node."""
+    return node.kubelet is not None and any(role_of(workload_of(pod)) for pod in node.kubelet.needs.pods.waiting)
 
 
 def what_is_down(judgement: Judgement, cluster: Cluster) -> set[str]:
@@ -144,20 +151,46 @@ def awaits_api(judgement: Judgement, cluster: Cluster) -> bool:
 
 
 def stuck(findings: tuple[Finding, ...], done: Collection[tuple[str, str]] = (), phases: Collection[str] = ()) -> str:
-    """Return the id of the first root cause of a critical finding that waiting will not resolve, or "".
+    """Return the id of the first root cause in stuck_on, or ""."""
+    return next(iter(stuck_on(findings, done, phases).values()), "")
+
+
+def stuck_on(
+    findings: tuple[Finding, ...], done: Collection[tuple[str, str]] = (), phases: Collection[str] = ()
+) -> dict[str, str]:
+    """Map each host or object with a critical finding that waiting will not resolve to the id of its root cause.
 
     Unreachable nodes do not count, nor do findings in `done` (see repaired) or those whose repair is in `phases`, which
-    run right after the wait.
+    run right after the wait. Nor does a host whose components are starting, unless the open problem stops one of them.
     """
     known = {f.id: f for f in findings}
-    for finding in findings:
-        if finding.severity != "critical":
-            continue
+    found: dict[str, str] = {}
+    stopped, starting = set[str](), set[str]()
+    for finding in (finding for finding in findings if finding.severity == "critical"):
         root = (finding, *causes_of(finding, known))[-1]
         is_due = root.repair in KINDS and KINDS[root.repair].phase in phases
-        if not root.settling and not is_due and root.code not in NO_OBSTACLE and (root.host, root.code) not in done:
-            return root.id
-    return ""
+        may_pass = root.settling or is_due or root.code in NO_OBSTACLE or (root.host, root.code) in done
+        if not may_pass:
+            found.setdefault(_subject(finding), root.id)
+        if finding.code in _PROGRAMS:
+            (starting if may_pass else stopped).add(finding.host)
+    return {subject: root for subject, root in found.items() if subject in stopped or subject not in starting}
+
+
+def _subject(finding: Finding) -> str:
+    """Return the host of the finding, or the object or the other node that this host only reports."""
+    is_reported = finding.code.startswith(("addon.", "node.")) and bool(finding.about)
+    return finding.object or (finding.about if is_reported else finding.host)
+
+
+def others_may_settle(judgement: Judgement, cluster: Cluster) -> bool:
+    """Tell whether a node without an open problem was repaired or is starting, and can expect an API server."""
+    blocked = stuck_on(judgement.findings)
+    masters = [node for node in cluster.masters if node.reachable]
+    has_api = any(node.name not in blocked or (node.apiserver and node.apiserver.serves) for node in masters)
+    repaired_hosts = {host for (__, host), state in cluster.attempts.items() if state == "done"}
+    starting = {finding.host for finding in judgement.findings if finding.settling and _subject(finding) not in blocked}
+    return has_api and not awaits_restore(judgement) and bool((repaired_hosts | starting) - blocked.keys())
 
 
 def awaits_restore(judgement: Judgement) -> bool:
@@ -176,8 +209,10 @@ def repaired(cluster: Cluster, steps: Iterable[StepReport]) -> set[tuple[str, st
     }
 
 
-def wait_args(node: Node, nodes: list[Node], now: datetime) -> dict[str, Any]:
-    """Return the arguments with which settle.sh on `node` waits for `nodes`."""
+def wait_args(node: Node, nodes: list[Node], now: datetime, blocked: Mapping[str, str] | None = None) -> dict[str, Any]:
+    """Return the arguments with which settle.sh on `node` waits for `nodes`. `blocked` is the result of stuck_on."""
+    blocked = blocked or {}
+    names = _object_names(nodes)
     api = node.apiserver if node.is_master and node.apiserver is not None and node.apiserver.present else None
     encryption = api.encryption if api is not None else None
     rules = encryption.rules if encryption is not None else ()
@@ -195,7 +230,9 @@ def wait_args(node: Node, nodes: list[Node], now: datetime) -> dict[str, Any]:
         "healthz": node.kubelet.healthz_at if node.kubelet else "",
         **asking_args(replace(node, apiserver=api)),
         "confs": node.layout.admin_confs,
-        "nodes": _object_names(nodes),
+        "nodes": [name for host, name in names.items() if host not in blocked],
+        "blocked_nodes": [name for host, name in names.items() if host in blocked],
+        "blocked_by": next(iter(blocked.values()), ""),
     }
 
 
@@ -221,8 +258,8 @@ def _serves(node: Node) -> bool:
     return node.reachable and node.is_master and node.apiserver is not None and node.apiserver.listening
 
 
-def _object_names(nodes: list[Node]) -> list[str]:
-    """Return the Node object name of each reachable node, or the most likely name."""
+def _object_names(nodes: list[Node]) -> dict[str, str]:
+    """Map each reachable host to the name of its Node object, or to the most likely name."""
     known = {x.name for n in nodes if n.controllers is not None for x in n.controllers.nodes}
-    called = [names_of(n) for n in nodes if n.reachable]
-    return [next((name for name in names if name in known), names[0]) for names in called]
+    called = {n.name: names_of(n) for n in nodes if n.reachable}
+    return {host: next((name for name in names if name in known), names[0]) for host, names in called.items()}

@@ -12,7 +12,7 @@
   kuberevive.cluster.settle:
     seconds: 150
     leaders: false
-    stuck: "{{ survey_judgement.stuck }}"
+    stuck_on: "{{ survey_judgement.stuck_on }}"
   when:
     - not ansible_check_mode
     - survey_judgement.awaits_api

@@ -5,8 +5,10 @@
     state: started
     if_repaired: "{{ not survey_is_recovery | default(false) }}"
     # After an outage, a kubelet waits for up to a minute before it watches pods again.
-    seconds: "{{ 150 if survey_judgement.may_change else 20 if survey_judgement.cannot_settle else 60 }}"
-    garbage: "{{ inventory_hostname == survey_judgement.canary_on | first and not survey_judgement.cannot_settle }}"
+    seconds: "{{ 20 if survey_is_stuck else 150 if survey_judgement.may_change else 60 }}"
+    garbage: "{{ inventory_hostname == survey_judgement.canary_on | first and not survey_is_stuck }}"
+  vars:
+    survey_is_stuck: "{{ survey_judgement.cannot_settle or inventory_hostname in survey_judgement.stuck_on }}"
   when:
     - kuberevive_canary_pods | kuberevive.cluster.typed('bool')
     - inventory_hostname in survey_judgement.canary_on

@@ -6,6 +6,7 @@
   kuberevive.cluster.settle:
     seconds: "{{ kuberevive_settle_seconds | kuberevive.cluster.typed('seconds') | int }}"
     canary: true
+    stuck_on: "{{ survey_judgement.stuck_on }}"
   when: survey_judgement.kinds | intersect(['kubelet_start', 'runtime_start']) | length > 0
 
 - name: Test the functions again

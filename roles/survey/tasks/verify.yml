@@ -10,7 +10,7 @@
   kuberevive.cluster.settle:
     seconds: "{{ kuberevive_settle_seconds | kuberevive.cluster.typed('seconds') | int if survey_judgement.may_change else 0 }}"
     canary: true
-    stuck: "{{ survey_judgement.stuck }}"
+    stuck_on: "{{ survey_judgement.stuck_on }}"
   when:
     - not ansible_check_mode
     - >-

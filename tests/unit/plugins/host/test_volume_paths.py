@@ -1,9 +1,15 @@
-"""The paths of volumes that a node has lost, from an API server and from the files of etcd."""
+"""The paths of volumes that a node has lost, as an API server tells them."""
 
 import pytest
 from builders.silent import compact, pod, volume
+from builders.small_steps import Machine
 
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._inspect.host.volume_paths import parse
+
+
+@pytest.fixture
+def machine(shell, tmp_path):
+    return Machine(tmp_path, shell)
 
 
 def read(machine, pods_status=200):

@@ -37,7 +37,7 @@ STUCK = "kubelet.down@w1"
 NEVER = "its kubelet to be healthy"
 
 
-def settle(shell: list[str], place: Path, looks: str, stuck: str = "", tools: str = "curl") -> Answer:
+def settle(shell: list[str], place: Path, looks: str, stuck: str = "", tools: str = "curl", **more: str) -> Answer:
     """settle.sh with a clock of its own: each look takes two seconds. looks: sh that says what is still waited for."""
     stand_ins = f"""kr_tick() {{ KR_TICK=$(cat {place}/clock); }}
     sleep() {{ echo $(($(cat {place}/clock) + 2)) >{place}/clock; }}
@@ -47,7 +47,7 @@ def settle(shell: list[str], place: Path, looks: str, stuck: str = "", tools: st
     loop = f"kr_look() {{ {looks}; }}\n"
     (place / "clock").write_text("100\n")
     args = {"seconds": "60", "healthz": "", "address": "", "port": "", "canary": "", "leaders": "", "stuck": stuck}
-    head = [f"KR_ARG_{k.upper()}={shlex.quote(v)}" for k, v in args.items()]
+    head = [f"KR_ARG_{k.upper()}={shlex.quote(v)}" for k, v in (args | more).items()]
     lib, script = (sh_text(name) for name in ("lib.sh", "settle.sh"))
     begin = script.rindex("kr_tick\nkr_begun")
     text = "\n".join(
@@ -67,6 +67,21 @@ def test_what_cannot_pass_by_itself_is_not_waited_for(
     assert answer.done, answer
     assert (answer.values["took"], answer.values["waits"]) == (took, NEVER)
     assert (f"{STUCK} needs a repair" in answer.values.get("no_progress", "")) is bool(finding)
+
+
+def test_a_blocked_node_is_given_up_only_after_the_others_work(shell: list[str], tmp_path: Path) -> None:
+    """The API server needs 30 s, in which nothing changes. The lease of w1 never comes."""
+    looks = f"""KR_WAITS=
+    case $KR_NODES in *w1*) KR_WAITS="the lease of w1" ;; esac
+    [ "$(cat {tmp_path}/clock)" -ge 130 ] || KR_WAITS=kube-apiserver"""
+    answer = settle(shell, tmp_path, looks, nodes="m1", blocked_nodes="w1", blocked_by=STUCK)
+    assert (answer.values["took"], answer.values["waits"]) == ("40", "the lease of w1")
+    assert f"{STUCK} needs a repair" in answer.values["no_progress"]
+
+
+def test_the_problem_of_a_master_does_not_end_its_wait_for_other_nodes(shell: list[str], tmp_path: Path) -> None:
+    answer = settle(shell, tmp_path, "KR_WAITS='the lease of w2' KR_FOR_OTHERS=yes", "host.disk_failing@m1")
+    assert answer.values["took"] == "60"
 
 
 def test_what_moves_is_waited_for(shell: list[str], tmp_path: Path) -> None:
