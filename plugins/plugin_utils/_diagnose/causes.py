@@ -19,7 +19,7 @@ from dataclasses import replace
 from ..model import LAYERS, Cluster, Finding, Node, Severity, once
 from .applications.accounts import account_of
 from .common.functions import with_breakers
-from .common.node_gates import is_critical, lacks_inodes
+from .common.node_gates import is_critical, is_out_of_inodes
 from .comparing.files import held_files
 from .complaints.following import with_error_causes
 from .edits.components import COMPONENTS_OF, RUNTIME
@@ -158,7 +158,7 @@ def _failing_disk(finding: Finding, cluster: Cluster) -> str:
     writable = [disk for disk in host.disks if not disk.read_only]
     if any(map(is_critical, writable)):
         return f"host.disk_full@{finding.host}"
-    if any(map(lacks_inodes, writable)):
+    if any(map(is_out_of_inodes, writable)):
         return f"host.inodes_exhausted@{finding.host}"
     return ""
 

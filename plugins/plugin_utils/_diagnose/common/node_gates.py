@@ -28,6 +28,7 @@ __all__ = [
     "is_gone",
     "is_half_rebuilt",
     "is_low",
+    "is_out_of_inodes",
     "is_short_of_room",
     "lacks_inodes",
     "lost_etcd_setup",
@@ -69,8 +70,8 @@ def expected_down(settings: Mapping[str, object]) -> frozenset[str]:
 
 
 def is_critical(disk: Disk) -> bool:
-    """Tell whether the disk has less than 2 % or 100 MB free: writes fail, or will within minutes."""
-    return disk.free < 100_000_000 or disk.free < disk.size * 0.02
+    """Tell whether the disk has less than 100 MB free, whatever its size: writes fail, or will within minutes."""
+    return disk.free < 100_000_000
 
 
 def is_low(disk: Disk) -> bool:
@@ -82,6 +83,11 @@ def is_short_of_room(node: Node, directory: str) -> bool:
     """Tell whether the directory's file system is low on space, so that nothing large may be written there."""
     disk = disk_with(node, directory)
     return disk is not None and is_low(disk)
+
+
+def is_out_of_inodes(disk: Disk) -> bool:
+    """Tell whether so few inodes are free that no file can be created, now or within minutes."""
+    return lacks_inodes(disk) and disk.inodes_free <= 1000
 
 
 def lacks_inodes(disk: Disk) -> bool:

@@ -14,7 +14,7 @@ from ...model import Cluster, Node, facts_of, once
 from ..common.checklist import CouldNotTell, Found, NotApplicable, Ok, Verdict, check
 from ..common.failure_rules import match_last_line
 from ..common.file_systems import FSCK, disk_lines, stopped_by_corruption
-from ..common.node_gates import _vital, clock_problem, is_critical, is_low, lacks_inodes, usual_skew
+from ..common.node_gates import _vital, clock_problem, is_critical, is_low, is_out_of_inodes, lacks_inodes, usual_skew
 from ..common.sizes import human
 from ..scheduling.pressure import pressing_logs
 from ..workloads.addons import system_workloads
@@ -92,7 +92,7 @@ def _full(node: Node, host: HostFacts) -> Iterator[Verdict]:
     vital="it is unknown whether a disk has free inodes; without them, no file can be created",
 )
 def _inodes(node: Node, cluster: Cluster) -> Verdict:
-    """A file system of Kubernetes has no free inodes.
+    """A file system of Kubernetes has no free inodes. A warning at 2 %.
 
     Repair: `disk_space`.
     """
@@ -105,9 +105,10 @@ def _disks_without_inodes(host: HostFacts) -> Iterator[Verdict]:
         if disk.read_only or not lacks_inodes(disk):
             continue
         crowded_directories = tuple(f"{c.files} files in {c.path}" for c in host.crowded_directories)
+        is_out = is_out_of_inodes(disk)
         yield Found(
-            "critical",
-            f"{disk.mount} has no inodes left: {disk.inodes_free} of {disk.inodes} are free",
+            "critical" if is_out else "warning",
+            f"{disk.mount} has {'no' if is_out else 'few'} inodes left: {disk.inodes_free} of {disk.inodes} are free",
             (f"{disk.mount} ({disk.device}, {disk.fstype}) contains {', '.join(disk.holds)}", *crowded_directories),
         )
 

@@ -4,11 +4,11 @@ from __future__ import annotations
 
 import re
 from collections.abc import Iterable, Iterator
-from dataclasses import dataclass
+from dataclasses import dataclass, replace
 from functools import cached_property
 from typing import NamedTuple
 
-from ..._diagnose.common.node_gates import is_critical
+from ..._diagnose.common.node_gates import is_critical, is_out_of_inodes
 from ..._diagnose.common.sizes import human
 from ..._inspect.host.host import Disk, HostFacts
 from ..._inspect.host.reclaimable import Candidate
@@ -17,6 +17,10 @@ from ..registry import Refuse
 __all__ = ["Choice", "Need", "Pick", "choose", "series_of"]
 
 _WRITABLE = 100 * 1024**2  # bytes, with which programs can write again
+# The most that goes without consent of an application's files, on a disk of any size: of those that have filled the
+# disk, and of others. If the finding takes more, the step only lets programs write again.
+_OF_CULPRIT, _UNASKED = 16 * 1024**3, 1024**3  # bytes
+_UNASKED_INODES = 20_000
 _MARGIN = 256 * 1024**2  # bytes at most
 # A log or a series of files with this share of the disk has helped to fill it.
 _CAUSE = 0.10
@@ -69,7 +73,7 @@ class Need:
     @property
     def is_full(self) -> bool:
         """Tell whether writes fail, or will within minutes."""
-        return self.of_inodes or is_critical(self.disk)
+        return is_out_of_inodes(self.disk) if self.of_inodes else is_critical(self.disk)
 
     @property
     def enough(self) -> int:
@@ -77,6 +81,13 @@ class Need:
         if self.of_inodes:
             return self.size // 50 + 1
         return max(self.size // 10 + 1, _WRITABLE) if self.target else 0
+
+    @property
+    def usable(self) -> int:
+        """Return how much should be free so that programs can write for a while."""
+        if self.of_inodes:
+            return min(self.enough, _UNASKED_INODES)
+        return min(self.target, 2 * max(self.size // 50, _WRITABLE), _UNASKED)
 
     @property
     def mails(self) -> int:
@@ -142,6 +153,8 @@ class Choice:
 
     need: Need
     picks: tuple[Pick, ...]
+    # It takes more of an application's files than a full disk justifies.
+    is_large: bool = False
 
     @property
     def gain(self) -> int:
@@ -150,9 +163,11 @@ class Choice:
 
     @property
     def asked(self) -> tuple[Candidate, ...]:
-        """Return the files that need consent: on a full disk security logs, otherwise all that is the site's."""
-        files = (pick.file for pick in self.picks)
-        return tuple(file for file in files if (file.rung in _SECURITY if self.need.is_full else not _is_own(file)))
+        """Return the files that need consent: the site's, but on a full disk only security logs and large amounts."""
+        files = [pick.file for pick in self.picks]
+        if not self.need.is_full:
+            return tuple(file for file in files if not _is_own(file))
+        return tuple(file for file in files if file.rung in _SECURITY or (self.is_large and _is_of_application(file)))
 
     @property
     def is_enough(self) -> bool:
@@ -162,9 +177,11 @@ class Choice:
     @property
     def least(self) -> int:
         """Return how much must be free afterwards for the step to be worth its files."""
-        if not self.need.is_full or self.need.of_inodes:
-            return 0 if self.need.is_full and self.need.has_more else self.need.enough
-        return 0 if self.need.has_more else _next_level(self.need)
+        if not self.need.is_full:
+            return self.need.enough
+        if self.need.has_more:
+            return 0
+        return self.need.usable if self.need.of_inodes else _WRITABLE
 
 
 class _Group(NamedTuple):
@@ -207,16 +224,31 @@ def choose(need: Need, is_allowed: bool) -> Choice:
 def _when_full(need: Need, is_allowed: bool) -> Choice:
     """Choose for a full disk. A question must not delay a repair that needs none, but a consent spares other files."""
     whole = list(_order(need, need.target))
-    if (choice := _picked(need, whole, may_ask=is_allowed)).is_enough:
-        return choice
-    if need.has_more and (choice.picks or need.of_inodes):
-        return choice  # the next run lists further files
-    usable = list(_order(need, min(need.target, 2 * max(need.size // 50, _WRITABLE))))
-    lesser, asking = _picked(need, usable, may_ask=False), _picked(need, whole)
+    choice = _weighed(_picked(need, whole, may_ask=is_allowed))
+    if is_allowed or not choice.is_large:
+        if choice.is_enough:
+            return choice
+        if need.has_more and (choice.picks or need.of_inodes):
+            return choice  # the next run lists further files
+    usable = list(_order(need, need.usable))
+    lesser, asking = _picked(need, usable, may_ask=False), _weighed(_picked(need, whole))
     for other in (lesser, asking if asking.is_enough else _picked(need, usable)):
         if other.picks and need.free + other.gain >= other.least:
             return other
     raise _in_vain(need, choice)
+
+
+def _weighed(choice: Choice) -> Choice:
+    """Return the choice with is_large set. The last file of each kind does not count, because a file goes whole."""
+    need = choice.need
+    files = [pick.file for pick in choice.picks if _is_of_application(pick.file) and not pick.is_spare]
+    if need.of_inodes:
+        return replace(choice, is_large=len(files) > _UNASKED_INODES)
+    culprit = {file.path for file in need.causes[0]} if need.causes and _is_culprit(need, need.causes[0]) else set()
+    of_culprit = [file for file in files if file.path in culprit]
+    others = [file for file in files if file.path not in culprit]
+    excess = max(need.weight(of_culprit[:-1]) - _OF_CULPRIT, need.weight(others[:-1]) - _UNASKED)
+    return replace(choice, is_large=excess > need.for_etcd)
 
 
 def _order(need: Need, target: int) -> Iterator[_Group]:
@@ -255,11 +287,6 @@ def _picked(need: Need, order: Iterable[_Group], *, may_ask: bool = True) -> Cho
     return Choice(need, tuple(picks.values()))
 
 
-def _next_level(need: Need) -> int:
-    """Return the free bytes with which a full disk is better off: programs can write, or it is only low."""
-    return _WRITABLE if need.free < _WRITABLE else need.size // 50 + 1
-
-
 def _by_age(file: Candidate) -> tuple[bool, int, int, str]:
     """Return the sort key of a file. Of two rotations of the same second, the higher number is the older one."""
     number = re.search(r"\.([0-9]{1,3})(?:\.[a-z]\w+)?$", file.path) if file.rung in _HISTORY else None
@@ -273,6 +300,10 @@ def _is_own(file: Candidate) -> bool:
 def _is_known(file: Candidate) -> bool:
     is_listed = file.rung == "journal" or _is_own(file) or bool(_KNOWN_LOG.fullmatch(file.path.removeprefix(_LOGS)))
     return is_listed and file.rung not in _SECURITY
+
+
+def _is_of_application(file: Candidate) -> bool:
+    return file.rung != "package" and not _is_known(file)
 
 
 def _is_culprit(need: Need, series: list[Candidate]) -> bool:

@@ -171,7 +171,7 @@ def test_an_image_as_root_is_neither_full_nor_locked(kind: str, device: str, mod
     [
         (0, "critical"),
         (99_000_000, "critical"),
-        (int(0.019 * 40 * GIB), "critical"),
+        (int(0.019 * 40 * GIB), "warning"),
         (3 * GIB, "warning"),
         (5 * GIB, ""),
     ],
@@ -241,7 +241,7 @@ def test_inodes() -> None:
     got = found(node(full))
     assert [f.code for f in got] == ["host.inodes_exhausted"]
     steps, _ = plan(cluster(node(full)), tuple(got))
-    assert steps[0].args["wants"] == ["inodes 40001 40001 200000 /"]
+    assert steps[0].args["wants"] == ["inodes 20000 40001 200000 /"]
     assert found(registry.KINDS["disk_space"].after(node(full), steps[0].args)) == []
     assert found(node(disk(inodes=0, inodes_free=0))) == []  # btrfs, xfs without a fixed number
 
