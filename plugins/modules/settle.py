@@ -14,7 +14,7 @@ description:
     kube-scheduler and of every reachable node are renewed, and until those nodes are Ready.
   - A control plane node without an admin kubeconfig can only wait for its kubelet and its kube-apiserver.
   - If the run has repaired nothing, the nodes are inspected during the wait, which ends once nothing advances.
-  - If the run has made a repair, and the node is not stuck, the kubelet of a control plane node is restarted when one of
+  - If the run has made a repair, the kubelet of a control plane node that is not stuck is restarted when one of
     the static pods of the control plane waits long for its next start. So is a scheduler that has not reached its API
     server yet, while no other one leads. Unanswered connections to the Service C(kubernetes) are
     dropped from the kernel's table, so that the pods' next packets reach it.

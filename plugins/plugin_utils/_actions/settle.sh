@@ -11,8 +11,8 @@
 #   UNELECTED  the controllers that work without a lease
 #   ADDONS     the API paths of the Deployments and DaemonSets that must have a ready pod
 #   STUCK      a finding of this node that needs a repair; the wait for this node then ends once nothing changes
-#   BLOCKED_BY a finding of any node that needs a repair. The add-ons and the Nodes BLOCKED_NODES then come last, and the
-#              wait for them ends once nothing changes
+#   BLOCKED_BY a finding of any node that needs a repair. The add-ons and the Nodes BLOCKED_NODES then come last, and
+#              the wait for them ends once nothing changes
 #   MORE       set if the controller calls again after the time is up; nothing is written until then
 # What is tested, besides a ConfigMap:
 #   COVERED    the encrypted resources. All their objects are read, and a Secret is written

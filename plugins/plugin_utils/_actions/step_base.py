@@ -18,6 +18,7 @@ from ansible.plugins.action import ActionBase
 
 from .._diagnose.common.functions import Proof, broken_by
 from .._diagnose.functions.table import proofs
+from .._diagnose.views.eviction import thresholds
 from .._inspect.edits.history import History
 from .._inspect.records import printable
 from .._repair.registry import KINDS
@@ -347,7 +348,8 @@ class StepBase(ActionBase):
             args = {**args, "seen_ago": seen, "began_ago": began, "is_first": self._is_first}
             script, self._is_first = f"as_seen.sh {script}", False
         limits = [f"KR_LIMIT={scaled(seconds)}", f"KR_GRACE={scaled(_GRACE)}", f"KR_HUNG={scaled(_HUNG)}"]
-        text = joined(script, [*self._assignments(script, args), *limits], str(args.get("runtime") or ""))
+        head = [*self._assignments(script, args), *limits, *self._evictions(at or self.host)]
+        text = joined(script, head, str(args.get("runtime") or ""))
         with self._action(at) as action:
             hear = partial(self._on_progress, at, seconds)
             answer = ask(action, text, scaled(seconds + _GRACE + _MARGIN), feed=feed, hear=hear)
@@ -418,6 +420,15 @@ class StepBase(ActionBase):
         failed = f"{title}: {why}" if why else ""
         lines, passing, to_do = tuple(answer.lines), tuple(answer.passing), tuple(answer.to_do)
         return Part(answer.changed, lines, answer.backup, failed, tuple(answer.diff), passing=passing, to_do=to_do)
+
+    def _evictions(self, host: str) -> list[str]:
+        """Return the sh assignment of the kubelet's thresholds for kr_must_stay, or none if they are unknown."""
+        node = self.store.node(host)
+        known = thresholds(node) if node is not None else None
+        if known is None:
+            return []
+        lines = "\n".join(f"{threshold.free // 1024} {threshold.directory}" for threshold in known)
+        return [f"KR_EVICTS={shlex.quote(lines)}"]
 
     def _assignments(self, script: str, args: Mapping[str, object]) -> list[str]:
         """Return the sh assignments that precede the script. Raise AnsibleError if an argument is missing."""

@@ -290,7 +290,7 @@ kr_backup() {
   printf '@backup %s\n' "$KR_BACKUP"
 }
 
-# kr_df PATH FIELD: print a column of df: 2 is the size, 4 the free space (KiB), 6 the mount point (may have spaces).
+# kr_df PATH FIELD: print a column of df: 1 is the device, 2 the size, 4 the free space (KiB), 6 the mount point.
 kr_df() {
   kr_limit 20 df -Pk "$1" 2>/dev/null | awk -v field="$2" '
     NR == 2 { if (field < 6) { print $field; exit } sub(/^.*[0-9]%[ \t]+/, ""); print }'
@@ -304,19 +304,6 @@ kr_one_disk() {
 
 # kr_mib KIB: print the size in MiB, rounded up.
 kr_mib() { echo "$((($1 + 1023) / 1024)) MiB"; }
-
-# kr_room DIR KIB STAY WHAT [OR]: refuse if writing KIB would leave less than STAY KiB free. STAY defaults to KIB or a
-# tenth of the disk, whichever is less (below a tenth, kubelet evicts pods). OR names another remedy.
-kr_room() {
-  kr_all=$(kr_df "$1" 2) kr_idle=$(kr_df "$1" 4)
-  [ -n "$kr_all" ] && [ -n "$kr_idle" ] ||
-    kr_refuse no_room "the free space of $1 could not be determined, and $4 needs $(kr_mib "$2") there"
-  kr_stay=${3:-$((kr_all / 10 < $2 ? kr_all / 10 : $2))}
-  [ $((kr_idle - $2)) -lt "$kr_stay" ] || return 0
-  kr_stay="$(kr_mib "$kr_stay") must stay free: free $(kr_mib $(($2 + kr_stay - kr_idle))) more${5:+, $5}"
-  kr_idle="$(kr_mib "$kr_idle") of $(kr_mib "$kr_all")"
-  kr_refuse no_room "$4 needs $(kr_mib "$2") in $1, where $kr_idle are free and $kr_stay"
-}
 
 # kr_carry FROM TO: move a path to another file system, completely or not at all.
 kr_carry() {

@@ -12,7 +12,10 @@ from .files import read_script, script_path, script_paths
 __all__ = ["SHARED", "assignments", "joined", "runtime_files", "unguarded"]
 
 # Every script gets these files.
-SHARED = ("base.sh", "lib.sh", "waiting.sh", "redact.sh", "process.sh", "kubeconfig.sh", "configs.sh", "unit_log.sh")
+SHARED = (
+    *("base.sh", "lib.sh", "room.sh", "waiting.sh", "redact.sh", "process.sh", "kubeconfig.sh", "configs.sh"),
+    "unit_log.sh",
+)
 
 
 def assignments(args: Mapping[str, Any]) -> list[str]:

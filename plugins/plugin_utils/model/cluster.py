@@ -111,6 +111,8 @@ class Node:
     silent: dict[str, SilentNode] | None = None
     # The pods that the node really runs; only read before a restore of etcd.
     running: Running | None = None
+    # Each program that has not answered in time -> what pace.sh says of it.
+    paces: dict[str, str] | None = None
 
     def seen(self, layer: str) -> datetime | None:
         """Return the time at which the layer was read."""

@@ -23,11 +23,20 @@ kr_trial_begin() {
   kr_make_bin
 }
 
+KR_TRIAL_LEAVES=102400 # KiB, also on a disk for which the kubelet evicts nothing
+
+# kr_trial_lend FILE NAME: copy a program into the trial, or refuse if its disk has no room for it.
+kr_trial_lend() {
+  kr_program_bytes=$(stat -L -c %s "$1") || return 1
+  kr_room "$KR_TRIAL/bin/" $((kr_program_bytes / 1024 + 1)) 0 "a program of the test restore"
+  cp -L "$1" "$KR_TRIAL/bin/$2"
+}
+
 # kr_trial_copy PROGRAM NAME: copy the program of the node's own process, and set kr_pid to that process.
 kr_trial_copy() {
   kr_wait 60 "$1 to be back from its restart" kr_own_process "$1"
   kr_pid=$(kr_own_process "$1") || kr_fail "$1 does not run on this node, and its program is needed"
-  [ -f "$KR_TRIAL/bin/$2" ] || cp "/proc/$kr_pid/exe" "$KR_TRIAL/bin/$2" || kr_fail "could not copy the program of $1"
+  [ -f "$KR_TRIAL/bin/$2" ] || kr_trial_lend "/proc/$kr_pid/exe" "$2" || kr_fail "could not copy the program of $1"
 }
 
 kr_trial_programs() {
@@ -36,7 +45,7 @@ kr_trial_programs() {
   kr_beside=$(readlink "/proc/$kr_pid/exe")
   for kr_name in etcdutl etcdctl; do
     for kr_at in "/proc/$kr_pid/root${kr_beside%/*}/$kr_name" "$(command -v "$kr_name")"; do
-      [ ! -f "$kr_at" ] || { cp -L "$kr_at" "$KR_TRIAL/bin/$kr_name"; break; }
+      [ ! -f "$kr_at" ] || { kr_trial_lend "$kr_at" "$kr_name"; break; }
     done
   done
   kr_find_restorer || kr_fail "there is no etcdutl beside etcd, and none on this node: install it"
@@ -115,8 +124,7 @@ kr_trial_etcd() {
     kr_have "$kr_tool" || kr_fail "there is no $kr_tool on this node: install it"
   done
   KR_BYTES=$(stat -c %s "$KR_ARG_FILE") || kr_fail "$KR_ARG_FILE is gone"
-  kr_disk=$(kr_df "$KR_TRIAL" 2)
-  kr_room "$KR_TRIAL" $((KR_BYTES / 1024 + 262144)) $((${kr_disk:-0} / 10)) "the test restore"
+  kr_room "$KR_TRIAL" $((KR_BYTES / 1024 + 262144)) "$KR_TRIAL_LEAVES" "the test restore"
   chmod 700 "$KR_TRIAL"/bin/*
   kr_limit 20 "$KR_TRIAL/bin/trial" --version >/dev/null 2>&1 && kr_find_restorer ||
     kr_fail "the programs of etcd cannot be run on this node, outside of a container"

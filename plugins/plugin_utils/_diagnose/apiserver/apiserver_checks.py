@@ -11,6 +11,7 @@ from ..common.shared_causes import CERT_UNUSABLE, CONTAINER_UNUSABLE, MEMBER_LOS
 from ..edits.failure import failure_of
 from ..edits.failures import with_reason
 from ..views.gone_hosts import gone_servers
+from ..views.pace import why_slow
 from ..workloads.pod_needs import kubelet_says
 from .health_probes import misdirected
 
@@ -177,6 +178,8 @@ def not_ready(node: Node, cluster: Cluster) -> Verdict:
         return CouldNotTell(facts.ask_error, lacks=facts.lacks)
     if facts.readyz == 200:
         return Ok()
+    if node.paces is not None and (slow := why_slow(node, "kube-apiserver")) and not _lacks_etcd(cluster):
+        return CouldNotTell(slow)
     where = f"https://{facts.endpoint}/readyz"
     if facts.at and facts.at != facts.address:
         where += f" (queried at {facts.at})"
@@ -201,6 +204,13 @@ def not_ready(node: Node, cluster: Cluster) -> Verdict:
         evidence = f"{where}: {facts.ask_error or 'no answer'}"
     found = Found("critical", summary, (evidence,), settling=True, quoted=facts.readyz_failed)
     return with_reason(found, node, cluster, "kube-apiserver")
+
+
+def _lacks_etcd(cluster: Cluster) -> bool:
+    """Tell whether every member of etcd is down or without a quorum, and not only slow. That silences an API server."""
+    members = [node for node in cluster.etcd_hosts if node.etcd is not None and node.etcd.here]
+    working = (node for node in members if (node.etcd and node.etcd.linearizable) or why_slow(node, "etcd"))
+    return bool(members) and not any(working)
 
 
 @check(

@@ -2,11 +2,12 @@
 
 from __future__ import annotations
 
+import re
 from collections.abc import Iterable, Sized
 from datetime import datetime
 from typing import TypeVar
 
-__all__ = ["age", "counted", "grouped", "human"]
+__all__ = ["age", "bytes_of", "counted", "grouped", "human"]
 
 K = TypeVar("K")
 V = TypeVar("V")
@@ -47,3 +48,14 @@ def age(moment: datetime | None, now: datetime) -> str:
     else:
         texts = f"{size / 60:.0f} minutes" if size >= 90 else "a minute"
     return f"{moment:%Y-%m-%d %H:%M} UTC ({texts} ago)" if seconds < 0 else f"{moment:%Y-%m-%d %H:%M} UTC (in {texts})"
+
+
+def bytes_of(text: str, whole: int) -> float:
+    """Return the bytes of a quantity of Kubernetes, or of a percentage of `whole`. The kubelet takes 100% for none."""
+    if share := re.fullmatch(r"(\d\d?(?:\.\d+)?)%", text):
+        return float(share[1]) * whole / 100
+    found = re.fullmatch(r"(\d+(?:\.\d+)?(?:e\d+)?)(?:([kKMGTPE])(i?))?", text)
+    if found is None:
+        return 0
+    power = "KMGTPE".index(found[2].upper()) + 1 if found[2] else 0
+    return float(found[1]) * float((1024 if found[3] else 1000) ** power)

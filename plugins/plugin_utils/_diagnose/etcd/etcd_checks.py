@@ -16,6 +16,7 @@ from ..edits.failures import with_reason
 from ..views import etcd_membership as view
 from ..views.etcd_log import obstacle
 from ..views.etcd_servers import asks_others_too
+from ..views.pace import why_slow
 from ..workloads.pod_needs import kubelet_says
 from .rolled_back import older_than_others
 
@@ -307,6 +308,9 @@ def member_unreachable(node: Node, cluster: Cluster) -> Verdict:
             f"{facts.endpoint}: its CA is an intermediate CA, "
             "which curl on this node does not trust without the root CA"
         )
+    # A member without a quorum is silent, too, so the finding stays unless the member was watched.
+    if node.paces is not None and (slow := why_slow(node, "etcd")):
+        return CouldNotTell(slow)
     evidence = tuple(line for line in (f"{facts.endpoint}: {facts.ask_error}", *seen.evidence) if line)
     voters = sum(not each.learner for each in facts.known_members)
     if voters > len(cluster.etcd_hosts):

@@ -284,7 +284,9 @@ def _with_stored_paths(facts: VolumeFacts, stored: Placed) -> Iterator[Use]:
     for uid in facts.unrecorded:
         if pod := stored.pods.get(uid):
             names = (stored.claims[claim].volume for claim in pod.claims if claim in stored.claims)
-            yield from (Use(uid, "", False, "", name) for name in names if stored.volumes.get(name, StoredVolume()).path)
+            yield from (
+                Use(uid, "", False, "", name) for name in names if stored.volumes.get(name, StoredVolume()).path
+            )
             yield from (Use(uid, "", False, path) for path in pod.host_paths)
 
 

@@ -16,6 +16,7 @@ from ..common.file_problems import FILE_PROBLEMS
 from ..common.file_systems import stopped_by_corruption
 from ..common.node_gates import was_reset
 from ..edits.failures import with_reason
+from ..views.pace import why_slow
 from ..views.static_pods import STRAY, shadows
 from .kubelet_config import lost_settings
 from .kubelet_flags_file import has_cut_flags, has_damaged_flags
@@ -269,6 +270,8 @@ def down(node: Node, cluster: Cluster) -> Verdict:
         )
     if kubelet.healthy:
         return Ok()
+    if slow := why_slow(node, "kubelet"):
+        return CouldNotTell(slow)
     state = f"unit {kubelet.active or 'unknown'}, {kubelet.enabled or 'unknown whether enabled'}"
     summary = "the kubelet is not healthy" if kubelet.running else "the kubelet is not running"
     health = f"healthz: {kubelet.healthz}" if kubelet.healthz else "healthz does not answer"

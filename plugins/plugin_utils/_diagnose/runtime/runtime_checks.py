@@ -13,6 +13,7 @@ from ..common.file_systems import stopped_by_corruption
 from ..common.node_gates import briefly
 from ..edits.failure import RUNTIME, failure_of
 from ..edits.failures import with_reason
+from ..views.pace import daemon_of, why_slow
 from .runtime import config_donors, config_problem, is_off
 from .runtime_data import corruption, damaged_images, without_layer
 
@@ -68,6 +69,8 @@ def _down(node: Node, cluster: Cluster) -> Verdict:
         if kubelet is not None and kubelet.is_own and kubelet.rule is not None and kubelet.rule.check == "socket":
             cause = cause or f"kubelet.down@{node.name}"
         return Found("critical", summary, evidence, cause=cause, quoted=(facts.socket,))
+    if slow := why_slow(node, daemon_of(node)):
+        return CouldNotTell(slow)
     if facts.hangs:
         summary = f"{facts.unit} hangs: it is running, but does not answer on {facts.socket}"
         silence = "it has neither listed its containers nor told its version in time"

@@ -124,6 +124,10 @@ class KubeletFacts:
     active_for: int | None = None
     # Address and port of its own health endpoint; empty: switched off.
     healthz_at: str = "127.0.0.1:10248"
+    # that port is open, but no answer came in time
+    is_healthz_late: bool = False
+    # "SETTING SIGNAL VALUE" for each threshold of free disk space; the value of a flag has all signals
+    evictions: tuple[str, ...] = ()
     # Why kubelet.conf cannot be used, or empty.
     kubeconfig_problem: str = ""
     # The files in its manifests directory, as it reads them.
@@ -259,6 +263,8 @@ def _running(section: Section) -> KubeletFacts:
         enabled=enablement(unit),
         load=unit.get("LoadState", ""),
         active_for=_active_for(section, unit),
+        is_healthz_late=section.value("healthz_late") == "yes",
+        evictions=section.all("eviction"),
         healthz_at=section.value("healthz_at", "127.0.0.1:10248"),
         serving_at=section.value("serving_at", "127.0.0.1:10250"),
         addresses=tuple((parts[0], parts[1]) for parts in addresses),

@@ -39,6 +39,12 @@ kr_kubelet_settings() {
     kr_setting "${kr_option%:*}" "${kr_option#*:}"
     [ -z "$KR_PICK" ] || kr_val setting "${kr_option%:*}=$KR_PICK"
   done
+  for kr_option in evictionHard:eviction-hard evictionSoft:eviction-soft; do
+    for kr_signal in nodefs imagefs; do
+      kr_setting "${kr_option%:*}.$kr_signal.available" "${kr_option#*:}"
+      [ -z "$KR_PICK" ] || kr_val eviction "${kr_option%:*} $kr_signal $KR_PICK"
+    done
+  done
 }
 
 # kr_kubelet_addresses: report each interface and address of this node, and whether the list is incomplete. Skip the
@@ -162,6 +168,7 @@ kr_kubelet_state() {
   kr_val healthz_at "$kr_url"
   [ -n "$kr_pid" ] && [ "$kr_port" != 0 ] && kr_health=$(kr_kubelet_healthz "$kr_at" "$kr_port")
   kr_val healthz "$kr_health"
+  if [ -n "$kr_pid" ] && [ -z "$kr_health" ] && kr_listens "$kr_port"; then kr_val healthz_late yes; fi
   if [ "$kr_health" != ok ] && [ "$kr_health" != listens ] && kr_have journalctl; then
     kr_ending journal kubelet kubelet "$KUBELET_TEXT" "$KUBELET_CONFIG"
   fi

@@ -39,6 +39,7 @@ _OF_CONFIG = re.compile(r"invalid .*config|unmarshal|unknown field|mutually excl
 _NAMES = ("etcd", "kube-apiserver", "kube-controller-manager", "kube-scheduler", "kube-vip", "haproxy", "keepalived")
 _STATES = {"nul": "full of NUL bytes", "dangling": "a dangling link", "not_a_file": "not a file"}
 _DOCKER = re.compile(r"(?P<id>[0-9a-f]{64}) k8s_(?P<name>[^_]+)_[^_]+_kube-system_(?P<uid>[^_]+)_\d+ ")
+_DEADLINE = re.compile(r"deadline ?exceeded", re.IGNORECASE)  # the client's own time limit
 _QUOTED_ERROR = re.compile(r'error="((?:[^"\\]|\\.)*)"')
 _LINK = re.compile(r"[^_ ]+_kube-system_(?P<name>.+)-(?P<id>[0-9a-f]{64}) (?:.*_(?P<uid>[^_/]+)/[^/]+|.*)/\d+\.log$")
 
@@ -123,7 +124,7 @@ class RuntimeFacts:
     crictl_problem: str = ""
     # what the client said if the daemon did not answer
     ask_error: str = ""
-    # it has not even told its version in time, after its list of containers had timed out
+    # it has not even told its version in time; Node.paces says whether it is only slow
     hangs: bool = False
     ending: Ending = field(default_factory=Ending)
 
@@ -144,7 +145,8 @@ def parse(section: Section) -> RuntimeFacts:
     path = section.value("config")
     config = section.files.get(path)
     asked = section.outputs.get("ask")
-    hangs = (again := section.outputs.get("ask_again")) is not None and again.rc != 0
+    last = section.outputs.get("ask_again") or asked
+    hangs = last is not None and last.rc != 0 and (last is not asked or bool(_DEADLINE.search(last.text)))
     there = section.value("socket_there") == "yes"
     shim = section.value("shim")
     cri_error = "" if _refused(refusals) else _not_loaded(refusals)

@@ -96,15 +96,10 @@ esac
 # The quorum rests on this member: neither its log nor kubelet may run out of room for the sake of a snapshot.
 kr_db=$((${KR_ARG_DB_SIZE:-0} / 1024))
 [ "$kr_db" -gt 0 ] || kr_refuse no_size "the size of the database of the member at $KR_ARG_PEER_ENDPOINT is unknown"
-kr_all=$(kr_df "$kr_v" 2)
-kr_stay=$((${kr_all:-0} / 10 > 2 * kr_db ? ${kr_all:-0} / 10 : 2 * kr_db))
-# Below 15 % free, the kubelet deletes images and evicts pods. If the disk is already below, it has another limit.
-kr_mark=$((${kr_all:-0} * 15 / 100)) kr_idle=$(kr_df "$kr_v" 4)
-[ "${kr_idle:-0}" -lt "$kr_mark" ] || [ "$kr_stay" -ge "$kr_mark" ] || kr_stay=$kr_mark
 kr_or="or save one on another disk of $(uname -n), and within ten minutes run again"
 kr_or="$kr_or with -e kuberevive_fresh_snapshot=PATH"
 [ -z "${KR_ARG_INTO:-}" ] || kr_or=
-kr_room "$kr_v" "$kr_db" "$kr_stay" "an etcd snapshot" "$kr_or"
+kr_room "$kr_v" "$kr_db" $((2 * kr_db)) "an etcd snapshot" "$kr_or"
 kr_s=$kr_v/etcd-snapshot.db KR_REASONS=
 KR_PART=$kr_s.part
 { kr_find_etcdctl && kr_save "with etcdctl" kr_by_etcdctl; } || kr_save "through the gateway" kr_by_gateway ||

@@ -13,8 +13,7 @@ kr_runs_in() { { echo '#!/bin/sh' >"$1/runs" && chmod 700 "$1/runs" && "$1/runs"
 kr_make_bin() {
   if kr_runs_in "$KR_TRIAL" && mkdir "$KR_TRIAL/bin"; then return 0; fi
   for kr_place in $KR_BIN_PLACES; do
-    kr_idle=$(kr_df "$kr_place" 4)
-    [ "${kr_idle:-0}" -ge 262144 ] && kr_bin=$(mktemp -d "$kr_place/.kuberevive-bin.XXXXXX" 2>/dev/null) || continue
+    kr_fits "$kr_place" 229376 32768 && kr_bin=$(mktemp -d "$kr_place/.kuberevive-bin.XXXXXX" 2>/dev/null) || continue
     if kr_runs_in "$kr_bin" && ln -s "$kr_bin" "$KR_TRIAL/bin"; then return 0; fi
     rm -rf "$kr_bin"
   done

@@ -44,8 +44,7 @@ kr_pack() {
   esac
   # Remove the exports that killed runs have left. Saved files lie deeper, and may have any name.
   find /var/lib/kuberevive -maxdepth 2 -name 'image-*.tar' -mmin +60 -exec rm -f {} + 2>/dev/null
-  # Require half a GiB, and leave a tenth of the disk free: below that, the kubelet evicts pods.
-  kr_room "$kr_v" 524288 "$(($(kr_df "$kr_v" 2) / 10))" "a copy of $KR_ARG_IMAGE"
+  kr_room "$kr_v" 524288 102400 "a copy of $KR_ARG_IMAGE"
   kr_file=$kr_v/image-$$.tar
   for kr_turn in 1 2 3 4 5 6; do
     [ "$kr_turn" -lt 6 ] && kr_export || { rm -f "$kr_file"; kr_fail "$KR_ARG_IMAGE could not be exported"; }

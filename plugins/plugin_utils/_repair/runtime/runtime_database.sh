@@ -75,8 +75,7 @@ set -- "$KR_ARG_ROOT"/${KR_ARG_PART:-io.containerd.*}
 [ -e "$1" ] || kr_refuse not_there "$1 does not exist: $KR_ARG_DAEMON has its data in another directory"
 if [ "$KR_ARG_UNIT" = containerd ]; then
   # The old images stay beside the new ones, and no garbage collection of the kubelet sees them.
-  kr_all=$(kr_df "$KR_ARG_ROOT" 2)
-  kr_room "$KR_ARG_ROOT" 1048576 "$((${kr_all:-0} * 15 / 100))" "a second copy of the images"
+  kr_room "$KR_ARG_ROOT" 1048576 102400 "a second copy of the images"
 fi
 [ -n "$KR_ARG_SHARED" ] || kr_of_kubernetes_only # last, because it asks for consent
 kr_no_obstacle

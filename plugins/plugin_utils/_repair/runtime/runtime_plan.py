@@ -14,6 +14,7 @@ from ..._diagnose.edits.components import RUNTIME
 from ..._diagnose.host.witness import testimonies
 from ..._diagnose.runtime.runtime import config_donors, is_masked, is_restorable
 from ..._diagnose.runtime.runtime_data import corruption
+from ..._diagnose.views.pace import daemon_of
 from ..._diagnose.workloads.pod_needs import image_donors
 from ..._inspect.pods.pod_needs import PodNeeds
 from ..._inspect.pods.pods import Pods
@@ -312,6 +313,8 @@ def _plan_start(node: Node, cluster: Cluster, findings: tuple[Finding, ...]) -> 
         "shim_socket": facts.socket,
         "lacks_cri": any(each.code == _NO_CRI for each in findings),
     }
+    if facts.hangs or facts.active != "active":
+        sh["daemon"] = daemon_of(node)
     return Planned(" and ".join(says), args, sh=sh)
 
 

@@ -3,9 +3,10 @@
 # runtime only if it runs, has not answered for half a minute or lacks its CRI plugin, and its containers outlive that
 # (KR_ARG_KEEPS).
 # Writes only: the runtime's own pid file.
-# Needs: runtime_lib.sh
+# KR_ARG_DAEMON: its process, unless it was seen to answer wrongly. It is then not restarted while it may only be slow.
+# Needs: pace.sh runtime_lib.sh
 # Requires: keeps shim shim_socket unit
-# Optional: lacks_cri
+# Optional: daemon lacks_cri
 
 # kr_stale_pid: move away a pid file that a dead Docker left. Docker 20.10 and older refuse to start with one.
 kr_stale_pid() {
@@ -20,6 +21,9 @@ kr_runtime_start() {
   if kr_runtime_active; then
     [ -z "${KR_ARG_LACKS_CRI:-}" ] && kr_wait 30 "$KR_ARG_UNIT to answer without a restart" kr_runtime_answers &&
       return 0
+    case ${KR_ARG_DAEMON:+$(kr_pace "$KR_ARG_DAEMON")} in
+      busy | overloaded) kr_refuse slow "$KR_ARG_UNIT does not answer, but may only be slow: wait, and run again" ;;
+    esac
     if [ -z "$KR_ARG_KEEPS" ]; then
       kr_ends="a restart would stop all containers of this node, because live-restore is off"
       kr_refuse ends_containers \

@@ -200,3 +200,29 @@ def test_a_snapshot_is_not_taken_into_memory(shell: list[str], tmp_path: Path) -
         f"@refused no_room {tmp_path}/vault has no space for an etcd snapshot, and {tmp_path}/run/try is in memory"
         in done.stdout
     )
+
+
+@pytest.mark.parametrize(
+    ("evicts", "free", "least", "fits"),
+    [
+        (None, 16, "0", False),  # the kubelet's defaults: the write would cross 15 %
+        (None, 18, "0", True),
+        (None, 16, "", False),
+        (None, 14, "0", True),  # the kubelet may have only the lower threshold for this disk
+        (None, 9, "0", False),
+        (None, 9, "", True),  # a repair needs it, and sets nothing off
+        ("30000000 /vault", 31, "", False),
+        ("30000000 /vault", 33, "0", True),
+        ("0 /vault", 3, "0", True),
+        ("", 3, "0", True),
+        ("", 3, "", False),  # as much again must stay
+    ],
+)
+def test_no_write_takes_a_disk_below_a_threshold_of_the_kubelet(
+    shell: list[str], tmp_path: Path, evicts: str | None, free: int, least: str, fits: bool
+) -> None:
+    known = "" if evicts is None else f"KR_EVICTS='{evicts}'"
+    write = f"{known}\nkr_room {tmp_path} 2000000 '{least}' 'a copy'"
+    answer = run(shell, tmp_path, "lib.sh", write, root=f"100000000 1 {free}000000 9%")
+    assert ("@refused no_room" in answer.stdout) is not fits
+    assert ("@done" in answer.stdout) is fits

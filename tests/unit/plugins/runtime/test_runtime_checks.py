@@ -94,7 +94,15 @@ def test_a_daemon_that_hangs_is_not_one_that_answers_wrong(rc: int, answers: boo
 @pytest.mark.parametrize(("rc", "summaries"), [(124, ["containerd hangs"]), (1, ["containerd hangs"]), (0, [])])
 def test_a_daemon_hangs_if_it_does_not_tell_its_version_either(rc: int, summaries: list[str]) -> None:
     got = parsed(*BASE, out("ask", "", 124), out("ask_again", "", rc))
-    assert [each.summary.partition(":")[0] for each in found(node(got))] == summaries
+    idle = replace(node(got), paces={"containerd": "idle"})
+    assert [each.summary.partition(":")[0] for each in found(idle)] == summaries
+    assert found(node(got)) == []
+
+
+def test_the_time_limit_of_the_client_is_no_wrong_answer() -> None:
+    got = parsed(*BASE, out("ask", "rpc error: code = DeadlineExceeded desc = context deadline exceeded", 1))
+    assert got.hangs
+    assert found(node(got)) == []
 
 
 @pytest.mark.parametrize(

@@ -111,6 +111,7 @@ def text_of(name: str) -> str:
 def test_every_script_is_sent_by_someone() -> None:
     named = {script for scripts in combinations() for script in with_needs(scripts)} | {
         "lib.sh",
+        "room.sh",
         "waiting.sh",
         "process.sh",
         "kubeconfig.sh",

@@ -6,14 +6,12 @@
 # Needs: etcd_files.sh
 # Optional: about data_dir do host kib place sums
 
-# kr_keep_place KIB: set KR_KEEP_IN to a place on disk for the copy, or fail. The member's new data must still fit, and
-# below 15 % free the kubelet would delete images.
+# kr_keep_place KIB: set KR_KEEP_IN to a place on disk for the copy, or fail. The member's new data must still fit.
 kr_keep_place() {
   KR_KEEP_IN=$(kr_backup_dir) || return 1
   case $KR_KEEP_IN in /var/lib/kuberevive/*) ;; *) return 1 ;; esac
   rm -rf /var/lib/kuberevive/*/etcd-copy/*.part # of runs that were killed
-  kr_all=$(kr_df "$KR_KEEP_IN" 2) kr_idle=$(kr_df "$KR_KEEP_IN" 4)
-  [ $((${kr_idle:-0} - 4 * $1 - 524288)) -ge $((${kr_all:-0} * 15 / 100)) ] || return 1
+  kr_fits "$KR_KEEP_IN" $((4 * $1 + 524288)) 0 || return 1
   KR_KEEP_IN=$KR_KEEP_IN/etcd-copy/$KR_ARG_HOST-$$
   mkdir -p "$KR_KEEP_IN.part"
 }

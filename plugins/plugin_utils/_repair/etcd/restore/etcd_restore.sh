@@ -140,8 +140,7 @@ kr_minor_version() { sed -n '1s/^[^0-9]*\([0-9]*\.[0-9]*\).*/\1/p'; }
 # kr_bump: raise the revision of the verified copy, into whose database etcd has replayed its log. Without a
 # tool of the same version, or without room, the copy is used as it is, and the kubelets are restarted instead.
 kr_bump() {
-  kr_idle=$(kr_df "$KR_TRIAL" 4)
-  [ -z "${KR_ARG_UNFENCED:-}" ] && [ "${kr_idle:-0}" -gt $((2 * ${kr_need:-0} + 262144)) ] || return 0
+  [ -z "${KR_ARG_UNFENCED:-}" ] && kr_fits "$KR_TRIAL" $((${kr_need:-0} + 262144)) || return 0
   kr_choose_tool || return 0
   [ "$(kr_tool version | kr_minor_version)" = "$("$KR_TRIAL/bin/etcd" --version | kr_minor_version)" ] || return 0
   kr_proven_at=$kr_revision
