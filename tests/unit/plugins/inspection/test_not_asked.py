@@ -74,6 +74,7 @@ YES_OR_NO = {
     "EtcdFacts.data_unmounted": _FILE,
     "Pods.is_listed": "says itself that nobody answered",
     "RuntimeFacts.hangs": "only a yes is acted on; answers says whether anybody asked",
+    "KubeletFacts.is_healthz_late": "only a yes is acted on",
     "RuntimeFacts.is_idle": "only a yes is acted on",
     "EtcdFacts.gateway_off": "an answer of its own (404)",
     "EtcdFacts.needs_login": "an answer of its own (400)",
