@@ -220,3 +220,13 @@ def test_changed_lines_are_shown_but_for_secrets_and_other_files(shell: list[str
     assert "@done" in done.stdout, done
     shown = [line for line in done.stdout.splitlines() if line.startswith("@diff")]
     assert shown == [f"@diff {manifest}", "@diff -- --name=m1", "@diff +- --name=m2"]
+
+
+def test_a_write_removes_what_a_killed_step_had_staged(shell: list[str], tmp_path: Path) -> None:
+    folder = tmp_path / "pki"
+    folder.mkdir()
+    of_others = {f".kuberevive.{os.getpid()}", ".kuberevive.notes"}
+    for name in (*of_others, ".kuberevive.4194305"):  # no process id is that high
+        (folder / name).touch()
+    run(shell, tmp_path / "vault", f"echo new | kr_put {folder}/key 600 {os.getuid()}")
+    assert set(os.listdir(folder)) == {*of_others, "key"}

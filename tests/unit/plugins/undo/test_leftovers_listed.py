@@ -17,6 +17,7 @@ RUN_FILES = re.findall(r"([\w.*\[\]-]+)(?= \||\) ;;)", PRUNE.partition("kr_is_ru
 
 HOME = r"/(?:var/lib|run|dev/shm)/kuberevive"
 NAME = r"(?:\$\{[^}]*\}|\{[^}]*\}|[\w.$*?-])+"
+CANDIDATE = r"/kuberevive|systemd-run|workplace\(|place_for\(|KR_BACKUP|kr_v/|kr_append|kr_backup_text"
 # How the code writes the name of a run. The functions of run_prune.sh take that name as $1.
 RUN = r"\$KR_RUN|\$\{KR_RUN:\?\}|\{[\w.]*run_id\}|\?{8}T\?{6}Z-\?{8}|^\*$|^\$1$"
 # The names of these files come from an argument. Their callers give each a name that ends with .json.
@@ -70,7 +71,8 @@ def unlisted(text: str) -> set[str]:
 
 def test_all_that_the_code_leaves_on_a_node_is_listed() -> None:
     """Add a row to docs/leftovers.md, or for an entry of a run directory its name to kr_is_run_file."""
-    assert {path: names for path, text in sources().items() if (names := unlisted(text))} == {}
+    candidates = {path: text for path, text in sources().items() if re.search(CANDIDATE, text)}
+    assert {path: names for path, text in candidates.items() if (names := unlisted(text))} == {}
 
 
 def test_the_search_finds_what_is_known_to_be_there() -> None:
