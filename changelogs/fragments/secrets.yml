@@ -2,7 +2,7 @@
 security_fixes:
   - >-
     **Passwords of applications** no longer reach the terminal, the reports, the notifications or the evidence. Of a pod's log and termination
-    message, only known words, numbers and paths leave the node, and never a value that the pod was given. The report names the ``kubectl logs``
+    message, only known words, numbers and paths leave the node, without the values that the pod was given. The report names the ``kubectl logs``
     command for the whole line. The output of probes and hooks is dropped, also where events and the kubelet's log repeat it.
     Reports and evidence archives of earlier versions may have such passwords: check those that you have passed on.
   - >-

@@ -5,6 +5,7 @@ kr_section_pod_logs() {
   for kr_uid in ${KR_SET_UIDS:-}; do
     for kr_d in /var/log/pods/*_"$kr_uid"/*; do
       [ -d "$kr_d" ] || continue
+      kr_progress # after a power cut, a hundred pods may fail
       kr_out "$kr_uid/${kr_d##*/}" kr_pod_words "$kr_d"
       kr_out "$kr_uid/${kr_d##*/}/termination" kr_pod_termination "$kr_d" "$KUBELET_ROOT/pods/$kr_uid"
     done

@@ -5,7 +5,7 @@
 # expression for the names of add-ons. A pod with such a name in a team's namespace is an application.
 kr_of_cluster() {
   kr_spaces='(kube-[a-z-]+|[a-z0-9-]+-system|cilium|coredns|metallb)'
-  kr_plane='etcd|kube-apiserver|kube-controller-manager|kube-scheduler'
+  kr_plane='etcd|kube-apiserver|kube-controller-manager|kube-scheduler|haproxy|keepalived|nginx-proxy'
   grep -E "/${kr_spaces}_($kr_plane${KR_SET_ADDONS:+|$KR_SET_ADDONS})(-[a-z0-9.-]+)?_[^/]*/[^/]*\$"
 }
 

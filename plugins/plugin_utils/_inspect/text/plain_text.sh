@@ -21,7 +21,8 @@ KR_TOKENS='
       "8500 9000 9042 9090 9092 9200 10250 11211 26379 27017")
     fill(SCHEMES, "amqp amqps file grpc http https jdbc:mysql jdbc:postgresql mongodb mysql nats postgres " \
       "postgresql redis rediss s3 tcp udp unix")
-    fill(PHRASES, "i/o input/output read-only tcp/ip non-zero back-off $path plugin/errors plugin/loop runtime/cgo")
+    fill(PHRASES, "i/o input/output read-only append-only tcp/ip non-zero back-off $path " \
+      "plugin/errors plugin/loop runtime/cgo")
     OCTET = "[0-9][0-9]?[0-9]?"; IPV4 = "^" OCTET "\\." OCTET "\\." OCTET "\\." OCTET "$"
     DATE = "20[0-9][0-9][-/][01][0-9][-/][0-3][0-9][T ]|[0-3][0-9] [A-Z][a-z][a-z] 20[0-9][0-9] "
     TIME = "[0-2][0-9]:[0-5][0-9]:[0-6][0-9]([.,][0-9]+)?(Z|[+-][0-9:]+)?"
@@ -120,7 +121,7 @@ KR_TOKENS='
     if (text !~ /^[0-9]+(ms)?$/) return 0
     if (length(text) <= 10 && (before ~ /^(block|offset|page|size|sector)$/ || after ~ /^ (bytes|[kKMG]i?B)/)) return 1
     if (text ~ /ms$/ || after ~ /^ (ms|milliseconds|seconds)/) return length(text) <= 7
-    return length(text) <= 5 && before ~ /^(port|pid|process|line|errno|error|uid|gid)$/
+    return length(text) <= 5 && (before ~ /^(port|pid|line|errno)$/ || before == "error" && signs_before == "")
   }
   function or_blanked(text) { return text == "" ? "blanked" : text }'
 
@@ -167,19 +168,23 @@ KR_GIVEN='
       else note_values(line, name ~ /pass|pw$|secret|token|key$|auth$|pin$/ && name !~ /(file|path|dir|host)$/)
     } else note_values(line, 0) # a further line of a value
   }
-  # Replace each given value that stands by itself. A directory that is no secret may begin a longer path.
-  function without_given(text,   value, out, at, before, after, is_part) {
+  # Tell whether a given value is only a part of a longer word here. A directory that is no secret may begin a path.
+  function is_inside(value, before, after) {
+    if (given[value]) return length(value) < 6 && (before substr(after, 1, 1)) ~ /[A-Za-z0-9]/
+    return before ~ /[A-Za-z0-9\/._-]/ || after ~ /^([A-Za-z0-9\/_-]|\.[a-z])/
+  }
+  # Overwrite each given value with a character that no known token has. The values may overlap.
+  function without_given(text,   out, value, at, found, mask) {
+    out = text
     for (value in given) {
-      for (out = ""; (at = index(text, value)); text = substr(text, at + length(value))) {
-        out = out substr(text, 1, at - 1)
-        before = substr(out, length(out)); after = substr(text, at + length(value), 2)
-        if (given[value]) is_part = length(value) < 6 && (before substr(after, 1, 1)) ~ /[A-Za-z0-9]/
-        else is_part = before ~ /[A-Za-z0-9\/._-]/ || after ~ /^([A-Za-z0-9\/_-]|\.[a-z])/
-        out = out (is_part ? value : "\001")
+      for (at = 0; (found = index(substr(text, at + 1), value)); ) {
+        at += found
+        if (is_inside(value, at > 1 ? substr(text, at - 1, 1) : "", substr(text, at + length(value), 2))) continue
+        mask = value; gsub(/./, "\001", mask)
+        out = substr(out, 1, at - 1) mask substr(out, at + length(value))
       }
-      text = out text
     }
-    return text
+    return out
   }'
 
 # plain_line(TEXT): return one line of an application without all that is not known to be harmless.
@@ -201,7 +206,7 @@ KR_PLAIN=$KR_TOKENS$KR_GIVEN'
     return !is_value || before ~ OF_PATHS || is_file(substr(token, match(token, /[^\/]*$/))) ? known_path(token) : ""
   }
   # Return what may be shown of a token. is_value: it is alone in quotes, behind "=", or alone in its line.
-  function plain_token(token, is_value, after,   known) {
+  function plain_token(token, is_value, after,   known, is_program) {
     if (secret_due == "certain") return ""
     if (is_sure(token) && !(is_wary && is_value && word_before !~ /^(level|severity)$/)) return token
     if (secret_due) return ""
@@ -216,7 +221,8 @@ KR_PLAIN=$KR_TOKENS$KR_GIVEN'
     if (is_value) return ""
     if (is_word(token) || tolower(token) in PHRASES) return token
     # Only these compounds are no passphrases: a flag, a variable, and the name of a program before its message.
-    return (token ~ /^--[a-z-]+$|^[A-Z]+(_[A-Z]+)+$/ || after ~ /^[:(]/) && is_of_words(token) ? token : ""
+    is_program = after ~ /^:/ && (word_before == "" || signs_before == ":")
+    return (token ~ /^--[a-z-]+$|^[A-Z]+(_[A-Z]+)+$/ || is_program) && is_of_words(token) ? token : ""
   }
   function known_class(token,   class) {
     if (is_of_words(token)) return token
@@ -225,7 +231,7 @@ KR_PLAIN=$KR_TOKENS$KR_GIVEN'
   }
   # Note what the token says about those that follow. signs: the punctuation behind it.
   function note_token(token, signs,   is_credential) {
-    word_before_that = word_before; word_before = tolower(token)
+    word_before_that = word_before; word_before = tolower(token); signs_before = signs
     is_credential = word_before ~ CREDENTIAL && word_before !~ /^(keyword|keyerror|passed)$|\//
     secret_due = ""
     if (token ~ /^--?[A-Za-z][A-Za-z0-9_-]*$/) secret_due = is_credential || token ~ /^-.$/ ? "certain" : "likely"
@@ -278,7 +284,7 @@ KR_PLAIN=$KR_TOKENS$KR_GIVEN'
     if (out ~ /^[IWEF]/ && match(text, /^[^ ]+:[0-9]+\] /)) {
       out = out "blanked:0] "; text = substr(text, RLENGTH + 1) # the place in the source, which the report leaves out
     }
-    secret_due = is_assigned = word_before = word_before_that = ""
+    secret_due = is_assigned = word_before = word_before_that = signs_before = ""
     is_wary = text ~ /^ *([+]+|[$]) /; is_alone = text !~ /[^ ] +[^ ]/; is_of_object = text ~ /[{]/
     while (match(text, /[^ "]+/)) {
       gap = substr(text, 1, RSTART - 1); field = substr(text, RSTART, RLENGTH); text = substr(text, RSTART + RLENGTH)

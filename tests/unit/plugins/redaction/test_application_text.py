@@ -88,6 +88,7 @@ def test_the_rows_that_are_tried_on_applications_still_match(awk):
 GIVEN = ("archive", "stale heap", "tenant", "cursor", "quorum", "ticket/lease", "vault", "bucket", "watcher", "pg")
 ENV = ["A=archive", "PHRASE=stale heap", "URL=postgres://app:tenant@db:5432/x", "DB_PASSWORD=pg", "DB_HOST=db"]
 ENV += ["DB_PORT=5432", "LOG_LEVEL=fatal", "DATA=/data", "DB_PORT_5432_TCP_PROTO=tcp"]
+ENV += ["FIRST=stale", "LAST=ale heap"]  # values that overlap with another
 ARGS = ["server", "--from=cursor", "-pquorum", "-c", f"echo '{CAUSE}'; exit 1"]
 RECORDS = {
     "containerd": ("ctr", {"Spec": {"process": {"env": ENV, "args": ARGS}}}),
