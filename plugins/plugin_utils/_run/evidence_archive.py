@@ -12,11 +12,11 @@ import re
 import tarfile
 import zlib
 from collections.abc import Collection, Iterator
-from dataclasses import dataclass, fields, replace
+from dataclasses import dataclass, field, fields, replace
 from pathlib import Path, PurePosixPath
 from typing import IO, Any, NoReturn, cast
 
-from .._diagnose.views.coverage import coverage
+from .._diagnose.views.coverage import NOT_ARCHIVED, coverage
 from .._inspect.boot.boot import BOOT
 from ..codec import Misfit, from_untrusted, to_plain
 from ..model import LAYERS, Cluster, Node
@@ -30,6 +30,12 @@ _MIB = 1 << 20
 # Bytes when unpacked: of one file with facts, of all of these, and of the whole archive with its logs.
 _MOST_OF_FILE, _MOST_OF_FACTS, _MOST = 32 * _MIB, 512 * _MIB, 8192 * _MIB
 _MOST_MEMBERS = 100_000
+_MOST_HOSTS = 2000
+# Values of JSON, in one file and in all. Three bytes can be a value that takes 80 in memory. A worker has about 2,000.
+_MOST_VALUES_OF_FILE, _MOST_VALUES = 1_000_000, 6_000_000
+_LONGEST_LINE = 16_384  # characters, at which a node cuts the lines of logs
+_OF_FILES = ("content", "pem", "authority", "kubeconfig_authority")  # the fields in which a longer line is a fact
+_GZIP = b"\x1f\x8b"
 _FOLDER = re.compile(r"evidence-([0-9]{8}T[0-9]{6}Z-[0-9a-f]{8})")
 # The fields of Cluster that cluster.json lacks: the nodes have files of their own, and the others are derived.
 _APART = ("nodes", "etcd_only", "before_boot", "is_from_archive")
@@ -64,7 +70,7 @@ def archive_path(directory: Path, run_id: str) -> Path:
 def fact_files(cluster: Cluster, unread: Collection[str] = ()) -> Iterator[tuple[str, str]]:
     """Yield the path and the text of each file with facts. `unread` names fields of Cluster to leave out."""
     cluster = _without_secrets(cluster.before_boot or cluster)
-    names = (field.name for field in fields(Cluster) if field.name not in (*_APART, *unread))
+    names = (each.name for each in fields(Cluster) if each.name not in (*_APART, *unread))
     shared = {name: to_plain(getattr(cluster, name)) for name in names}
     content = {"format": FORMAT, "hosts": {node.name: node.groups for node in cluster.hosts}, "cluster": shared}
     yield _OF_CLUSTER, json.dumps(content, indent=1, default=str)
@@ -88,23 +94,89 @@ def _without_secrets(cluster: Cluster) -> Cluster:
 
 def read_archive(path: Path) -> Archive:
     """Read the facts of an archive of this or an earlier release. Raises ArchiveError."""
-    documents = _documents(path)
-    if not documents:
-        raise ArchiveError("it has no facts of a cluster: give the file evidence-RUN.tar.gz that Kuberevive has saved")
-    manifests = [name for name in documents if name.name == _OF_CLUSTER]
-    folders = {name.parent if name in manifests else name.parent.parent for name in documents}
-    if len(folders) > 1:
-        raise ArchiveError("it has the facts of several runs: pack each folder evidence-RUN by itself")
-    run = _FOLDER.fullmatch(folders.pop().name)
-    lacking: dict[str, list[str]] = {}
+    facts = _Facts()
     try:
-        manifest = _manifest(documents.pop(manifests[0])) if manifests else None
-        nodes = {node.name: node for node in (_node(data, lacking) for data in documents.values())}
-        cluster = _cluster(manifest, nodes, lacking) if manifest else _cluster_of_nodes(nodes.values())
+        for name, text in _fact_files_in(path):
+            facts.add(name, text)
+        cluster = facts.cluster()
     except Misfit as error:
         raise ArchiveError(f"it is damaged, or Kuberevive has not written it: {error}") from None
-    stored = frozenset(manifest.cluster if manifest else ())
-    return Archive(run[1] if run else "unknown", replace(cluster, is_from_archive=True), stored, lacking)
+    except (ValueError, RecursionError) as error:
+        raise _damaged(error) from None
+    run = _FOLDER.fullmatch(facts.folder.name if facts.folder else "")
+    stored = frozenset(facts.manifest.cluster if facts.manifest else ())
+    return Archive(run[1] if run else "unknown", replace(cluster, is_from_archive=True), stored, facts.lacking)
+
+
+@dataclass
+class _Facts:
+    """The files with facts that were read so far. Each is checked before the next is parsed."""
+
+    folder: PurePosixPath | None = None
+    manifest: _Manifest | None = None
+    nodes: dict[str, Node] = field(default_factory=dict)
+    lacking: dict[str, list[str]] = field(default_factory=dict)
+    values: int = 0
+    files_of_nodes: int = 0
+    # The first error in the file of a node. It waits for cluster.json, which may say that the format is newer.
+    misfit: Misfit | None = None
+
+    def add(self, name: PurePosixPath, text: bytes) -> None:
+        """Parse and check one file."""
+        folder = name.parent if name.name == _OF_CLUSTER else name.parent.parent
+        if self.folder not in (None, folder):
+            raise ArchiveError("it has the facts of several runs: pack each folder evidence-RUN by itself")
+        self.folder = folder
+        if name.name == _OF_CLUSTER:
+            self.manifest = _manifest(self._parsed(text))
+        elif self.misfit is None:
+            self.files_of_nodes += 1
+            _limit_hosts(self.files_of_nodes)
+            try:
+                node = _node(self._parsed(text), self.lacking)
+                self.nodes[node.name] = node
+            except Misfit as error:
+                self.misfit = Misfit(str(error))  # without the traceback, which holds the file
+
+    def _parsed(self, text: bytes) -> Any:
+        values = sum(map(text.count, (b",", b"{", b"[")))
+        self.values += values
+        if values > _MOST_VALUES_OF_FILE or self.values > _MOST_VALUES:
+            raise ArchiveError(
+                f"it is too large: the limits are {_MOST_VALUES:,} values of facts, "
+                f"and {_MOST_VALUES_OF_FILE:,} for one node"
+            )
+        return _with_cut_lines(json.loads(text, parse_constant=_no_number))
+
+    def cluster(self) -> Cluster:
+        """Join the files."""
+        if self.folder is None:
+            raise ArchiveError(
+                "it has no facts of a cluster: give the file evidence-RUN.tar.gz that Kuberevive has saved"
+            )
+        if self.misfit is not None:
+            raise self.misfit
+        if self.manifest is None:
+            return _cluster_of_nodes(self.nodes.values())
+        return _cluster(self.manifest, self.nodes, self.lacking)
+
+
+def _limit_hosts(count: int) -> None:
+    if count > _MOST_HOSTS:
+        raise ArchiveError(
+            f"it has too many hosts: the limit is {_MOST_HOSTS:,}. Save the evidence of fewer hosts, with --limit"
+        )
+
+
+def _with_cut_lines(value: Any) -> Any:
+    """Cut the lines that no node has sent. The time of many patterns grows faster than the length of a line."""
+    if isinstance(value, dict):
+        return {key: inner if key in _OF_FILES else _with_cut_lines(inner) for key, inner in value.items()}
+    if isinstance(value, list):
+        return [_with_cut_lines(inner) for inner in value]
+    if isinstance(value, str) and len(value) > _LONGEST_LINE:
+        return "\n".join(line[:_LONGEST_LINE] for line in value.split("\n"))
+    return value
 
 
 @dataclass(frozen=True)
@@ -126,6 +198,7 @@ def _manifest(data: Any) -> _Manifest:
     manifest = from_untrusted(_Manifest, data, lacking := list[str]())
     if lacking or not manifest.hosts or "now" not in manifest.cluster:
         raise Misfit(f"{_OF_CLUSTER} is incomplete")
+    _limit_hosts(len(manifest.hosts))
     return manifest
 
 
@@ -133,14 +206,14 @@ def _cluster(manifest: _Manifest, nodes: dict[str, Node], lacking: dict[str, lis
     """Join the facts of the cluster and of its nodes."""
     given = {name: value for name, value in manifest.cluster.items() if name not in _APART}
     cluster = from_untrusted(Cluster, {**to_plain(Cluster((), cast(Any, None))), **given}, newer := list[str]())
+    _limit_hosts(len(cluster.unseen))
     if newer:
         lacking.setdefault(next(iter(manifest.hosts)), []).extend(newer)
     return _with_hosts(cluster, [nodes.get(name) or _unread(name, roles) for name, roles in manifest.hosts.items()])
 
 
 def _unread(name: str, roles: tuple[str, ...]) -> Node:
-    why = "the archive has no facts of this host"
-    return Node(name, roles, why=why, complete=False, sections=dict.fromkeys(LAYERS, why))
+    return Node(name, roles, why=NOT_ARCHIVED, complete=False, sections=dict.fromkeys(LAYERS, NOT_ARCHIVED))
 
 
 def _cluster_of_nodes(nodes: Collection[Node]) -> Cluster:
@@ -151,6 +224,7 @@ def _cluster_of_nodes(nodes: Collection[Node]) -> Cluster:
     # The others are not gone: they could not be reached, or had no problem.
     members = {member.name for node in nodes if node.etcd for member in node.etcd.members if member.name}
     members -= {name for node in nodes for name in (node.name, node.etcd.name if node.etcd else "")}
+    _limit_hosts(len(members))
     role = "etcd" if cluster.etcd_only else "masters"
     cluster = _with_hosts(cluster, [*cluster.hosts, *(_unread(name, (role,)) for name in sorted(members))])
     return replace(cluster, unseen=tuple(Node(name, ("workers",)) for name in coverage(cluster).unlisted))
@@ -184,35 +258,45 @@ def _node(data: Any, lacking: dict[str, list[str]]) -> Node:
 class _Metered:
     """A stream that only gives as many bytes as `left` allows. tarfile would read a header of any size."""
 
-    def __init__(self, stream: gzip.GzipFile) -> None:
-        self._stream, self.left = stream, _MIB
+    def __init__(self, stream: gzip.GzipFile | IO[bytes]) -> None:
+        self._stream, self.left, self.given = stream, _MIB, 0
 
     def read(self, size: int) -> bytes:
         """Return the next bytes, or raise ReadError."""
         if self.left <= 0:
             raise tarfile.ReadError("it has data that belongs to no file")
         self.left -= size
-        return self._stream.read(size)
+        data = self._stream.read(size)
+        self.given += len(data)
+        return data
 
 
-def _documents(path: Path) -> dict[PurePosixPath, Any]:
-    """Parse the files with facts, and read the archive to its end, where its checksum is."""
+def _fact_files_in(path: Path) -> Iterator[tuple[PurePosixPath, bytes]]:
+    """Yield the files with facts, and read the archive to its end, where its checksum is."""
     try:
-        with gzip.open(path) as unpacked:
-            stream = _Metered(unpacked)
+        with path.open("rb") as file:
+            # A browser may have unpacked the archive, and may have kept its name.
+            is_packed = file.peek(len(_GZIP)).startswith(_GZIP)
+            stream = _Metered(gzip.GzipFile(fileobj=file) if is_packed else file)
             with tarfile.open(fileobj=cast(IO[bytes], stream), mode="r|") as archive:
-                texts = dict(_fact_texts(archive, stream))
+                yield from _fact_texts(archive, stream)
+                end = archive.offset + 2 * tarfile.BLOCKSIZE
             while stream.read(tarfile.RECORDSIZE):
                 pass
-        return {name: json.loads(text, parse_constant=_no_number) for name, text in texts.items()}
+            if not is_packed and stream.given < end:  # tarfile takes the end of the file for that of the archive
+                raise EOFError
     except EOFError:
         raise ArchiveError("it is cut off: copy it again") from None
-    except (gzip.BadGzipFile, zlib.error, tarfile.TarError, ValueError, RecursionError) as error:
-        raise ArchiveError(
-            f"it is damaged, or no file evidence-RUN.tar.gz as Kuberevive saves it ({error}): copy that file again"
-        ) from None
+    except (gzip.BadGzipFile, zlib.error, tarfile.TarError) as error:
+        raise _damaged(error) from None
     except OSError as error:
         raise ArchiveError(f"it cannot be read: {error.strerror}") from None
+
+
+def _damaged(error: Exception) -> ArchiveError:
+    return ArchiveError(
+        f"it is damaged, or no file evidence-RUN.tar.gz as Kuberevive saves it ({error}): copy that file again"
+    )
 
 
 def _fact_texts(archive: tarfile.TarFile, stream: _Metered) -> Iterator[tuple[PurePosixPath, bytes]]:

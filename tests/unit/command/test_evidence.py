@@ -6,6 +6,7 @@ import gzip
 import json
 import random
 import tarfile
+import tracemalloc
 from dataclasses import replace
 from pathlib import Path
 
@@ -17,6 +18,7 @@ from builders.next_boot import lab
 from builders.situations import refusing
 
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._actions.offline import judge_archive
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._diagnose.views.coverage import coverage
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._inspect.backup import Backup
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._inspect.etcd.salvage import Salvage
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._inspect.precheck import Precheck
@@ -25,6 +27,7 @@ from ansible_collections.kuberevive.cluster.plugins.plugin_utils._inspect.site.s
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._run import call, evidence_archive
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._run.evidence_archive import read_archive
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._run.judgement import judged
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils.model import Node
 from kuberevive.main import main
 
 HEALTHY, BROKEN = (captured("current", situation) for situation in ("healthy", "power-loss"))
@@ -213,6 +216,72 @@ def test_the_facts_of_all_nodes_together_have_a_limit(tmp_path, diagnose, monkey
 def test_a_foreign_or_newer_archive_gets_an_error(tmp_path, diagnose, change, words):
     code, said = diagnose(packed(tmp_path, change(files_of(HEALTHY))))
     assert (code, words in said, list(Path().iterdir())) == (2, True, []), said
+
+
+@pytest.mark.parametrize("item", ["{},", "[],", '"ab",', '{"":0},'])
+def test_small_values_do_not_exhaust_the_memory(tmp_path, item):
+    many = f"[{item * 1_100_000}0]"
+    path = packed(tmp_path, {**files_of(HEALTHY), **{f"{FOLDER}/x{number}/facts.json": many for number in range(3)}})
+    tracemalloc.start()
+    try:
+        with pytest.raises(evidence_archive.ArchiveError, match="too large"):
+            read_archive(path)
+        assert tracemalloc.get_traced_memory()[1] < 50 << 20
+    finally:
+        tracemalloc.stop()
+
+
+def refusal(path):
+    with pytest.raises(evidence_archive.ArchiveError) as refused:
+        read_archive(path)
+    return str(refused.value)
+
+
+def test_no_file_of_a_node_is_parsed_after_one_that_does_not_fit(tmp_path):
+    files = {f"{FOLDER}/a/facts.json": "[]", f"{FOLDER}/b/facts.json": "no JSON"}
+    assert "does not describe a node" in refusal(packed(tmp_path, {**files, **files_of(HEALTHY)}))
+    assert "a newer Kuberevive" in refusal(packed(tmp_path, {**files, CLUSTER: '{"format": 2}'}))
+
+
+def test_the_values_of_all_nodes_together_have_a_limit(tmp_path, monkeypatch):
+    files = files_of(HEALTHY)
+    monkeypatch.setattr(evidence_archive, "_MOST_VALUES", sum(text.count(",") for text in files.values()))
+    assert "values of facts" in refusal(packed(tmp_path, files))
+
+
+@pytest.mark.parametrize("place", ["hosts", "unseen", "files"])
+def test_too_many_hosts_are_refused(tmp_path, monkeypatch, place):
+    monkeypatch.setattr(evidence_archive, "_MOST_HOSTS", 5)
+    files, more = files_of(HEALTHY), [f"x{number}" for number in range(6)]
+    if place == "hosts":
+        files = edited(files, CLUSTER, lambda all_: all_["hosts"].update(dict.fromkeys(more, ("workers",))))
+    elif place == "unseen":
+        files = files_of(replace(HEALTHY, unseen=tuple(Node(name, ("workers",)) for name in more)))
+    else:
+        files |= {f"{FOLDER}/{name}/facts.json": files[M1] for name in more}
+    assert "too many hosts: the limit is 5" in refusal(packed(tmp_path, files))
+
+
+def test_a_host_without_facts_does_not_count_as_inspected(tmp_path):
+    files = {name: text for name, text in files_of(HEALTHY).items() if "/w1/" not in name}
+    count = coverage(read_archive(packed(tmp_path, files)).cluster)
+    assert (count.inspected, count.total, count.skipped) == (3, 4, ("w1",))
+
+
+def test_a_line_is_cut_where_a_node_would_cut_it(tmp_path):
+    files = edited(files_of(HEALTHY), M1, lambda node: node.update(why=f"{'a' * 99_999}\nb"))
+    assert read_archive(packed(tmp_path, files)).cluster.node("m1").why == f"{'a' * 16_384}\nb"
+
+
+@pytest.mark.parametrize("name", ["evidence.tar", "evidence.tar.gz"])
+def test_an_archive_that_a_browser_has_unpacked_is_read_unless_it_is_cut_off(tmp_path, name):
+    content = gzip.decompress(packed(tmp_path, files_of(HEALTHY)).read_bytes())
+    (tmp_path / name).write_bytes(content)
+    assert read_archive(tmp_path / name).cluster == replace(HEALTHY, is_from_archive=True)
+    with tarfile.open(tmp_path / name) as archive:
+        last = archive.getmembers()[-1]
+    (tmp_path / name).write_bytes(content[: last.offset])
+    assert "is cut off" in refusal(tmp_path / name)
 
 
 def test_no_path_of_an_archive_is_written_and_no_link_followed(tmp_path, diagnose):

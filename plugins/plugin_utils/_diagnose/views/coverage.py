@@ -8,7 +8,9 @@ from ...model import Cluster, Node, once
 from .leases import heartbeats
 from .node_names import canonical_address, hosts_named, same_host
 
-__all__ = ["Coverage", "coverage"]
+__all__ = ["NOT_ARCHIVED", "Coverage", "coverage"]
+
+NOT_ARCHIVED = "the archive has no facts of this host"
 
 
 @dataclass(frozen=True)
@@ -49,13 +51,18 @@ def coverage(cluster: Cluster) -> Coverage:
         owners[there.name] = named or {
             by_address[at] for at in map(canonical_address, there.addresses) if at in by_address
         }
-    skipped = (*(n.name for n in cluster.hosts if not n.reachable), *(n.name for n in cluster.unseen))
+    skipped = (*(n.name for n in cluster.hosts if not _has_facts(n)), *(n.name for n in cluster.unseen))
     return Coverage(
         inspected=len(hosts) - len(skipped),
         skipped=skipped,
         unlisted=tuple(sorted(name for name, found in owners.items() if not found)),
         nameless=len(set(skipped).difference(*owners.values(), (n.name for n in hosts if n.is_etcd_only))),
     )
+
+
+def _has_facts(host: Node) -> bool:
+    """Tell whether the host was inspected. An evidence archive may list a host, and lack its facts."""
+    return host.reachable and host.why != NOT_ARCHIVED
 
 
 def _addresses(host: Node) -> list[str]:
