@@ -4,6 +4,7 @@ from __future__ import annotations
 
 import base64
 import re
+import tarfile
 import threading
 from collections.abc import Iterable, Iterator
 from contextlib import contextmanager, suppress
@@ -12,7 +13,23 @@ from pathlib import Path
 from scenarios.nodes import ask
 from scenarios.story import Story
 
-__all__ = ["disguises", "encryption_keys", "left_on_nodes", "tokens", "watched"]
+__all__ = [
+    "PRINTED_BY_APPLICATIONS",
+    "disguises",
+    "encryption_keys",
+    "left_on_nodes",
+    "tokens",
+    "watched",
+    "written_texts",
+]
+
+# By the fault workload.logs_passwords: the values that its pods were given, those that they were not, and the line of
+# a pod that no finding is about.
+PRINTED_BY_APPLICATIONS = (
+    *("hung archive", "stale tenant", "dirty cursor", "idle vault"),
+    *("marzipan", "80412977", "tablespace", "heartbeat-quorum", "wombatxyz"),
+    "foreign bucket",
+)
 
 _CONFIGURATIONS = "cat /data/kubernetes/* /var/lib/kuberevive/*/files/data/kubernetes/* 2>/dev/null"
 _MANIFESTS = "cat /etc/kubernetes/manifests/* 2>/dev/null"
@@ -96,6 +113,19 @@ def left_on_nodes(story: Story, keys: Iterable[str]) -> dict[str, list[str]]:
     """Node -> places outside the configurations and their backups that hold one of the keys."""
     text = "\n".join(sorted(keys)) + "\n"
     return {name: output for name in story.on if (output := ask(story, name, _here_document(text, _LEFT)).split())}
+
+
+def written_texts(folder: Path) -> Iterator[tuple[str, str]]:
+    """The name and the text of each file that the runs have written below the folder, also inside their evidence."""
+    runs = (report.parent for report in folder.glob("*/report.json"))
+    for path in (path for run in runs for path in run.rglob("*") if path.is_file()):
+        if not path.name.endswith(".tar.gz"):
+            yield str(path), path.read_text(encoding="utf-8", errors="replace")
+            continue
+        with tarfile.open(path) as archive:
+            for member in archive:
+                if content := archive.extractfile(member):
+                    yield f"{path}/{member.name}", content.read().decode(errors="replace")
 
 
 def _here_document(text: str, script: str) -> str:
