@@ -20,7 +20,9 @@ from .suspects import Down
 __all__ = ["Crash", "complaint_of", "crash_of", "in_arguments", "in_files"]
 
 # A quoted word, an address, or a file that could not be opened.
-_VALUES = re.compile(r"""(?<!\w)["']([^"'\s]{2,})["']|(\d+\.\d+\.\d+\.\d+(?:/\d+)?)|\b(?:open|l?stat) (/\S+): """)
+_VALUES = re.compile(
+    r"""(?<!\w)["']([^"'\s]{2,})["']|(?<!\d)(\d+\.\d+\.\d+\.\d+(?:/\d+)?)|\b(?:open|l?stat) (/\S+): """
+)
 _POD_NETWORK = re.compile(r'("Network": *"|clusterCIDR: *"?)([^"]+)')
 _KEY = re.compile(r'\s*"?([\w.-]*)')
 # The keys of a kubeconfig that logs in as the pod's service account -> the file that the kubelet mounts for it.

@@ -118,7 +118,7 @@ def _mode(boot: BootFacts, path: str) -> tuple[int, list[str]]:
 def new_names(boot: BootFacts, link: Link) -> Iterator[tuple[str, Row]]:
     """Yield the names that rules of udev and .link files give the interface, the deciding one first."""
     for row in (row for row in boot.rows("udev") if not link.kind):
-        tests = dict(re.findall(r'([\w{}]+)=="([^"]*)"', row.text))
+        tests = dict(re.findall(r'(?<![\w{}])([\w{}]+)=="([^"]*)"', row.text))
         own = {"ATTR{address}": link.mac, "ATTRS{address}": link.mac, "KERNEL": link.name}
         fits = [fnmatchcase(own[key], value.lower()) for key, value in tests.items() if key in own]
         if fits and all(fits) and (name := re.search(r'NAME:?="([^"]*)"', row.text)):

@@ -288,7 +288,7 @@ def _contradicting(settings: KubeletSettings) -> Iterator[tuple[str, str, str]]:
 
 def _seconds(duration: str) -> float:
     """Return a duration in seconds. Units below a second are left out."""
-    parts = re.findall(r"([\d.]+)([hms])(?!s)", duration)
+    parts = re.findall(r"(?<![\d.])([\d.]+)([hms])(?!s)", duration)
     return sum(float(count) * {"h": 3600, "m": 60, "s": 1}[unit] for count, unit in parts)
 
 

@@ -36,7 +36,7 @@ def full_name(image: str) -> str:
         first, rest = "docker.io", image
     if first in ("docker.io", "index.docker.io"):
         first, rest = "docker.io", rest if "/" in rest else f"library/{rest}"
-    rest = re.sub(r":[^/@]*@", "@", rest)
+    rest = re.sub(r":[^/@:]*@", "@", rest)
     return f"{first}/{rest}" if ":" in rest else f"{first}/{rest}:latest"
 
 
@@ -116,7 +116,7 @@ def _harmful(machine: Machine, settings: dict[str, str], kind: str) -> Iterator[
     store = f"{root}/io.containerd.snapshotter.v1.{snapshotter}/metadata.db"
     if snapshotter not in ("overlayfs", "native") and boot.paths.get(store) == "missing":
         yield "snapshotter", "names a snapshotter that it has never used"
-    shim = re.sub(r".*\.([\w-]+)\.(v\d+)", r"containerd-shim-\1-\2", kind)
+    shim = re.sub(r"^.*\.([\w-]+)\.(v\d+)", r"containerd-shim-\1-\2", kind)
     if not kind:
         yield "default_runtime_name", "names a runtime that has no runtime_type"
     elif kind != _RUNC and boot.paths.get(shim, "missing") == "missing":

@@ -38,7 +38,7 @@ _NOISE = re.compile(
     r'|, please check config file| in scheme "[^"]*"| \(UniqueName: .*\(UID: ?(?:"\w+")?\) '
     r"|failed to load kubelet config file, path: \S+ error: "
 )
-_VARYING = re.compile(r"\w*\d\w*")
+_VARYING = re.compile(r"\b[^\W\d]*\d\w*")
 _HEADLINE = 400  # characters
 
 
@@ -138,4 +138,4 @@ def shape(text: str) -> str:
 
 def unescaped(text: str) -> str:
     """Unescape quotes: a nested error has its quotes escaped once for each level."""
-    return re.sub(r'\\+"', '"', text)
+    return re.sub(r'(?<!\\)\\+"', '"', text)

@@ -481,7 +481,7 @@
   pattern: '^I\d{4} |"level":"info"|level=info'
   sample: 'level=info msg="API listen on /run/docker.sock"'
 - name: file_system_corrupted # EUCLEAN, and EBADMSG for a wrong checksum
-  pattern: '(?i)structure needs cleaning|/\S+: bad message'
+  pattern: '(?i)structure needs cleaning|/[^\s/]*: bad message'
   sample: "open /var/lib/kubelet/actuated_pods_state: structure needs cleaning"
 - name: io_error
   pattern: 'input/output error'
@@ -971,7 +971,7 @@
 
 # In the log of an application, whose format is unknown.
 - name: error_of_an_application
-  pattern: '(?i)\b(?:fatal|panic|error|failed|cannot|could not|unable to|denied|refused)\b|\w+(?:Exception|Error)\b'
+  pattern: '(?i)\b(?:fatal|panic|error|failed|cannot|could not|unable to|denied|refused)\b|\w(?:Exception|Error)\b'
   sample: "FATAL:  could not open file \"global/pg_filenode.map\""
 - name: application_lacks_server
   pattern: >-

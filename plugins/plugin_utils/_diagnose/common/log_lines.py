@@ -57,7 +57,7 @@ def innermost(error: str) -> str:
 
     Outer clauses often name the file or the plugin, so unknown ones are dropped only while the error is too long.
     """
-    text = re.sub(r'\\+"', '"', error).strip()
+    text = re.sub(r'(?<!\\)\\+"', '"', error).strip()
     if wrappers := _PASSED_ON.match(text):
         is_quoted = wrappers[0].count('"') % 2 == 1
         text = text[wrappers.end() :].removesuffix('"' if is_quoted else "").removesuffix(": unknown") or text

@@ -12,7 +12,7 @@ __all__ = ["Line", "is_yaml", "parse_lines"]
 
 _YAML_LINE = re.compile(r"(\s*(?:- +|-$)?)(?:([\w./-]+|\"[^\"]*\") *:(?: +|$))?(.*)")
 _SETTING = re.compile(r"""([\s{]*)(?:export +)?([\w."'/-]+)\s*[=:]\s*(.*)""")
-_COMMENT = re.compile(r"""\s+#[^"']*$""")
+_COMMENT = re.compile(r"""(?<!\s)\s+#[^"']*$""")
 _TYPED = re.compile(r"[-+.\d]*|true|false|null|.*: .*")  # quotes change what these mean
 
 

@@ -190,5 +190,5 @@ def _readable(text: str) -> str:
 
 def _in_one_line(text: str) -> str:
     """Put "|" between the lines of a message, also where a program has escaped their ends."""
-    lines = re.sub(r"\\+t", " ", text).partition("\n>")[0].replace("=<\n", "=< ")
-    return re.sub(r"\s*(?:\n|\\+n)+\s*", " | ", lines)
+    lines = re.sub(r"(?<!\\)\\+t", " ", text).partition("\n>")[0].replace("=<\n", "=< ")
+    return re.sub(r"(?:(?<!\s)\s+)?(?:\n|(?<!\\)\\+n)+\s*", " | ", lines)

@@ -22,7 +22,7 @@ __all__ = ["Place", "places_in", "syntax_error", "unparsable"]
 
 _FLAG = re.compile(r"""(?<![\w/.-])(--?[A-Za-z][\w.-]*)(?:=([^\s"']*|"[^"]*")|[ \t]+([^\s"'\\$-][^\s"']*))?""")
 _ASSIGNED = re.compile(r"""\s*(?:export\s+)?([A-Za-z_]\w*)\s*=\s*(.*)""")
-_VARIABLE = re.compile(r"""([A-Za-z_]\w*)=([^\s"']*)""")
+_VARIABLE = re.compile(r"""(?<!\w)([A-Za-z_]\w*)=([^\s"']*)""")
 _CONTAINER = re.compile(r"^spec\.(?:containers\.[^.]+\.)?")
 _MOST = 5000  # the most places read from one file; YAML aliases can make a small document endless
 

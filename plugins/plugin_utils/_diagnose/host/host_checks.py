@@ -275,7 +275,7 @@ def _uses_ipv4(cluster: Cluster) -> bool:
     """Return whether pods use IPv4: a control plane node has an IPv4 address, or any node forwards IPv4."""
     addresses = [url for n in cluster.etcd_hosts if n.etcd is not None for url in n.etcd.peer_urls]
     addresses += [n.apiserver.address for n in cluster.masters if n.apiserver is not None]
-    return any(re.search(r"\d+\.\d+\.\d+\.\d+", each) for each in addresses) or any(
+    return any(re.search(r"\d\.\d+\.\d+\.\d", each) for each in addresses) or any(
         n.host is not None and n.host.ip_forward for n in cluster.nodes
     )
 

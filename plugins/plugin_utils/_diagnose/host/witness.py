@@ -117,7 +117,7 @@ def _denials(seen: Symptoms) -> Iterator[Testimony]:
     ending = briefly([pod.name for pod in waiting if pod.status == "Terminating"])
     denials = logged(seen.kernel, "kernel_denied")
     for line in reversed(denials):
-        fields = {key: value.strip('"') for key, value in re.findall(r'(\w+)=("[^"]*"|\S+)', line)}
+        fields = {key: value.strip('"') for key, value in re.findall(r'\b(\w+)=("[^"]*"|\S+)', line)}
         # A profile also confines its program's children. runc calls itself "exe", and systemd its child "(kubelet)".
         confined = _CONFINED.search(fields.get("profile", ""))
         program = confined[0] if confined else fields.get("comm", "").strip("()").partition(":")[0]

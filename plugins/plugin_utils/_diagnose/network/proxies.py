@@ -92,7 +92,7 @@ def environment_hop(cluster: Cluster, connection: Connection, facts: ClientFacts
     through, direct = trial_of(cluster, connection, is_proxied=True).result, trial_of(cluster, connection).result
     if through == "answers" or through == direct == "untrusted":
         return replace(hop, kind="proxy", says=f"the proxy {proxy} passes the connection on")
-    is_logged = search(connection.error, "proxy_fails") or re.sub(r".*(@|//)|/$", "", proxy) in connection.error
+    is_logged = search(connection.error, "proxy_fails") or re.sub(r"^.*(@|//)|/$", "", proxy) in connection.error
     if not is_logged and (through == "unknown" or (through == "closed" and direct not in ("answers", "untrusted"))):
         return replace(hop, state="unread", says=f"it is unknown whether the proxy {proxy} works")
     says = f"{client} sends its requests for {connection.at} to the proxy {proxy}, which {_HOW.get(through, 'fails')}"

@@ -54,7 +54,8 @@ def _may_cut_login(before: World, after: World, lost: Lost) -> bool:
     words = before.kernels[lost.host].login.replace("::ffff:", "").split()
     if len(words) != 4:  # no SSH, or a hidden session: allow only what leaves the addresses of the nodes alone
         named = " ".join(word for change in lost.changes for word in change.do)
-        return any(each in before.nodes for each in re.findall(r"(?<!via )(?<!src )\b\d[\d.]+|\S*:\S*", named))
+        addresses = re.findall(r"(?<!via )(?<!src )\b\d[\d.]+|(?<!\S)[^\s:]*:\S*", named)
+        return any(each in before.nodes for each in addresses)
     client, __, server, port = words
     if lost.kind == "NAT":
         return server in _tokens(lost.culprit.replace("/", " ")) and not re.search(

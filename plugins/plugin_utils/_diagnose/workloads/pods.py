@@ -98,7 +98,7 @@ def _has_started(pods: Pods, within: int) -> bool:
 
 def _general(error: StartError) -> str:
     """Return the error message without what differs from pod to pod: quoted names, and words with digits."""
-    return re.sub(r'"[^"]*"|\S*\d\S*', "", error.said)
+    return re.sub(r'"[^"]*"|(?<![^\s"])[^\s\d]*\d\S*', "", error.said)
 
 
 def _workload(pod: WaitingPod) -> str:

@@ -13,8 +13,8 @@ __all__ = ["holds"]
 _Test = Callable[[Labels], Maybe]
 _KEY, _TEXT = r"[\w./-]+", r"""'[^']*'|"[^"]*\""""
 _TOKEN = re.compile(
-    rf"""\s*(?:(?P<word>all|global)\(\s*\)|has\(\s*(?P<has>{_KEY})\s*\)
-    |(?P<key>{_KEY})\s*(?P<operator>[=!]=|(?<=\s)(?:(?:not\s*)?in|contains|(?:starts|ends)\s*with))
+    rf"""(?:(?P<word>all|global)\(\s*\)|has\(\s*(?P<has>{_KEY})\s*\)
+    |(?<![\w./-])(?P<key>{_KEY})\s*(?P<operator>[=!]=|(?<=\s)(?:(?:not\s*)?in|contains|(?:starts|ends)\s*with))
         \s*(?P<value>{_TEXT}|\{{(?:{_TEXT}|[\s,])*\}})
     |(?P<sign>&&|\|\||[!()]))\s*""",
     re.VERBOSE,
