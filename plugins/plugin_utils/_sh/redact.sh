@@ -46,6 +46,7 @@ KR_URLS='
 # without_quotes(LINE): drop what the kubelet and the runtime repeat of a pod: its commands, variables and mount
 # options, the output of its probes and hooks, and its termination message.
 # Its state: quote_mark has the words that began the last such text, and in_quote is set while that text goes on.
+# shellcheck disable=SC2016 # the backticks are those of an error message
 KR_QUOTES='
   BEGIN {
     QUOTE = " output=|[Pp]robe (failed|errored|warning)[a-z ]*: |probe for .* (failed|errored|succeeded with)|" \

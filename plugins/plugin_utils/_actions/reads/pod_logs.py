@@ -52,8 +52,8 @@ def with_logs(work: Reader, store: RunStore, cluster: Cluster, pods: Iterable[Po
     facts = cluster.applications or Applications()
     by_host: dict[str, list[Pod]] = {}
     for pod in pods:
-        if host := host_of(pod.node, cluster):
-            by_host.setdefault(host.name, []).append(pod)
+        if node := host_of(pod.node, cluster):
+            by_host.setdefault(node.name, []).append(pod)
     names, parent = public_names(cluster), os.getpid()
 
     def ask(host: str) -> None:

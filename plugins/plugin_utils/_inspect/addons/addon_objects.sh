@@ -47,6 +47,7 @@ kr_addon_lists() (
 # stays:            {"object":{"reason":"FailedPostStartHook","message":"Exec lifecycle hook ([hunter2]) failed"}}
 # stays:            {"object":{"reason":"SyncFailed","message":"cannot log in with hunter2"}}
 # stays:            {"object":{"reason":"StartError","message":"container process: exec: \"/a hunter2\": not found"}}
+# shellcheck disable=SC2016 # fields of awk
 kr_safe_objects() {
   kr_plain_awk "$KR_RULES"'
     BEGIN {
@@ -56,11 +57,16 @@ kr_safe_objects() {
         "DNSConfigForming|InspectFailed|(CrashLoop|ImagePull)BackOff|ErrImage(Never)?Pull|InvalidImageName|" \
         "(Create|Run)Container(Config)?Error|ImageInspectError|StartError|ContainerCannotRun|Unschedulable|" \
         "SchedulingGated|SchedulerError|NodeAffinity|NodePorts|OutOf[a-z]+|UnexpectedAdmissionError)$"
+      BY_KUBERNETES = "\"(component|reportingComponent)\":\"(kubelet|default-scheduler|" \
+        "(replicaset|statefulset|daemonset|job|attachdetach|node)-controller)\""
     }
     # Return a message without the text of an application. What a pod has written itself, its termination message or
     # the output of its probe, is dropped: only the node of that pod knows which values it was given.
-    function of_message(text, reason, owner) {
-      if (reason ~ OF_KUBERNETES || reason == "" && owner == "") return safe_setting("message", without_quotes(text))
+    function of_message(text, reason, owner,   is_of_kubernetes) {
+      is_of_kubernetes = reason ~ OF_KUBERNETES || reason == "" && owner == ""
+      if (index($0, "\"involvedObject\":") && $0 !~ BY_KUBERNETES) is_of_kubernetes = 0
+      if (is_of_kubernetes || text ~ /^P(ostStart|reStop)Hook failed$/)
+        return safe_setting("message", without_quotes(text))
       if (owner == "exitCode") return ""
       if (reason ~ /Hook|^(Unhealthy|ProbeWarning)$/) {
         if (text !~ QUOTE) return "blanked"
@@ -117,7 +123,7 @@ kr_safe_objects() {
         if (part[i - 1] ~ /[}]/) zone = name = reason = owner = ""
         if (part[i + 1] ~ /^:/) {
           before = key; key = text
-          if (key ~ /^(exitCode|lastTransitionTime|involvedObject)$/) owner = key
+          if (key ~ /^(exitCode|lastTransitionTime)$/) owner = key
           if (key ~ /^(annotations|data|binaryData)$/ && part[i + 1] == ":{") zone = key
           if (key != "args" || before != "command") { is_strict = before == "exec"; last_flag = "" }
           at_program = key == "command"

@@ -90,7 +90,8 @@ kr_ending_container() {
 kr_last_words() {
   awk "$KR_RULES"'
     {
-      text = $0 = without_quotes(substr($0, 1, 16384)) # now, because the line that begins a quote may be a routine one
+      # The line that begins a quote may be a routine one, so quotes are dropped first.
+      text = $0 = without_quotes(substr($0, 1, 16384))
       if (in_quote && text ~ /^blanked/) next
       if (!sub(/^[0-9-]+T[^ ]+ (std(out|err) [FP]|[^ ]+ [^ :]+:) ?/, "", text) && sub(/^[{]"log":"/, "", text)) {
         sub(/(\\n)?","stream":.*/, "", text); sub(/^(\\t|\\u0009)/, "\t", text); sub(/\\u003c$/, "<", text)

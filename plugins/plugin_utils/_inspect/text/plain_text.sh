@@ -1,4 +1,4 @@
-# shellcheck shell=sh
+# shellcheck shell=sh disable=SC2016 # the dollar signs are those of awk
 # The filter for all text of applications. It writes "blanked" for each token that is not known to be harmless.
 # Known are the words of known_words.sh, the names of workloads (KR_SET_PUBLIC), and the numbers, addresses and paths
 # that are made of these. Even a known token is blanked if the pod was given it, or if it stands where a secret would.
@@ -313,7 +313,6 @@ kr_plain_awk() {
 # kr_plain_lines [given] [messages] <TEXT: filter each line of a container's log, or of the output of kr_messages.
 # With "given", the output of kr_pod_values and a line "@text" come first.
 kr_plain_lines() {
-  # shellcheck disable=SC2016 # fields of awk
   kr_plain_awk '
     is_given { if ($0 == "@text") is_given = 0; else give($0); next }
     is_of_messages && /^@ / { print; next }

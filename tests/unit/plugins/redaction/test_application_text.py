@@ -232,3 +232,10 @@ def test_an_error_is_quoted_without_its_command_or_mount_options(awk, message, c
     (said,) = through(awk, "kr_safe_objects", [row])
     assert cause in said
     assert "hunter2" not in said
+
+
+@pytest.mark.parametrize(("source", "is_kept"), [("kubelet", True), ("shop-operator", False)])
+def test_an_event_is_only_that_of_kubernetes_if_one_of_its_components_has_written_it(awk, source, is_kept):
+    event = {"involvedObject": {}, "reason": "Failed", "message": "no image wbe", "source": {"component": source}}
+    (said,) = through(awk, "kr_safe_objects", [json.dumps({"object": event}, separators=(",", ":"))])
+    assert json.loads(said)["object"]["message"] == ("no image wbe" if is_kept else "no image blanked")
