@@ -34,7 +34,8 @@ _MOST_HOSTS = 2000
 # Values of JSON, in one file and in all. Three bytes can be a value that takes 80 in memory. A worker has about 2,000.
 _MOST_VALUES_OF_FILE, _MOST_VALUES = 1_000_000, 6_000_000
 _LONGEST_LINE = 16_384  # characters, at which a node cuts the lines of logs
-_OF_FILES = ("content", "pem", "authority", "kubeconfig_authority")  # the fields in which a longer line is a fact
+# The fields with lines of logs and with errors. In a file or a dump, a longer line is a fact.
+_OF_LOGS = ("words", "logged", "log", "message", "said", "error", "why")
 _GZIP = b"\x1f\x8b"
 _FOLDER = re.compile(r"evidence-([0-9]{8}T[0-9]{6}Z-[0-9a-f]{8})")
 # The fields of Cluster that cluster.json lacks: the nodes have files of their own, and the others are derived.
@@ -168,13 +169,14 @@ def _limit_hosts(count: int) -> None:
         )
 
 
-def _with_cut_lines(value: Any) -> Any:
-    """Cut the lines that no node has sent. The time of many patterns grows faster than the length of a line."""
+def _with_cut_lines(value: Any, is_of_log: bool = False) -> Any:
+    """Cut the lines of logs that no node has sent. The time of a pattern may grow faster than the length of a line."""
     if isinstance(value, dict):
-        return {key: inner if key in _OF_FILES else _with_cut_lines(inner) for key, inner in value.items()}
+        is_of_log = is_of_log or value.keys() == {"at", "text"}  # a Line, in whichever field
+        return {key: _with_cut_lines(inner, is_of_log or key in _OF_LOGS) for key, inner in value.items()}
     if isinstance(value, list):
-        return [_with_cut_lines(inner) for inner in value]
-    if isinstance(value, str) and len(value) > _LONGEST_LINE:
+        return [_with_cut_lines(inner, is_of_log) for inner in value]
+    if is_of_log and isinstance(value, str) and len(value) > _LONGEST_LINE:
         return "\n".join(line[:_LONGEST_LINE] for line in value.split("\n"))
     return value
 
