@@ -10,6 +10,7 @@ breaks:
   - {fault: node.rebooted, at: [w1]}
 settle: 60
 shows:
+  - 'team/crashes, team/gave-up, [^.]*are\s+down\.\s+The\s+cluster\s+is\s+healthy'
   - 'Verdict: healthy[^.]*\. 9 of 16 workloads run'
   - 'Deployment team/crashes, 0 of 1 pods: \w+ on w1, since [^;]*;\s+not\s+the\s+cluster.s\s+fault'
   - 'DaemonSet team/unready, 0 of 1 pods: runs, but is not ready on w1, since [^;]*;\s+not\s+the\s+cluster.s\s+fault'

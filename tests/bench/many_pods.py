@@ -36,7 +36,7 @@ def _site(pods: int) -> Site:
     site = Site()
     for team in range(pods // 100):
         for number in range(20):
-            site.workload("Deployment", f"team-{team}/service-{team}-{number}", *[{}] * 4)
+            site.workload("Deployment", f"team-{team}/service-{team}-{number}", *[{}] * 4, real_names=True)
         for number in range(5):
             site.workload("StatefulSet", f"team-{team}/database-{team}-{number}", *[{}] * 3)
             site.pod(f"team-{team}/tool-{team}-{number}")

@@ -28,6 +28,7 @@ __all__ = [
     "booted",
     "crash_loop",
     "crashing",
+    "ended",
     "quiet_cluster",
     "silenced",
     "waiting",
@@ -84,6 +85,13 @@ def crashing(starts, runs=1, code=1, reason="Error"):
     return {"status": "CrashLoopBackOff", "container": container, "unready": starts[-1] - runs, "starts": starts}
 
 
+def ended(ago, reason="Unknown", code=255, began=7 * DAY, policy="Never"):
+    """The fields of a pod that has ended for good. By default, a power cut has ended it."""
+    state = {"reason": reason, "exitCode": code, "startedAt": _at(began), "finishedAt": _at(ago)}
+    pod = {"status": reason, "phase": "Failed" if code else "Succeeded", "policy": policy, "created": began + 1}
+    return pod | {"container": {"state": {"terminated": state}}, "unready": ago, "starts": [began]}
+
+
 def between_crashes(starts, runs):
     """The fields of a pod that is ready, because its container has just been started once more."""
     crashed = crashing(starts[:-1], runs)["container"]
@@ -106,6 +114,7 @@ class Site:
     def __init__(self):
         self.objects = {}  # resource -> (cells, object)
         self.boots, self.starts, self.words = {}, {}, {}
+        self.clocks = {}  # node -> what its clock showed at the boot
         self.asked, self.failing = [], ""
 
     def add(self, resource, name, cells=(), **fields):
@@ -116,8 +125,13 @@ class Site:
         self.objects.setdefault(resource, []).append(([own, *cells], whole))
         return whole
 
-    def workload(self, kind, name, *pods, wanted=None, ready=None, changed=_LONG_AGO, unavailable=None, refused=""):
-        """A workload with these pods, each as the arguments of pod()."""
+    def workload(self, kind, name, *pods, wanted=None, ready=None, changed=_LONG_AGO, unavailable=None, **more):
+        """A workload with these pods, each as the arguments of pod().
+
+        changed: when its template was written. applied: when its manifest was, if later. restarted: when a rollout
+        restart made its last revision. overdue: since when its rollout is that. created, refused, spec: as they say.
+        real_names: the names of a Deployment's pods have the hash of their template, as those of a real one do.
+        """
         own, wanted = name.partition("/")[2], len(pods) if wanted is None else wanted
         ready = sum("unready" not in pod for pod in pods) if ready is None else ready
         cells = {
@@ -125,21 +139,53 @@ class Site:
             "StatefulSet": [f"{ready}/{wanted}", "9d", "app", f"{own}:1"],
             "DaemonSet": [wanted, wanted, ready, wanted, ready, "<none>", "9d", "app", f"{own}:1", f"app={own}"],
         }[kind]
-        writes = [{"time": _at(changed), "fieldsV1": {"f:spec": {"f:template": {"f:spec": {"f:containers": {}}}}}}]
+        writes = [_write(more.get("applied", changed), {"f:template": {"f:spec": {"f:containers": {}}}})]
+        if "restarted" in more:
+            writes.append(_write(more["restarted"], {"f:template": {"f:metadata": {"f:annotations": {}}}}))
+        revision = {"creationTimestamp": _at(more.get("restarted", changed)), "labels": {"app": own}}
+        revision["ownerReferences"] = _owned_by(f"{kind}/{own}")
+        if kind == "Deployment":
+            revision["labels"]["pod-template-hash"] = "5d4"
+        self.add("replicasets" if kind == "Deployment" else "controllerrevisions", f"{name}-5d4", metadata=revision)
         conditions = []
+        if "overdue" in more:
+            conditions.append({"type": "Progressing", "status": "False", "lastTransitionTime": _at(more["overdue"])})
         if unavailable is not None:
             conditions.append({"type": "Available", "status": "False", "lastTransitionTime": _at(unavailable)})
-        if refused:
+        if refused := more.get("refused"):
             conditions.append({"type": "ReplicaFailure", "status": "True", "message": refused})
-        about = {"creationTimestamp": _at(max(changed, _LONG_AGO)), "managedFields": writes}
-        self.add(f"{kind.lower()}s", name, cells, metadata=about, status={"conditions": conditions})
+        about = {"creationTimestamp": _at(more.get("created", max(changed, _LONG_AGO))), "managedFields": writes}
+        self.add(
+            f"{kind.lower()}s",
+            name,
+            cells,
+            metadata=about,
+            spec=more.get("spec", {}),
+            status={"conditions": conditions},
+        )
         for number, pod in enumerate(pods):
             labels = {"app": own, "pod-template-hash" if kind == "Deployment" else "controller-revision-hash": "5d4"}
             labels |= {"statefulset.kubernetes.io/pod-name": f"{own}-{number}"} if kind == "StatefulSet" else {}
             prefix = f"{own}-5d4-" if kind == "Deployment" else f"{own}-"
             about = {"labels": labels, "generateName": prefix, **pod.get("about", {})}
             owner = f"ReplicaSet/{prefix[:-1]}" if kind == "Deployment" else f"{kind}/{own}"
-            self.pod(f"{name}-{number}", owner=owner, image=f"{own}:1", **{"created": changed, **pod, "about": about})
+            pod_name = f"{name}-5d4-{number}" if more.get("real_names") and kind == "Deployment" else f"{name}-{number}"
+            self.pod(pod_name, owner=owner, image=f"{own}:1", **{"created": changed, **pod, "about": about})
+        return self
+
+    def controller(self, resource, name, created=_LONG_AGO, owner=None, cells=()):
+        """An object that owns pods."""
+        about = {"creationTimestamp": _at(created), **({"ownerReferences": _owned_by(owner)} if owner else {})}
+        self.add(resource, name, cells, metadata=about)
+        return self
+
+    def replica_set(self, name, ready, wanted, **more):
+        """A ReplicaSet that has no Deployment."""
+        return self.controller("replicasets", name, cells=[wanted, wanted, ready, "9d", "app", "own:1", "a=b"], **more)
+
+    def claim(self, name, created=_LONG_AGO):
+        """A PersistentVolumeClaim."""
+        self.add("persistentvolumeclaims", name, metadata={"creationTimestamp": _at(created)}, spec={})
         return self
 
     def pod(self, name, *, node="w1", status="Running", phase="Running", created=_LONG_AGO, unready=None, **more):
@@ -155,6 +201,7 @@ class Site:
         state |= {"startTime": _at(more.get("accepted", created))} if node else {}
         spec = {"nodeName": node, "containers": [{"name": "app", "image": more.get("image", "own:1")}]}
         spec |= {"restartPolicy": more.get("policy", "Always"), "volumes": more.get("volumes", [])}
+        spec |= more.get("spec", {})
         cells = [f"{int(unready is None)}/1", status, "0", "9d", "<none>", node or "<none>", "<none>", "<none>"]
         whole = self.add("pods", name, cells, metadata=about, spec=spec, status=state | more.get("state", {}))
         uid = whole["metadata"]["uid"]
@@ -217,12 +264,17 @@ class Site:
             for node in cluster.nodes
             if node.reachable
         }
+        nodes |= {node: replace(nodes[node], clock_at_boot=NOW - ago) for node, ago in self.clocks.items()}
         return replace(cluster, applications=replace(found, nodes=nodes))
 
     def _wholes(self, paths):
         self.asked += paths
         readable = (path for path in paths if not (self.failing and self.failing in path))
         return {path: [whole for __, whole in self.selected(path)] for path in readable}
+
+
+def _write(ago, fields):
+    return {"time": _at(ago), "fieldsV1": {"f:spec": fields}}
 
 
 def _owned_by(owner):

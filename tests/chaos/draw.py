@@ -31,6 +31,8 @@ LEFT_OUT = {
     "kubelet.only_manifests_emptied": "it needs a single control plane node",
     "etcd.restored_by_hand": "it needs a single control plane node",
     "host.overloaded": "nothing is broken, and only its end makes the node healthy",
+    "workload.broker_deadlock": "only the application's team can end it",
+    "workload.database_applied_again": "only the application's team can end it",
     "host.route_missing": "it only breaks flannel",
     **dict.fromkeys(("node.cut_off", "node.cut_from_cluster", "node.reconnected"), "it needs a second worker"),
     **dict.fromkeys(

@@ -37,6 +37,7 @@ SECOND: dict[str, int] = {
     "addon_objects": 30,
     "pod_runs": 30,
     "pod_logs": 40,
+    "boot_clock": 10,
     "cold_names": 30,
     "clients": 25,
     "packets": 40,

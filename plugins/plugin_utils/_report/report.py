@@ -289,7 +289,8 @@ def verdict(judgement: Judgement, cluster: Cluster) -> str:
     """Return the "Verdict:" line that sums up the report."""
     workloads = census(judgement, cluster)
     count = f" {workloads.sentence}." if workloads is not None and workloads.total else ""
-    return f"Verdict: {'predicted: ' if cluster.predicted else ''}{_verdict(judgement, cluster)}{count}"
+    down = f" {workloads.down}" if workloads is not None and workloads.down else ""
+    return f"Verdict: {'predicted: ' if cluster.predicted else ''}{_verdict(judgement, cluster)}{count}{down}"
 
 
 def _verdict(judgement: Judgement, cluster: Cluster) -> str:

@@ -13,7 +13,7 @@ from ansible.errors import AnsibleError
 
 from ..._diagnose.addons.suspects import reader
 from ..._diagnose.applications.accounts import accounts
-from ..._diagnose.applications.outages import api_lost_at, kubelet_started
+from ..._diagnose.applications.outages import DAY, api_lost_at, kubelet_started
 from ..._diagnose.applications.question import question_about
 from ..._diagnose.applications.required import required_workloads
 from ..._diagnose.applications.silence import host_of, why_stale
@@ -21,7 +21,7 @@ from ..._diagnose.common.sizes import grouped
 from ..._diagnose.views.last_shutdown import ran_before
 from ..._diagnose.views.leases import heartbeats, lease_reporter, names_of
 from ..._inspect.addons.addon_facts import AddonFacts, ApiObject, with_objects
-from ..._inspect.applications import pod_runs
+from ..._inspect.applications import boot_clock, pod_runs
 from ..._inspect.applications.applications import Applications, NodeRuns
 from ..._inspect.applications.gathering import Api, gather
 from ..._inspect.lists import Listed, read_lists
@@ -44,7 +44,6 @@ _AWAY = "applications-api-away"  # the note of Applications.api_away
 _LIMIT = 90  # seconds
 _AT_ONCE = 100  # whole objects that a node blanks within the time of one section
 _OTHERS = 10  # nodes that are only asked for their boots
-_HOUR = 3600
 _Due = Literal["read", "logs", "forget"]
 
 
@@ -83,7 +82,7 @@ def _to_ask(facts: Applications, cluster: Cluster) -> dict[str, list[str]]:
     uids = grouped((pod.node, pod.uid) for pod in sorted(pods, key=lambda pod: pod.phase != "Running") if pod.node)
     began = [*(pod.created for pod in pods), *(w.changed for w in facts.workloads if w.is_examined and not w.pods)]
     latest = sorted(cluster.nodes, key=kubelet_started, reverse=True)[:_OTHERS]
-    others = [names_of(host)[0] for host in latest if began and kubelet_started(host) > min(began) - _HOUR]
+    others = [names_of(host)[0] for host in latest if began and kubelet_started(host) > min(began) - DAY]
     return {node: uids.get(node, []) for node in (*list(uids)[:MOST_NODES], *others)}
 
 
@@ -96,8 +95,9 @@ def _runs(work: Reader, store: RunStore, cluster: Cluster, uids: dict[str, list[
     def ask(host: str) -> None:
         if os.getpid() != parent:
             work.after_fork()
-        answer = ask_sections(work, cluster, host, ["pod_runs"], {"UIDS": " ".join(uids[nodes[host]])})
-        store.put_note(f"pod-runs-{host}", pod_runs.parse(answer["pod_runs"]))
+        answer = ask_sections(work, cluster, host, ["pod_runs", "boot_clock"], {"UIDS": " ".join(uids[nodes[host]])})
+        runs = replace(pod_runs.parse(answer["pod_runs"]), clock_at_boot=boot_clock.parse(answer["boot_clock"]))
+        store.put_note(f"pod-runs-{host}", runs)
 
     in_parallel(list(nodes), ask)
     return {node: store.note(f"pod-runs-{host}") for host, node in nodes.items()}

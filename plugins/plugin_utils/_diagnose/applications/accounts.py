@@ -11,16 +11,19 @@ from ..common.checklist import NotApplicable, Ok, Verdict
 from ..common.failure_rules import first_of, search
 from ..common.node_gates import briefly
 from ..views.last_shutdown import last_shutdown, ran_before
+from .excuses import HOUR, Failure, excuse_for, outage_during, outage_not_ruled_out
 from .last_error import LastError, last_error
 from .onset import Onset, has_started, onset
-from .outages import DAY, Outage, has_had_outage, kubelet_started, outages
+from .outages import DAY, has_had_outage, kubelet_started
+from .recorded import last_boot, recorded
 from .silence import host_of, silent_nodes
+from .start_order import is_deadlocked, waiting_for_peer
 
 __all__ = ["Account", "account_of", "accounts", "nothing_found"]
 
-_REPLACED = 3600  # seconds after an outage in which a pod that somebody has deleted is taken for an attempt at a repair
 _CLEAN_UP = 60  # seconds in which a kubelet kills the containers of a deleted pod, and unmounts its volumes
-_CLOCKS = 2  # seconds
+_STARTING = 300  # seconds for which a new pod without an error is on its way
+_CUT_OFF = ("Unknown", "ContainerStatusUnknown")  # how a container ends that its node has lost
 
 
 @dataclass(frozen=True)
@@ -33,7 +36,7 @@ class Account:
     # Epoch seconds; 0 if unknown.
     since: int = 0
     error: LastError = field(default_factory=LastError)
-    # The outage with which the failure began, such as "the boot of w1"; empty if it is older, or the team's doing.
+    # The outage with which the failure began, such as "the boot of w1"; empty if it began with none.
     outage: str = ""
     # The Node that is at fault: it does not report, or fails with what works elsewhere.
     faulty_node: str = ""
@@ -41,21 +44,34 @@ class Account:
     evidence: tuple[str, ...] = ()
     # Why it cannot be told whether an outage is behind the failure.
     doubt: str = ""
+    # An outage that may have caused the failure, although the failure did not begin with it.
+    suspect: str = ""
+    # The proof that the failure is not the cluster's fault, such as "it was down before the boot of w1".
+    excuse: str = ""
+    # Which peer the pod of a StatefulSet lacks, as a clause, and whether that is taken for the cause.
+    lacks_peer: str = ""
+    is_deadlocked: bool = False
 
     @property
-    def is_own(self) -> bool:
-        """Tell whether nothing points to an outage or to a node."""
-        return not (self.outage or self.faulty_node or self.doubt)
+    def is_finding(self) -> bool:
+        """Tell whether the failure is a finding even if the workload is not required."""
+        return bool(self.outage or self.faulty_node or self.suspect or self.is_deadlocked)
+
+    @property
+    def is_unrelated(self) -> bool:
+        """Tell whether nothing points to an outage or to a node. Only `excuse` proves whose fault it is."""
+        return not (self.is_finding or self.doubt)
 
 
 @once
 def accounts(cluster: Cluster) -> dict[str, Account]:
-    """Map the object of each workload that does not run to its account."""
+    """Map the object of each workload that does not run to its account. A controller's finished task has none."""
     facts = cluster.applications or Applications()
     down = (workload for workload in facts.workloads if not workload.runs)
     found = (_with_shutdown(_account(workload, facts, cluster), cluster) for workload in down)
+    left = (account for account in found if not _is_finished(account))
     past = int(cluster.now.timestamp()) - 1  # the clock of a node may be ahead
-    return {account.workload.object: replace(account, since=min(account.since, past)) for account in found}
+    return {account.workload.object: replace(account, since=min(account.since, past)) for account in left}
 
 
 def nothing_found(cluster: Cluster) -> Verdict:
@@ -79,19 +95,45 @@ def _account(workload: Workload, facts: Applications, cluster: Cluster) -> Accou
         return Account(workload, doubt=_doubt("its pods were not read", cluster))
     if not workload.pods:
         return _without_pod(workload, facts, cluster)
-    own = [_of_pod(pod, workload, facts, cluster) for pod in workload.pods]
-    return min(own, key=lambda one: (one.is_own, not one.faulty_node, not one.outage, not one.error.text, one.since))
+    return min((_of_pod(pod, workload, facts, cluster) for pod in workload.pods), key=_rank)
+
+
+def _rank(account: Account) -> tuple[int, ...]:
+    """Put the pod first that says most against the cluster."""
+    signs = (account.faulty_node, account.outage, account.is_finding, account.doubt, account.error.text)
+    return (*(not sign for sign in signs), bool(account.excuse), account.since)
+
+
+def _is_finished(account: Account) -> bool:
+    """Tell whether the workload only has tasks of a controller, which have ended by themselves and in no outage."""
+    pods = account.workload.pods
+    is_over = bool(pods) and all(pod.owner and _has_ended_by_itself(pod) for pod in pods)
+    return is_over and account.workload.kind != "Pod" and not account.is_finding
+
+
+def _has_ended_by_itself(pod: Pod) -> bool:
+    """Tell whether the pod is not to be restarted, and has ended without its node's doing."""
+    if pod.restart_policy == "Always" or pod.phase not in ("Failed", "Succeeded"):
+        return False
+    if pod.reason:
+        return bool(search(f"{pod.reason}: {pod.message}", "pod_ended_by_itself"))
+    return not any(container.ending and container.ending.reason in _CUT_OFF for container in pod.containers)
 
 
 def _with_shutdown(account: Account, cluster: Cluster) -> Account:
     """Blame the last shutdown for a workload that had more ready pods then, unless it has changed or failed later."""
-    workload, stop = account.workload, last_shutdown(cluster)
-    ran = ran_before(cluster).get(workload.object)
-    if account.outage or stop is None or ran is None or ran.ready <= workload.ready:
+    workload, pod, stop = account.workload, account.pod, last_shutdown(cluster)
+    ran = recorded(cluster).get(workload.object)
+    if stop is None or ran is None or ran.ready <= workload.ready:
         return account
-    booted = cluster.now.timestamp() - min(node.host.uptime for node in cluster.hosts if node.host is not None)
-    is_later = workload.changed > stop.began.timestamp() or account.since > booted + _REPLACED
-    return account if is_later else replace(account, outage="the shutdown")
+    began, blamed = stop.began.timestamp(), replace(account, outage="the shutdown", suspect="", excuse="")
+    if pod is not None and _has_ended_by_itself(pod):
+        has_run_again = any(container.ending and container.ending.began > began for container in pod.containers)
+        return replace(account, outage="") if has_run_again else blamed
+    # Of other workloads than the built-in ones, the record only says that their pods ran, not that they were ready.
+    was_down = workload.object not in ran_before(cluster) and 0 < account.since < began
+    is_later = (pod.changed if pod else workload.changed) > began or account.since > last_boot(cluster) + HOUR
+    return account if account.outage or was_down or is_later else blamed
 
 
 def _doubt(why: str, cluster: Cluster) -> str:
@@ -102,13 +144,39 @@ def _doubt(why: str, cluster: Cluster) -> str:
 def _without_pod(workload: Workload, facts: Applications, cluster: Cluster) -> Account:
     """Account for a workload whose controller has not created all pods."""
     event = next(iter(workload.events), None)
-    since = workload.unavailable_since or (event.last if event else 0)
-    known = (outage for outage in outages(cluster) if outage.spreads and workload.changed < outage.began)
-    # The event of a StatefulSet or a DaemonSet only has the time of the last attempt.
-    longer = 0 if workload.kind == "Deployment" else _REPLACED
-    outage = next((outage.name for outage in known if outage.began <= since <= outage.ended + longer), "")
-    error = LastError(event.message if event else "")
-    return Account(workload, None, since, error, outage or _seen_before(workload, facts))
+    last_try = event.last if event else 0
+    failure = Failure(_short_since(workload, cluster) or last_try, created=workload.created, changed=workload.changed)
+    outage = outage_during(failure, cluster) or _seen_before(workload, facts)
+    account = Account(workload, None, failure.since, LastError(event.message if event else ""), outage)
+    is_status_behind = bool(workload.ready_on) and event is None
+    return account if is_status_behind else _judged(account, failure, cluster)
+
+
+def _judged(account: Account, failure: Failure, cluster: Cluster) -> Account:
+    """Add the outage that is not ruled out, or else the proof that the failure is not the cluster's fault."""
+    if account.outage or account.doubt:
+        return account
+    suspect = outage_not_ruled_out(failure, cluster, of_the_last_day=not account.workload.ready)
+    if suspect and not _needs_no_proof(account, failure, cluster):
+        return replace(account, suspect=suspect)
+    return account if suspect or account.is_finding else replace(account, excuse=excuse_for(failure, cluster))
+
+
+def _needs_no_proof(account: Account, failure: Failure, cluster: Cluster) -> bool:
+    """Tell whether the pod is unready in the usual course of things: it comes, it goes, or it is a task."""
+    pod, now = account.pod, cluster.now.timestamp()
+    if pod is None:
+        return False
+    is_task = pod.restart_policy != "Always"
+    is_running = any(container.running_since for container in pod.containers)
+    if pod.deleted > now - _CLEAN_UP or _has_ended_by_itself(pod) or (is_task and is_running):
+        return True
+    has_failed = any(container.restarts for container in pod.containers) or (account.error.text and not is_running)
+    if has_failed or pod.phase in ("Failed", "Succeeded") or pod.created < now - _STARTING:
+        return False
+    # Soon after an outage, the only pod of a server has to become ready: it may replace one that the outage broke.
+    is_soon = bool(outage_not_ruled_out(failure, cluster, of_the_last_day=False))
+    return is_task or account.workload.ready > 0 or not is_soon
 
 
 def _seen_before(workload: Workload, facts: Applications) -> str:
@@ -127,9 +195,8 @@ def _of_pod(pod: Pod, workload: Workload, facts: Applications, cluster: Cluster)
         outage = f"the loss of {pod.node}" if not last or not _was_failing(pod) else ""
         return Account(workload, pod, since, LastError(f"its node {pod.node} does not report"), outage, pod.node)
     since = min(began.since, _older_sign(pod, workload, cluster) or began.since)
-    outage = f"the boot of {pod.node}" if began.ran_until else _outage(pod, since, error, workload, cluster)
-    if not outage and since == pod.unready_since < pod.noticed:  # it was only unready for want of a report
-        outage = _outage(pod, pod.noticed, error, workload, cluster)
+    failure = _failure(pod, since, workload, facts)
+    outage = f"the boot of {pod.node}" if began.ran_until else _outage(pod, failure, error, cluster)
     outage = outage or _seen_before(workload, facts)
     is_faulty = _is_of_node(error) and bool(elsewhere or began.ran_until)
     if _is_never_removed(pod, host, cluster):
@@ -138,7 +205,36 @@ def _of_pod(pod: Pod, workload: Workload, facts: Applications, cluster: Cluster)
     is_unknown = runs is None and host is not None and not host.outside and host.seen_at and _crashes(pod)
     doubt = _doubt(f"{pod.node} has not said since when", cluster) if is_unknown and not outage else ""
     since = min(since, facts.down_before.get(workload.object, since))
-    return Account(workload, pod, since, error, outage, pod.node if is_faulty else "", evidence, doubt)
+    account = Account(
+        workload,
+        pod,
+        since,
+        error,
+        outage,
+        pod.node if is_faulty else "",
+        evidence,
+        doubt,
+        lacks_peer=waiting_for_peer(pod, workload, facts) if has_started(pod) else "",
+        is_deadlocked=is_deadlocked(pod, workload, failure, facts, int(cluster.now.timestamp())),
+    )
+    return _judged(account, failure, cluster)
+
+
+def _failure(pod: Pod, since: int, workload: Workload, facts: Applications) -> Failure:
+    """Return the times of the pod's failure. A task that has come to its own end was new work when it was created."""
+    created = pod.created if _has_ended_by_itself(pod) else workload.created
+    data_since = min((claim.created for claim in map(facts.claims.get, pod.claims) if claim), default=0)
+    return Failure(since, pod.node, pod.created, created, pod.changed, data_since)
+
+
+def _outage(pod: Pod, failure: Failure, error: LastError, cluster: Cluster) -> str:
+    """Return the name of the outage during which the pod's failure began, or ""."""
+    times = [failure.since]
+    if failure.since == pod.unready_since < pod.noticed:  # until then, it was only unready for want of a report
+        times.append(pod.noticed)
+    if not error.text and not has_started(pod):  # it is on its way since its kubelet has accepted it
+        times.append(pod.accepted)
+    return next(filter(None, (outage_during(replace(failure, since=time), cluster) for time in times)), "")
 
 
 def _is_never_removed(pod: Pod, host: Node | None, cluster: Cluster) -> bool:
@@ -169,30 +265,19 @@ def _was_failing(pod: Pod) -> bool:
 def _older_sign(pod: Pod, workload: Workload, cluster: Cluster) -> int:
     """Return since when the workload had failed before this pod was created, or 0."""
     left = (old for old in workload.pods if old.node in silent_nodes(cluster) and old.revision == pod.revision)
-    times = (workload.unavailable_since, *(old.created for old in left if _was_failing(old)))
+    times = (_short_since(workload, cluster), *(old.created for old in left if _was_failing(old)))
     return min((time for time in times if 0 < time < pod.created), default=0)
 
 
-def _outage(pod: Pod, since: int, error: LastError, workload: Workload, cluster: Cluster) -> str:
-    """Return the name of the outage during which the pod's failure began, or ""."""
+def _short_since(workload: Workload, cluster: Cluster) -> int:
+    """Return since when a Deployment has been as badly off as now, by its conditions; otherwise 0.
 
-    def explains(outage: Outage) -> bool:
-        if not outage.spreads and outage.node != pod.node:
-            return False
-        if outage.began < workload.changed <= pod.created + _CLOCKS:
-            return False  # the pod comes from a later change of its team
-        is_on_its_way = not error.text and not has_started(pod) and outage.began <= pod.accepted <= outage.ended
-        return outage.began <= since <= outage.ended or is_on_its_way
-
-    def may_explain(outage: Outage) -> bool:
-        """Tell whether the pod may have replaced one that the outage broke, whose records are gone with it."""
-        is_new = outage.ended < pod.created <= since + _CLOCKS and since < outage.ended + _REPLACED
-        has_no_past = workload.kind != "Deployment" or _crashes(pod)
-        is_grave = bool(outage.node) and outage.spreads and workload.changed < outage.began
-        return is_grave and is_new and since - pod.accepted < 60 and has_no_past and bool(error.text)
-
-    known = outages(cluster)
-    return next((outage.name for outage in (*filter(explains, known), *filter(may_explain, known))), "")
+    One with several replicas and no ready pod may have had some until an outage, although it was called unavailable.
+    """
+    since = workload.unavailable_since
+    if workload.wanted == 1 or workload.ready or not has_had_outage(cluster, DAY):
+        return since
+    return since if outage_during(Failure(since), cluster) else 0
 
 
 def _is_of_node(error: LastError) -> bool:

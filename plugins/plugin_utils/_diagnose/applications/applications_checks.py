@@ -11,13 +11,14 @@ from ...model import Cluster, Node
 from ..common.checklist import CouldNotTell, Found, NotApplicable, Ok, Verdict, check
 from ..common.failure_rules import first_of
 from ..common.node_gates import briefly
-from ..views.last_shutdown import ran_before
 from ..views.leases import lease_reporter
 from ..workloads.roles import DNS, NETWORK, PROXY, role_of
 from .accounts import Account, accounts
 from .progress import next_try, worth_waiting_until
+from .recorded import recorded
 from .required import WORKLOADS, is_named, required_workloads
 from .silence import silent_nodes, why_stale
+from .start_order import WAY_OUT
 from .wording import how_many, since_when, state_of, time_of, title_of
 
 __all__: list[str] = []
@@ -35,7 +36,8 @@ _UNKNOWN = "it is unknown whether the applications run"
     also={"workload.node_at_fault": ()},
 )
 def _down(__: Node, cluster: Cluster) -> Iterator[Verdict]:
-    """A Deployment, StatefulSet, DaemonSet or bare pod has lacked a ready pod [since an outage](applications.md).
+    """A [workload](applications.md) lacks a ready pod, and nothing proves that an outage is not the cause. Or the first
+    pod of a StatefulSet runs without the peer that is only created after it.
 
     Repair: repair its cause; a recovery waits while it makes progress. Otherwise reported with its last error.
 
@@ -52,10 +54,10 @@ def _down(__: Node, cluster: Cluster) -> Iterator[Verdict]:
         yield CouldNotTell(f"the workloads could not be read: {facts.unread}", vital=_UNKNOWN)
         return
     judged = [account for account in accounts(cluster).values() if _is_judged_here(account, cluster)]
-    down = [account for account in judged if account.outage or account.faulty_node]
+    down = [account for account in judged if account.is_finding]
     yield from (_found(account, cluster) for account in down)
     wanted = {workload.object for workload in facts.workloads if workload.wanted}
-    for name, ran in ran_before(cluster).items():
+    for name, ran in recorded(cluster).items():
         if name not in wanted:
             summary = f"{ran.kind} {ran.name} ran before the shutdown, and is now gone or scaled to zero"
             yield Found("warning", summary, about=ran.name, object=name)
@@ -84,9 +86,12 @@ def _found(account: Account, cluster: Cluster) -> Found:
     because = f"because of the node {account.faulty_node}" if account.faulty_node else ""
     when = f"since {account.outage}" if account.outage and not because else ""
     lack = " ".join(filter(None, (title_of(workload), how_many(workload), because, when)))
+    if account.suspect and not because:
+        lack += f", and {account.suspect} is not ruled out as the cause"
+    peer = account.lacks_peer if account.is_deadlocked else ""
     return Found(
         "critical",
-        f"{lack}: {error.text or state_of(account, cluster)}",
+        f"{lack}: {peer or error.text or state_of(account, cluster)}",
         ("; ".join(_evidence(account, cluster)),),  # the terminal lists the evidence of all workloads together
         settling=worth_waiting_until(account, cluster, asked=int(cluster.now.timestamp())) > cluster.now.timestamp(),
         code="workload.node_at_fault" if account.faulty_node else "workload.down",
@@ -102,6 +107,10 @@ def _evidence(account: Account, cluster: Cluster) -> Iterator[str]:
     yield from (
         clause for clause in (account.error.ending, *account.evidence) if clause not in ("", account.error.text)
     )
+    if account.is_deadlocked:
+        yield from filter(None, (account.error.text, WAY_OUT))
+    elif account.lacks_peer:
+        yield account.lacks_peer
     if account.faulty_node and (known := first_of(account.error.text, "node")):
         yield known.rule.advice
     if pod is not None and (due := next_try(pod, cluster)) > cluster.now.timestamp():
@@ -150,7 +159,7 @@ def _rolls_out(account: Account, cluster: Cluster) -> bool:
     """Tell whether the workload serves while further pods are on their way, without an outage or an error."""
     is_starting = worth_waiting_until(account, cluster) > cluster.now.timestamp() and not account.error.ending
     has_error = account.error.text and not (account.pod and account.pod.status == "Running")
-    return account.workload.ready > 0 and account.is_own and is_starting and not has_error
+    return account.workload.ready > 0 and account.is_unrelated and is_starting and not has_error
 
 
 @check("workload.url_failed", on="masters", layer="controllers", needs=(), at_boot="cured", reported_by=lease_reporter)

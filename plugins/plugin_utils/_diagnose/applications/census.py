@@ -16,6 +16,7 @@ from .wording import state_of, time_of
 __all__ = ["Census", "Unready", "census"]
 
 _LISTED = 50
+_NAMED = 8  # workloads in the first line of a report
 Fault = Literal["cluster", "unknown", "own"]
 
 
@@ -35,6 +36,8 @@ class Unready:
     # "<code>@<host>" of the finding that explains it, if any.
     cause: str
     error: str
+    # Why the fault is "own".
+    proof: str = ""
 
     @property
     def state(self) -> str:
@@ -52,16 +55,18 @@ class Unready:
         """Say whose fault it is."""
         if self.cause:
             return f"because of {self.cause.replace('@', ' on ')}"
-        return {"cluster": "its node's fault", "unknown": "cause unknown", "own": "not the cluster's fault"}[self.fault]
+        if self.fault == "own":
+            return f"not the cluster's fault: {self.proof}"
+        return "its node's fault" if self.fault == "cluster" else "cause unknown"
 
 
 @dataclass(frozen=True)
 class Census:
-    """The Deployments, StatefulSets and DaemonSets that want a pod, and the pods that belong to none and to no Job."""
+    """The workloads that want a pod."""
 
     total: int = 0
     ready: int = 0
-    # Only the first of them: those that are not their teams' own matter come first.
+    # Only the first of them: those without a ready pod, and among these the findings.
     not_ready: tuple[Unready, ...] = ()
     # Why nothing is known.
     unread: str = ""
@@ -73,6 +78,18 @@ class Census:
             return f"It is unknown which workloads run: {self.unread.rstrip('.')}"
         return f"{self.ready:,} of {self.total:,} workloads run"
 
+    @property
+    def down(self) -> str:
+        """Name the workloads that have no ready pod in a sentence, or return "". Applications come before add-ons."""
+        rows = [row for row in self.not_ready if not row.ready]
+        rows.sort(key=lambda row: (row.fault == "own", row.name.startswith("kube-system/")))
+        names = list(dict.fromkeys(row.name for row in rows))
+        if len(names) > _NAMED:
+            return f"{', '.join(names[:_NAMED])} and others are down."
+        if len(names) > 1:
+            return f"{', '.join(names[:-1])} and {names[-1]} are down."
+        return f"{names[0]} is down." if names else ""
+
 
 def census(judgement: Judgement, cluster: Cluster) -> Census | None:
     """Count the workloads. Return None if they were not read: a prediction cannot tell which ones would run."""
@@ -82,15 +99,21 @@ def census(judgement: Judgement, cluster: Cluster) -> Census | None:
     if why := why_stale(cluster) or facts.unread:
         return Census(unread=why)
     findings = (*judgement.findings, *judgement.accepted)
-    down = sorted(accounts(cluster).values(), key=lambda one: (one.is_own, one.workload.ready > 0, one.workload.name))
+    down = sorted(accounts(cluster).values(), key=_urgency)
     listed = sorted((_unready(one, findings, cluster) for one in down[:_LISTED]), key=lambda row: row.fault == "own")
-    total = max(facts.total, len(down))
+    finished = sum(not workload.runs for workload in facts.workloads) - len(down)
+    total = max(facts.total - finished, len(down))
     return Census(total, total - len(down), tuple(listed))
+
+
+def _urgency(account: Account) -> tuple[bool, bool, str]:
+    return account.workload.ready > 0, account.is_unrelated, account.workload.name
 
 
 def _unready(account: Account, findings: Sequence[Finding], cluster: Cluster) -> Unready:
     workload, cause = account.workload, cause_of(account, findings, cluster)
-    fault: Fault = "cluster" if cause or account.faulty_node else "own" if account.is_own else "unknown"
+    fault: Fault = "cluster" if cause or account.faulty_node else "own" if account.excuse else "unknown"
     counts = (workload.kind, workload.name, workload.ready, workload.wanted)
     told = (time_of(account.since), fault, cause.id if cause else "", account.error.text)
-    return Unready(*counts, state_of(account, cluster), *told)
+    reason = state_of(account, cluster) + (f" ({account.lacks_peer})" if account.lacks_peer else "")
+    return Unready(*counts, reason, *told, proof=account.excuse if fault == "own" else "")

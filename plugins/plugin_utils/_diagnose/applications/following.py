@@ -51,7 +51,7 @@ def cause_of(account: Account, findings: Sequence[Finding], cluster: Cluster) ->
     """
     others = [finding for finding in findings if finding.code not in CODES]
     certain = _certain(account, others, cluster)
-    return next(certain, None) or (None if account.is_own else next(_likely(account, others, cluster), None))
+    return next(certain, None) or (None if account.is_unrelated else next(_likely(account, others, cluster), None))
 
 
 def needed_by(account: Account, cluster: Cluster) -> list[Account]:

@@ -16,6 +16,7 @@ __all__ = ["LONGEST_BACK_OFF", "Onset", "back_off", "failures_in_a_row", "has_st
 LONGEST_BACK_OFF = 300  # seconds
 _SLACK = 30  # seconds that a start may take
 _CLOCKS = 10  # seconds by which two records of the same moment may differ
+_SKEW = 60  # seconds by which a clock may be off without misleading
 _SHUTDOWN = 600  # seconds for which a node may run after its kubelet has ended the pods
 _LOOP = 3  # starts in quick succession that make a crash loop
 _LONG_LOOP = 7  # the same, if the time of its end is unknown: many pods fail a few times before they work
@@ -59,7 +60,20 @@ def onset(pod: Pod, runs: NodeRuns | None, now: int, resumed: int = 0) -> Onset:
         earliest = max(boot.after - (_SHUTDOWN if was_shut_down else _CLOCKS), max(before, default=0) + 1)
         if before and earliest <= since <= max(firsts) + _CLOCKS:
             return Onset(min(since, boot.began), boot)
+    if runs.boots and _is_by_wrong_clock(since, pod, runs, now):
+        return Onset(runs.boots[-1].began)
     return Onset(since)
+
+
+def _is_by_wrong_clock(time: int, pod: Pod, runs: NodeRuns, now: int) -> bool:
+    """Tell whether a time before the last boot may have been written after it, by a clock that was behind."""
+    booted = runs.boots[-1].began
+    if time >= booted:
+        return False
+    if time < pod.created - _SKEW:
+        return True
+    was_behind = 0 < runs.clock_at_boot < booted - _SKEW
+    return was_behind and runs.clock_at_boot <= time <= runs.clock_at_boot + now - booted
 
 
 def failures_in_a_row(

@@ -31,6 +31,8 @@ class Outage:
     node: str = ""
     # False if it only concerns the pods of that node.
     spreads: bool = True
+    # False for the start of a program, which may have been away long before `began`.
+    is_dated: bool = True
 
 
 def kubelet_started(host: Node) -> int:
@@ -91,7 +93,9 @@ def _starts(cluster: Cluster) -> Iterator[Outage]:
         yield Outage(lost - _BEFORE, back + _AFTER, "the outage of the control plane")
     for master in cluster.masters:
         if master.apiserver is not None and (started := master.apiserver.started):
-            yield Outage(started - _BEFORE, started + _AFTER, f"the start of the API server on {master.name}")
+            name = f"the start of the API server on {master.name}"
+            yield Outage(started - _BEFORE, started + _AFTER, name, is_dated=False)
     for node in cluster.applications.nodes if cluster.applications else ():
         if (host := host_of(node, cluster)) and (started := kubelet_started(host)):
-            yield Outage(started - _BEFORE, started + _AFTER, f"the start of the kubelet on {node}", node, False)
+            name = f"the start of the kubelet on {node}"
+            yield Outage(started - _BEFORE, started + _AFTER, name, node, spreads=False, is_dated=False)

@@ -7,6 +7,7 @@ from collections.abc import Collection, Iterator
 from ..._inspect.applications.gathering import Question
 from ...model import Cluster
 from .outages import kubelet_started
+from .recorded import recorded_owners
 from .silence import host_of, off_on_purpose, silent_nodes
 
 __all__ = ["question_about"]
@@ -16,8 +17,10 @@ _ADOPTED = 15  # seconds after its start within which a kubelet finds the contai
 
 def question_about(cluster: Cluster, names: Collection[str] | None) -> Question:
     """Return the question for this cluster. `names` is as in Question."""
-    restarted = dict(_restarted(cluster))
-    return Question(silent_nodes(cluster), off_on_purpose(cluster), names, restarted, int(cluster.now.timestamp()))
+    ran, now = recorded_owners(cluster), int(cluster.now.timestamp())
+    if names is not None:
+        names = {*names, *(one.name.partition("/")[2] for one in ran)}
+    return Question(silent_nodes(cluster), off_on_purpose(cluster), names, dict(_restarted(cluster)), now, ran)
 
 
 def _restarted(cluster: Cluster) -> Iterator[tuple[str, int]]:

@@ -17,6 +17,7 @@ _KINDS = {
     for kind, short in (("deployment", "deploy"), ("statefulset", "sts"), ("daemonset", "ds"), ("pod", "po"))
     for spelling in (kind, f"{kind}s", short, f"{kind}.apps", f"{kind}s.apps")
 }
+_OTHER_KIND = "for another kind, write NAMESPACE/NAME"
 _LABEL = r"[a-z0-9](?:[-a-z0-9]*[a-z0-9])?"
 _NAME = re.compile(rf"{_LABEL}/{_LABEL}(?:\.{_LABEL})*")
 
@@ -29,7 +30,7 @@ def workload_name(text: str) -> str:
     if len(parts) == 1 or (len(parts) == 2 and parts[0] in _KINDS):
         raise ValueError(f"{text} has no namespace")
     if len(parts) == 3 and parts[0] not in _KINDS:
-        raise ValueError(f"{parts[0]} in {text} is none of deployment, statefulset, daemonset and pod")
+        raise ValueError(f"{parts[0]} in {text} is none of deployment, statefulset, daemonset and pod; {_OTHER_KIND}")
     if len(parts) > 3 or not _NAME.fullmatch("/".join(parts[-2:])):
         raise ValueError(f"{text} is not a name that Kubernetes allows")
     return "/".join((*(_KINDS[kind] for kind in parts[:-2]), *parts[-2:]))

@@ -34,8 +34,8 @@ def _is_victim(account: Account, cluster: Cluster) -> bool:
     if search(why, "pod_ended_by_itself"):
         return False
     if search(why, "pod_turned_away"):  # a pod that has never run may ask for what its node does not have
-        return not account.is_own or _has_run(pod, cluster)
-    is_recent = not account.is_own or cluster.now.timestamp() - account.since < DAY
+        return not account.is_unrelated or _has_run(pod, cluster)
+    is_recent = not account.is_unrelated or cluster.now.timestamp() - account.since < DAY
     return is_recent and (pod.restart_policy == "Always" or bool(search(why, "pod_ended_by_node")))
 
 

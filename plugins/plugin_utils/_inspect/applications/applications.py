@@ -95,6 +95,8 @@ class Pod:
     owner: str = ""
     # The hash of its template.
     revision: str = ""
+    # When that template was written; 0 if it may only be a restart of an older one.
+    changed: int = 0
     containers: tuple[Container, ...] = ()
     # NAMESPACE/NAME of its PersistentVolumeClaims, and of the Secrets in its volumes and variables.
     claims: tuple[str, ...] = ()
@@ -105,9 +107,9 @@ class Pod:
 
 @dataclass(frozen=True)
 class Workload:
-    """A Deployment, StatefulSet or DaemonSet, or a pod that belongs to none of these and to no Job."""
+    """A Deployment, StatefulSet or DaemonSet, or the pods of any other controller but a Job, or a bare pod."""
 
-    # Deployment | StatefulSet | DaemonSet | Pod
+    # Deployment | StatefulSet | DaemonSet | Pod, or the kind of another controller
     kind: str
     # NAMESPACE/NAME
     name: str
@@ -116,9 +118,11 @@ class Workload:
     wanted: int
     # Whether the fields below were read. They are not if the workload runs, or if there are too many that do not.
     is_examined: bool = False
-    # When somebody last wrote its specification, other than to restart or scale it.
+    # When somebody created it. A controller that has made it again does not count.
+    created: int = 0
+    # When its newest template was written; 0 if that may only be a restart.
     changed: int = 0
-    # Since when a Deployment has been unavailable, or its rollout overdue.
+    # Since when a Deployment has had too few available pods.
     unavailable_since: int = 0
     # A few of its pods that are not ready.
     pods: tuple[Pod, ...] = ()
@@ -128,6 +132,9 @@ class Workload:
     ready_on: dict[str, tuple[str, ...]] = field(default_factory=dict)
     # Why its controller creates no pod.
     events: tuple[Event, ...] = ()
+    # The names of the pods that a StatefulSet with OrderedReady has not created, and the claims for the first of them.
+    held_back: tuple[str, ...] = ()
+    held_back_claims: tuple[str, ...] = ()
 
     @property
     def object(self) -> str:
@@ -198,6 +205,8 @@ class NodeRuns:
     # UID/CONTAINER -> the end of its newest log that has a line; UID/CONTAINER/termination -> its termination message.
     # Only of the pods that a finding is about, and filtered by plain_text.sh.
     words: dict[str, tuple[Line, ...]] = field(default_factory=dict)
+    # What the node's clock showed at the last boot. Until it was corrected, all times of the node were off as much.
+    clock_at_boot: int = 0
 
 
 @dataclass(frozen=True)

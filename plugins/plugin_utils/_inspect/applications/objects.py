@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from collections.abc import Iterable, Iterator
+from collections.abc import Collection, Iterable, Iterator
 from typing import Any
 
 from ..addons.addon_facts import ApiObject, dig
@@ -12,16 +12,22 @@ from .tables import Row, epoch
 
 __all__ = [
     "attachment_of",
-    "changed_at",
     "claim_of",
+    "claims_of_pod",
     "events_of",
     "failures_of",
+    "held_back",
+    "is_pinned_to",
+    "is_restart",
     "pod_of",
     "unavailable_since",
     "volume_of",
 ]
 
 _MESSAGE = 600  # characters
+_REVISED = 10  # seconds from the write of a template until its controller has made a revision
+_HELD_BACK = 10  # pods
+_HOST_NAME = "kubernetes.io/hostname"
 _NO_SOURCE = {"accessModes", "capacity", "claimRef", "nodeAffinity", "mountOptions"}
 
 
@@ -91,17 +97,58 @@ def _secrets(value: Any) -> Iterator[str]:
         yield from _secrets(inner)
 
 
-def changed_at(whole: ApiObject) -> int:
-    """Return when a workload was created, or its template last written. A restart is an attempt at a repair."""
+def is_restart(whole: ApiObject, revised: int) -> bool:
+    """Tell whether the workload's revision of that time may only be a restart, which is an attempt at a repair.
+
+    Such a revision differs in the annotations of its template. Its writer owns no field of the pod's specification.
+    """
     entries = dig(whole, "metadata", "managedFields") or ()
-    writes = (entry for entry in entries if dig(entry, "fieldsV1", "f:spec", "f:template", "f:spec"))
-    return max(map(epoch, (whole["metadata"].get("creationTimestamp"), *(entry.get("time") for entry in writes))))
+    recent = (entry for entry in entries if epoch(entry.get("time")) >= revised - _REVISED)
+    templates = (dig(entry, "fieldsV1", "f:spec", "f:template") for entry in recent)
+    return any(template and "f:spec" not in template for template in templates)
 
 
 def unavailable_since(whole: ApiObject) -> int:
-    """Return since when a Deployment has been unavailable, or its rollout overdue; otherwise 0."""
-    failed = (each for each in dig(whole, "status", "conditions") or () if each.get("status") == "False")
-    return min((epoch(condition.get("lastTransitionTime")) for condition in failed), default=0)
+    """Return since when a Deployment has had too few available pods; otherwise 0."""
+    conditions = dig(whole, "status", "conditions") or ()
+    failed = (each for each in conditions if (each["type"], each.get("status")) == ("Available", "False"))
+    return next((epoch(condition.get("lastTransitionTime")) for condition in failed), 0)
+
+
+def held_back(whole: ApiObject, existing: Collection[str]) -> tuple[str, ...]:
+    """Return the first of the pods that a StatefulSet only creates when its existing pods are ready."""
+    if dig(whole, "spec", "podManagementPolicy") != "OrderedReady":
+        return ()
+    first, wanted = dig(whole, "spec", "ordinals", "start") or 0, dig(whole, "spec", "replicas") or 0
+    names = [f"{whole['metadata']['name']}-{number}" for number in range(first, first + wanted)]
+    if not names or names[0] not in existing:
+        return ()
+    return tuple(name for name in names if name not in existing)[:_HELD_BACK]
+
+
+def claims_of_pod(whole: ApiObject, pod: str) -> tuple[str, ...]:
+    """Return NAMESPACE/NAME of the claims that a StatefulSet makes for the pod with this name."""
+    templates = dig(whole, "spec", "volumeClaimTemplates") or ()
+    return tuple(f"{whole['metadata']['namespace']}/{each['metadata']['name']}-{pod}" for each in templates)
+
+
+def is_pinned_to(pod: ApiObject, nodes: Collection[str]) -> bool:
+    """Tell whether the pod's specification names the nodes on which it can run, and all of them are among these."""
+    spec = pod["spec"]
+    writers = dig(pod, "metadata", "managedFields") or ()
+    if any("f:nodeName" in (dig(entry, "fieldsV1", "f:spec") or ()) for entry in writers):  # a scheduler owns no field
+        return spec.get("nodeName") in nodes
+    if selected := dig(spec, "nodeSelector", _HOST_NAME):
+        return selected in nodes
+    required = dig(spec, "affinity", "nodeAffinity", "requiredDuringSchedulingIgnoredDuringExecution")
+    terms = dig(required, "nodeSelectorTerms") or ()
+    return bool(terms) and all(_allows_only(term, nodes) for term in terms)
+
+
+def _allows_only(term: ApiObject, nodes: Collection[str]) -> bool:
+    rules = (*(term.get("matchExpressions") or ()), *(term.get("matchFields") or ()))
+    by_name = (rule for rule in rules if rule["key"] in (_HOST_NAME, "metadata.name") and rule["operator"] == "In")
+    return any(set(rule["values"]) <= set(nodes) for rule in by_name)
 
 
 def failures_of(whole: ApiObject) -> tuple[Event, ...]:

@@ -1,12 +1,13 @@
 """The tables of workloads and pods, as pod_reads.sh prints them, and their paths in the API.
 
-A healthy cluster only costs the tables in OVERVIEW. Their rows have no metadata, which is ten times as large, and so no
-namespace either.
+A healthy cluster only costs the tables in OVERVIEW. The rows of the built-in workloads and of their pods have no
+metadata, which is ten times as large, and so no namespace either.
 """
 
 from __future__ import annotations
 
 import json
+import re
 from collections.abc import Collection, Iterator, Mapping
 from dataclasses import dataclass, field, replace
 from typing import Any
@@ -15,20 +16,47 @@ from urllib.parse import quote
 from ..lists import Listed
 from ..text.logs import moment
 
-__all__ = ["KINDS", "OVERVIEW", "Owner", "Row", "epoch", "named", "of_pod", "on_nodes", "path_of", "pods_of", "rows_of"]
+__all__ = [
+    "BUILT_IN",
+    "OVERVIEW",
+    "Owner",
+    "Row",
+    "completed_in",
+    "epoch",
+    "named",
+    "of_owner",
+    "of_pod",
+    "on_nodes",
+    "path_of",
+    "pods_of",
+    "revisions_of",
+    "rows_of",
+]
 
-KINDS = ("Deployment", "StatefulSet", "DaemonSet", "Pod")
+BUILT_IN = ("Deployment", "StatefulSet", "DaemonSet")
 _CACHED = "resourceVersion=0"
 _OF_A_SET = "statefulset.kubernetes.io/pod-name"
-# The pods of Deployments, StatefulSets, DaemonSets and Jobs have one of these labels.
-_WITHOUT_WORKLOAD = quote("!pod-template-hash,!controller-revision-hash,!job-name", "")
-_ALL = {kind: f"/apis/apps/v1/{kind.lower()}s?{_CACHED}" for kind in KINDS[:3]}
-_ALL["Pod"] = f"/api/v1/pods?{_CACHED}&labelSelector={_WITHOUT_WORKLOAD}"
-# The kind and the path of each table. A pod that is to run always only succeeds if its node shuts down.
+# The pods of the built-in workloads have one of these labels, and so do those of some other controllers.
+_HASH, _REVISION = "pod-template-hash", "controller-revision-hash"
+_NOT_SUCCEEDED = "status.phase!=Succeeded"
+
+
+def _pods(labels: str, fields: str, within: str = "") -> str:
+    """Return the path of a table of pods without those of Jobs. `within` is empty, or namespaces/NAME/."""
+    selector = quote(",".join(filter(None, (labels, "!job-name"))), "")
+    return f"/api/v1/{within}pods?{_CACHED}&labelSelector={selector}&fieldSelector={quote(fields, '')}"
+
+
+_ALL = {kind: f"/apis/apps/v1/{kind.lower()}s?{_CACHED}" for kind in BUILT_IN}
+_ALL["Pod"] = _pods("", _NOT_SUCCEEDED)
+# The kind and the path of each table.
 OVERVIEW = (
-    *((kind, f"{_ALL[kind]}&includeObject=None") for kind in KINDS[:3]),
-    ("Pod", f"{_ALL['Pod']}&includeObject=None&fieldSelector=status.phase%21%3DSucceeded"),
-    ("Pod", f"{_ALL['Pod']}&includeObject=None&fieldSelector=status.phase%3DSucceeded,spec.restartPolicy%3DAlways"),
+    *((kind, f"{_ALL[kind]}&includeObject=None") for kind in BUILT_IN),
+    ("ReplicaSet", f"/apis/apps/v1/replicasets?{_CACHED}&labelSelector=%21{_HASH}"),
+    ("Pod", _pods(f"!{_HASH},!{_REVISION}", _NOT_SUCCEEDED)),
+    ("Pod", _pods("", "status.phase=Succeeded,spec.restartPolicy=Always")),  # servers that a shutdown has ended
+    ("Pod", f"{_pods(_REVISION, _NOT_SUCCEEDED)}&includeObject=None"),
+    ("Pod", f"{_pods(f'{_HASH},!{_REVISION}', _NOT_SUCCEEDED)}&includeObject=None"),
 )
 _SINGLY = 40  # names or nodes that are asked for one by one; for more, the whole table is cheaper
 
@@ -54,7 +82,6 @@ class Row:
     # The metadata, which not every table has.
     space: str = ""
     uid: str = ""
-    generate_name: str = ""
     labels: Mapping[str, str] = field(default_factory=dict)
     created: int = 0
     owner: Owner | None = None
@@ -65,32 +92,82 @@ class Row:
     status: str = ""
     node: str = ""
     has_ended: bool = False
+    # Of a workload, once they are known: the pods that count, and the revisions of its template.
+    members: tuple[Row, ...] = ()
+    revisions: tuple[Row, ...] = ()
+    # Of a workload that is not built in: when somebody created it. A controller's row has that controller as `owner`.
+    born: int = 0
+
+    @property
+    def full_name(self) -> str:
+        """Return NAMESPACE/NAME."""
+        return f"{self.space}/{self.name}"
 
     @property
     def object(self) -> str:
         """Return kind/NAMESPACE/NAME."""
-        return f"{self.kind.lower()}/{self.space}/{self.name}"
+        return f"{self.kind.lower()}/{self.full_name}"
+
+    @property
+    def is_built_in(self) -> bool:
+        """Tell whether this is a Deployment, StatefulSet or DaemonSet of Kubernetes itself."""
+        return self.kind in BUILT_IN and bool(self.selector)  # the row of another controller has none
 
     @property
     def revision(self) -> str:
         """Return the hash of a pod's template, or ""."""
-        return self.labels.get("pod-template-hash") or self.labels.get("controller-revision-hash", "")
+        return self.labels.get(_HASH) or self.labels.get(_REVISION, "")
 
     @property
     def workload(self) -> str:
-        """Return the object of a pod's workload. That is the pod itself, unless its labels name a controller."""
-        if not self.revision:
-            return self.object
-        if "pod-template-hash" in self.labels:
-            return f"deployment/{self.space}/{self.generate_name.removesuffix(f'-{self.revision}-')}"
-        return f"{'statefulset' if _OF_A_SET in self.labels else 'daemonset'}/{self.space}/{self.generate_name[:-1]}"
+        """Return the object of a pod's built-in workload, or "" if it has none."""
+        if self.owner is None or self.owner.api_version != "apps/v1":
+            return ""
+        if self.owner.kind != "ReplicaSet":
+            return f"{self.owner.kind.lower()}/{self.space}/{self.owner.name}"
+        if _HASH not in self.labels:
+            return ""
+        return f"deployment/{self.space}/{self.owner.name.removesuffix(f'-{self.revision}')}"
+
+    def is_owned_by(self, workload: Row) -> bool:
+        """Tell whether that workload is the controller of this object."""
+        return self.owner is not None and (self.owner.kind, self.owner.name) == (workload.kind, workload.name)
+
+    def is_made_from(self, revision: Row) -> bool:
+        """Tell whether this pod has the template of that ReplicaSet or ControllerRevision."""
+        if self.owner is not None and self.owner.kind == "ReplicaSet":
+            return self.owner.name == revision.name
+        return bool(self.revision) and revision.name.endswith(self.revision)
 
 
 def named(kind: str, names: Collection[str] | None) -> list[str]:
-    """Return the paths of tables with metadata that have the workloads with these names, or all for None."""
+    """Return the paths of tables with metadata that have the objects with these names, or all for None."""
     if names is None or len(names) > _SINGLY:
         return [_ALL[kind]]
+    if kind == "Pod":
+        return [_pods("", f"{_NOT_SUCCEEDED},metadata.name={name}") for name in sorted(names)]
     return [f"{_ALL[kind]}&fieldSelector=metadata.name%3D{quote(name, '')}" for name in sorted(names)]
+
+
+def completed_in(space: str) -> str:
+    """Return the path of a table with the tasks of this namespace that have succeeded."""
+    return _pods("", "status.phase=Succeeded,spec.restartPolicy!=Always", f"namespaces/{space}/")
+
+
+def of_owner(space: str, owner: Owner) -> str:
+    """Return the path of a table that has the controller, or no row. An irregular plural of its kind gives 404."""
+    kind = owner.kind.lower()
+    plural = re.sub("(?<![aeiou])y$", "ie", kind) + ("es" if kind.endswith(("s", "x", "ch", "sh")) else "s")
+    version = f"/{'apis' if '/' in owner.api_version else 'api'}/{quote(owner.api_version)}"
+    name = quote(owner.name, "")
+    return f"{version}/namespaces/{space}/{quote(plural, '')}?{_CACHED}&fieldSelector=metadata.name%3D{name}"
+
+
+def revisions_of(workload: Row) -> str:
+    """Return the path of a table that has the revisions of a workload's template, and perhaps others."""
+    resource = "replicasets" if workload.kind == "Deployment" else "controllerrevisions"
+    selector = "" if workload.selector in ("", _OF_A_SET) else f"&labelSelector={quote(workload.selector, '')}"
+    return f"/apis/apps/v1/namespaces/{workload.space}/{resource}?{_CACHED}{selector}"
 
 
 def of_pod(name: str) -> str:
@@ -140,7 +217,6 @@ def _with_metadata(kind: str, short: Mapping[str, Any]) -> Row:
         short["cells"][0],
         space=short.get("namespace", ""),
         uid=short.get("uid", ""),
-        generate_name=short.get("generateName", ""),
         labels=short.get("labels", {}),
         created=epoch(short.get("creationTimestamp")),
         owner=Owner(owner["apiVersion"], owner["kind"], owner["name"]) if owner else None,

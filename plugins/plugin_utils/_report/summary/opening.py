@@ -83,6 +83,9 @@ def opening(
     if cluster.asks_next_boot:
         return Opening(f"{'Something' if problems else 'Nothing'} is in the way of a reboot.{preview}", problems, "")
     state = _state(now[0]) + preview if preview or done is None else _after_run(judgement, done)
+    workloads = census(*now)
+    if workloads is not None and workloads.down:  # first, so that no line break can part it from the first line
+        state = f"{workloads.down} {state}"
     return Opening(state, problems, " ".join(_applications(*now)))
 
 

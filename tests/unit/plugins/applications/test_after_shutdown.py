@@ -1,9 +1,10 @@
 """After a shutdown, the workloads that ran before it must run again."""
 
+from dataclasses import replace
 from datetime import datetime, timezone
 
 import pytest
-from builders.applications import HOUR, NOW, Site, quiet_cluster, waiting
+from builders.applications import DAY, HOUR, NOW, Site, ended, quiet_cluster, waiting
 from builders.captured import changed
 
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._inspect.host.last_shutdown import LastShutdown
@@ -14,12 +15,15 @@ BOOTED = 5 * HOUR  # ago
 WEB = Ran("Deployment", "shop/web", 1, 1)
 
 
-def findings(site, *ran):
+def findings(site, *ran, controllers=(), booted=BOOTED):
+    """controllers: the pods that ran on w1, each with its controller."""
     began = datetime.fromtimestamp(NOW - 9 * HOUR, timezone.utc)
-    stop = LastShutdown(Record("run", began, None, None, "m1", "boot", ("m1", "w1"), (), (), ran))
+    record = Record("run", began, None, None, "m1", "boot", ("m1", "w1"), (), (), ran)
+    of_worker = replace(record, host="w1", workloads=None, pods=tuple(controllers), controllers=dict(controllers))
     cluster = quiet_cluster()
     for node in cluster.nodes:
-        cluster = changed(cluster, node.name, "host", shutdown=stop, uptime=BOOTED)
+        stop = LastShutdown(record if node.is_master else of_worker)
+        cluster = changed(cluster, node.name, "host", shutdown=stop, uptime=booted)
     return [(f.severity, f.summary) for f in judged(site.read(cluster)).findings if f.code.startswith("workload.")]
 
 
@@ -47,3 +51,55 @@ def test_a_pod_that_is_gone_is_named():
     assert findings(site, WEB, Ran("Pod", "shop/mailer", 1, 1)) == [
         ("warning", "Pod shop/mailer ran before the shutdown, and is now gone or scaled to zero")
     ]
+
+
+INSTANCES = {"db/pg-1": "Cluster/pg", "db/pg-2": "Cluster/pg"}
+
+
+def test_an_operator_that_has_no_pod_since_the_shutdown_is_down():
+    assert findings(Site(), controllers=INSTANCES) == [
+        ("critical", "Cluster db/pg has 0 of 2 ready pods since the shutdown: pods are not created")
+    ]
+
+
+def test_an_operator_that_has_lost_one_of_its_pods_is_named():
+    ((__, summary),) = findings(Site().pod("db/pg-1", owner="Cluster/pg"), controllers=INSTANCES)
+    assert summary.startswith("Cluster db/pg has 1 of 2 ready pods since the shutdown")
+
+
+def test_pods_are_compared_by_their_owner_and_not_by_their_names():
+    site = Site().pod("db/pg-3", owner="Cluster/pg").pod("db/pg-4", owner="Cluster/pg")
+    site.workload("Deployment", "shop/web", {})
+    others = {"shop/web-77c-abcde": "ReplicaSet/web-77c", "shop/report-x": "Job/report"}
+    assert findings(site, WEB, controllers=INSTANCES | others) == []
+
+
+@pytest.mark.parametrize(("reason", "code"), [("Completed", 0), ("Error", 143)])
+def test_a_virtual_machine_that_the_shutdown_has_ended_is_down(reason, code):
+    site = Site().pod("vm/launcher", owner="Machine/erp", **ended(9 * HOUR - 60, reason, code))
+    ((severity, summary),) = findings(site, controllers={"vm/launcher": "Machine/erp"})
+    assert severity == "critical"
+    assert summary.startswith("Machine vm/erp has 0 of 1 ready pods since the shutdown")
+
+
+def test_a_task_that_was_done_again_after_the_start_is_no_finding():
+    site = Site().pod("ci/step", owner="Workflow/build", **ended(9 * HOUR - 60, "Error", 143))
+    site.pod("ci/retry", owner="Workflow/build", **ended(4 * HOUR, "Completed", 0, began=BOOTED - 60))
+    assert findings(site, controllers={"ci/step": "Workflow/build"}) == []
+
+
+def test_a_controller_that_is_deleted_is_only_a_warning():
+    site = Site().pod("ci/new", owner="Runner/new").controller("runners", "ci/new")
+    assert findings(site, controllers={"ci/old": "Runner/old"}) == [
+        ("warning", "Runner ci/old ran before the shutdown, and is now gone or scaled to zero")
+    ]
+
+
+def test_a_recorded_bare_pod_is_compared_by_its_name():
+    assert findings(Site().pod("shop/mailer"), controllers={"shop/mailer": "", "shop/tool": ""}) == [
+        ("warning", "Pod shop/tool ran before the shutdown, and is now gone or scaled to zero")
+    ]
+
+
+def test_an_old_record_does_not_say_how_many_pods_an_operator_wants():
+    assert findings(Site().pod("db/pg-1", owner="Cluster/pg"), controllers=INSTANCES, booted=2 * DAY) == []

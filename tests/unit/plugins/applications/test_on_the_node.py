@@ -10,7 +10,11 @@ from builders.probe_functions import probe_section, second_look, tool
 from builders.sh_files import sh_file
 from builders.small_steps import Machine
 
-from ansible_collections.kuberevive.cluster.plugins.plugin_utils._inspect.applications import pod_runs, tables
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._inspect.applications import (
+    boot_clock,
+    pod_runs,
+    tables,
+)
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._inspect.applications.applications import Boot
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._inspect.lists import read_lists
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._inspect.pods import pods
@@ -48,6 +52,13 @@ def test_starts_and_boots_are_read_from_the_files_of_the_kubelet(tmp_path, shell
     assert runs.words == {}
 
 
+@pytest.mark.parametrize(("said", "time"), [("Thu 1970-01-01 00:01:40 UTC", 100), ("", 0)])
+def test_the_clock_at_the_boot_is_read_from_systemd(tmp_path, shell, said, time):
+    tools = tool(tmp_path / "bin", "systemctl", f'[ "$TZ" = UTC0 ] && echo UserspaceTimestamp={said}')
+    script = f"{sh_file('boot_clock.sh').read_text()}\nkr_section_boot_clock"
+    assert boot_clock.parse(probe_section(shell, script, tools, root=tmp_path)) == time
+
+
 def test_a_row_tells_the_workload_of_a_pod_and_whether_it_has_ended(tmp_path, shell):
     site = Site().workload("Deployment", "shop/web", {}).workload("StatefulSet", "shop/db", {"node": "", "unready": 9})
     site.pod("shop/tool", status="Error", phase="Failed", unready=9)
@@ -59,7 +70,7 @@ def test_a_row_tells_the_workload_of_a_pod_and_whether_it_has_ended(tmp_path, sh
     assert [(row.workload, row.ready, row.node, row.has_ended, row.owner) for row in rows] == [
         ("deployment/shop/web", 1, "w1", False, tables.Owner("apps/v1", "ReplicaSet", "web-5d4")),
         ("statefulset/shop/db", 0, "", False, tables.Owner("apps/v1", "StatefulSet", "db")),
-        ("pod/shop/tool", 0, "w1", True, None),
+        ("", 0, "w1", True, None),
     ]
     assert rows == list(tables.rows_of("Pod", site.short_rows("/api/v1/pods")))  # the builder's stand-in is true
 

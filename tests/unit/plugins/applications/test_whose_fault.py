@@ -48,18 +48,23 @@ def findings(cluster):
 
 
 def faults(cluster):
-    return {row.name: row.fault for row in census(judged(cluster), cluster).not_ready}
+    """Whose fault each failure is. One whose cause is unknown, and that is no finding either, is only "listed"."""
+    found = {finding.about for finding in findings(cluster)}
+    rows = census(judged(cluster), cluster).not_ready
+    return {row.name: "listed" if row.fault == "unknown" and row.name not in found else row.fault for row in rows}
 
 
-def test_a_healthy_cluster_costs_five_small_tables_and_counts_what_wants_a_pod():
-    site = Site().workload("Deployment", "shop/web", {}, {}).workload("Deployment", "shop/idle")
+def test_a_healthy_cluster_costs_one_round_of_tables_and_counts_what_wants_a_pod():
+    site = Site().workload("Deployment", "shop/web", {}, {}, real_names=True).workload("Deployment", "shop/idle")
     site.workload("StatefulSet", "shop/db", {}).workload("DaemonSet", "shop/agent", {}).pod("shop/mailer")
     site.pod("kube-system/etcd-m1", node="m1").pod("shop/job", about={"labels": {"job-name": "job"}}, unready=9)
     site.pod("shop/done", status="Completed", phase="Succeeded", policy="Never", unready=9)
     cluster = site.pod("kube-system/kuberevive-canary-1a", unready=1).read()
     assert census(judged(cluster), cluster).sentence == "4 of 4 workloads run"
-    assert [path for path in site.asked if "includeObject=None" in path] == site.asked
-    assert len(site.asked) == 5
+    assert len(site.asked) == 8
+    with_metadata = (path for path in site.asked if "includeObject=None" not in path)
+    rows = {cells[0] for path in with_metadata for cells, __ in site.selected(path)}
+    assert rows == {"mailer", "etcd-m1", "kuberevive-canary-1a"}  # none of a built-in workload
 
 
 @pytest.mark.parametrize("kind", ["Deployment", "StatefulSet", "DaemonSet"])
@@ -94,10 +99,8 @@ def test_a_pod_that_ran_until_the_boot_is_down_since_the_outage(pod):
 OWN = {
     "a crash since last week": crashing([*crash_loop(WEEK, HOUR + 60), *crash_loop(HOUR - 30)]),
     "a crash since a minute before": crashing([*crash_loop(HOUR + 120, HOUR + 60), *crash_loop(HOUR - 30)]),
-    "a crash that began after a good boot": crashing([WEEK, HOUR - 30, *crash_loop(600)]),
     "a wrong tag": waiting("ImagePullBackOff", WEEK, NO_IMAGE) | {"created": WEEK},
     "a probe that has failed for a day": {"unready": DAY, "starts": [WEEK, HOUR - 30]},
-    "a probe that failed after a good boot": {"unready": 600, "starts": [WEEK, HOUR - 30]},
     "no node has room": {"node": "", "status": "Pending", "phase": "Pending", "unready": DAY, "created": DAY},
 }
 
@@ -131,7 +134,7 @@ def test_a_second_reboot_does_not_make_the_failure_an_old_one():
     assert faults(site.read()) == {"shop/web": "unknown"}
 
 
-@pytest.mark.parametrize(("boot", "fault"), [(HOUR, "unknown"), (WEEK, "own")])
+@pytest.mark.parametrize(("boot", "fault"), [(HOUR, "unknown"), (WEEK, "listed")])
 def test_deleting_the_pod_soon_after_an_outage_does_not_make_the_failure_its_own(boot, fault):
     pod = crashing(crash_loop(1198)) | {"created": 1200}
     assert faults(rebooted(boot).workload("StatefulSet", "shop/db", pod).read()) == {"shop/db": fault}
@@ -160,25 +163,28 @@ def test_pods_that_are_not_created_since_the_boot_quote_the_controller():
 def test_a_bare_pod_that_was_turned_away_counts_but_not_one_that_its_controller_replaces():
     state = {"reason": "NodeAffinity", "message": "Pod was rejected: Predicate NodeAffinity failed"}
     failed = {"status": "NodeAffinity", "phase": "Failed", "unready": HOUR - 20, "starts": [WEEK], "state": state}
-    cluster = rebooted().pod("billing/ledger", **failed).pod("ci/step", owner="Workflow", **failed).read()
+    site = rebooted().pod("billing/ledger", **failed).pod("ci/step", owner="Workflow", **failed)
+    cluster = site.pod("ci/retry", owner="Workflow", created=HOUR - 25).read()
     cause, finding = findings(cluster)
     assert (cause.code, finding.cause) == ("workload.pod_failed", cause.id)
     assert finding.summary.startswith("Pod billing/ledger does not run since the boot of w1: NodeAffinity: Pod was")
-    assert census(judged(cluster), cluster).sentence == "0 of 1 workloads run"
+    assert census(judged(cluster), cluster).sentence == "1 of 2 workloads run"
 
 
 @pytest.mark.parametrize(
     ("log", "others", "fault"),
     [
         ("exec /usr/local/bin/web: exec format error", [{"node": "m1"}], "cluster"),
-        ("exec /usr/local/bin/web: exec format error", [], "own"),
-        ("write /data/wal: no space left on device", [{"node": "m1"}], "own"),
+        ("exec /usr/local/bin/web: exec format error", [], "listed"),
+        ("write /data/wal: no space left on device", [{"node": "m1"}], "listed"),
     ],
 )
 def test_an_error_of_nodes_is_the_nodes_fault_if_the_same_pod_runs_elsewhere(log, others, fault):
     site = Site().workload("Deployment", "shop/web", crashing(crash_loop(DAY)) | {"log": [log]}, *others)
     assert faults(site.read()) == {"shop/web": fault}
-    assert [finding.code for finding in findings(site.read())] == (["workload.node_at_fault"] if fault != "own" else [])
+    assert [finding.code for finding in findings(site.read())] == (
+        ["workload.node_at_fault"] if fault == "cluster" else []
+    )
 
 
 def lost_worker(ago=100):
@@ -205,7 +211,7 @@ def test_a_node_that_is_off_on_purpose_excuses_its_daemons_but_not_a_database():
 
 def test_a_node_that_has_been_gone_for_weeks_explains_no_new_failure():
     site = Site().workload("Deployment", "shop/web", crashing([DAY, *crash_loop(600)]) | {"node": "m1"})
-    assert faults(site.read(lost_worker(3 * WEEK))) == {"shop/web": "own"}
+    assert faults(site.read(lost_worker(3 * WEEK))) == {"shop/web": "listed"}
 
 
 def test_nothing_is_counted_while_no_controller_manager_updates_the_status():
@@ -246,7 +252,7 @@ def test_a_start_of_the_kubelet_is_an_outage_of_its_own_pods_only():
     cluster = changed(quiet_cluster(), "w1", "kubelet", active_for=600)
     site = Site().workload("Deployment", "shop/here", {"unready": 580})
     site.workload("Deployment", "shop/there", {"unready": 580, "node": "m1"})
-    assert faults(site.read(cluster)) == {"shop/here": "unknown", "shop/there": "own"}
+    assert faults(site.read(cluster)) == {"shop/here": "unknown", "shop/there": "listed"}
 
 
 @pytest.mark.parametrize(
@@ -255,8 +261,8 @@ def test_a_start_of_the_kubelet_is_an_outage_of_its_own_pods_only():
         ({"unready": HOUR, "seen": 595}, "unknown"),
         (crashing([WEEK, *crash_loop(590)]) | {"unready": HOUR, "seen": 595}, "unknown"),
         (waiting("CreateContainerError", HOUR, starts=[WEEK]) | {"seen": 595}, "unknown"),
-        ({"unready": HOUR}, "own"),
-        ({"unready": HOUR, "seen": 100}, "own"),
+        ({"unready": HOUR}, "listed"),
+        ({"unready": HOUR, "seen": 100}, "listed"),
     ],
 )
 def test_a_pod_that_failed_while_its_kubelet_was_stopped_is_down_since_that_outage(pod, fault):
@@ -348,7 +354,7 @@ def test_a_crash_loop_counts_also_in_a_moment_in_which_its_container_is_ready(en
     assert all(finding.summary.endswith("since the boot of w1: FATAL: no licence") for finding in findings(cluster))
 
 
-@pytest.mark.parametrize(("looped_until", "fault"), [(DAY, "own"), (WEEK - 60, "unknown")])
+@pytest.mark.parametrize(("looped_until", "fault"), [(DAY, "listed"), (WEEK - 60, "unknown")])
 def test_a_stopped_kubelet_does_not_make_an_old_crash_loop_a_new_one(looped_until, fault):
     pod = crashing([*crash_loop(WEEK, looped_until), *crash_loop(590)])
     cluster = changed(quiet_cluster(), "w1", "kubelet", active_for=600)
@@ -372,12 +378,6 @@ def test_expired_certificates_tell_when_the_control_plane_failed():
     broken = captured("current", "power-loss")
     assert 0 < api_lost_at(broken) <= broken.node("m1").pki.cert("apiserver").not_after.timestamp()
     assert api_lost_at(quiet_cluster()) == 0
-
-
-@pytest.mark.parametrize(("policy", "fault"), [("Always", "unknown"), ("Never", "own")])
-def test_a_task_that_a_controller_creates_after_a_boot_is_new_work(policy, fault):
-    pod = waiting("ImagePullBackOff", HOUR - 60, NO_IMAGE) | {"created": HOUR - 60, "policy": policy}
-    assert faults(rebooted().pod("ci/step", owner="Operator", **pod).read()) == {"ci/step": fault}
 
 
 @pytest.mark.parametrize(

@@ -1,0 +1,49 @@
+"""What ran until the last shutdown, by its record. Pure."""
+
+from __future__ import annotations
+
+from collections import Counter
+
+from ..._inspect.applications.tables import BUILT_IN
+from ..._inspect.shutdown import Ran
+from ...model import Cluster, once
+from ..views.last_shutdown import last_shutdown, ran_before
+from .outages import DAY
+
+__all__ = ["last_boot", "recorded", "recorded_owners"]
+
+# The record lists the built-in workloads themselves, a ReplicaSet says how many pods it wants, and a Job ends.
+_KNOWN_OTHERWISE = (*BUILT_IN, "ReplicaSet", "Job", "Node")
+
+
+@once
+def recorded(cluster: Cluster) -> dict[str, Ran]:
+    """Map kind/NAMESPACE/NAME to each workload that ran until the last shutdown."""
+    return ran_before(cluster) | {f"{ran.kind.lower()}/{ran.name}": ran for ran in recorded_owners(cluster)}
+
+
+def recorded_owners(cluster: Cluster) -> list[Ran]:
+    """Return the bare pods and the other controllers that had running pods, for a day after the cluster's start.
+
+    These do not say how many pods they want, so an older record would take each later change for a failure.
+    """
+    stop = last_shutdown(cluster)
+    if stop is None or last_boot(cluster) < cluster.now.timestamp() - DAY:
+        return []
+    records = (node.host.shutdown.record for node in cluster.hosts if node.host and node.host.shutdown)
+    controllers: dict[str, str] = {}
+    for record in (record for record in records if record.began == stop.began):
+        controllers |= record.controllers
+    counts: Counter[tuple[str, str]] = Counter()
+    for pod, controller in controllers.items():
+        space, __, own_name = pod.partition("/")
+        kind, __, name = (controller or f"Pod/{own_name}").partition("/")
+        if kind not in _KNOWN_OTHERWISE:
+            counts[kind, f"{space}/{name}"] += 1
+    return [Ran(kind, name, count, count) for (kind, name), count in counts.items()]
+
+
+def last_boot(cluster: Cluster) -> float:
+    """Return when the last of the hosts with a record of the shutdown has booted."""
+    uptimes = (node.host.uptime for node in cluster.hosts if node.host and node.host.shutdown)
+    return cluster.now.timestamp() - min(uptimes, default=0)

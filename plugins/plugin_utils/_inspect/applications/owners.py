@@ -1,0 +1,172 @@
+"""Make workloads of the pods that belong to no Deployment, StatefulSet, DaemonSet or Job, by their controllers."""
+
+from __future__ import annotations
+
+import re
+from collections.abc import Collection, Iterator, Mapping, Sequence
+from dataclasses import replace
+
+from ..shutdown import Ran
+from . import objects, tables
+from .applications import Pod
+from .asking import EXAMINED, Api, Question
+from .tables import Owner, Row
+
+__all__ = ["created_by_hand", "other_workloads", "unexplained"]
+
+_HASH = re.compile("[^aeiouy]{1,10}")  # of a Deployment's template: Kubernetes leaves out the vowels
+_CHAIN = 3  # controllers above a pod that are followed
+_OWN_EXITS = ("Error", "OOMKilled")  # the status of a pod whose program has ended by itself
+_CLOCKS = 10  # seconds by which the clocks of a node and of the API server may differ
+
+
+def unexplained(pods: Sequence[Row], built_in: Sequence[Row]) -> set[str]:
+    """Return the names of the pods that may have another controller than these workloads. No row has metadata.
+
+    A built-in workload gives its name to its pods. One that runs does not explain a pod that fails.
+    """
+    every = {(row.kind == "Deployment", row.name) for row in built_in}
+    short = {(row.kind == "Deployment", row.name) for row in built_in if row.ready < row.wanted}
+
+    def is_explained(pod: Row) -> bool:
+        known = every if pod.ready or pod.has_ended else short
+        prefix = pod.name.rpartition("-")[0]
+        deployment, __, template = prefix.rpartition("-")
+        return (False, prefix) in known or ((True, deployment) in known and bool(_HASH.fullmatch(template)))
+
+    return {pod.name for pod in pods if not is_explained(pod)}
+
+
+def other_workloads(api: Api, pods: Sequence[Row], sets: Sequence[Row], question: Question) -> list[Row]:
+    """Return a row for each bare pod and each controller, with the pods that count for it.
+
+    sets: the ReplicaSets that have no Deployment.
+    """
+    by_owner: dict[tuple[str, Owner], list[Row]] = {}
+    for pod in pods:
+        if pod.owner is not None:
+            by_owner.setdefault((pod.space, pod.owner), []).append(pod)
+    of_sets = _of_replica_sets(sets, by_owner)
+    for one in sets:
+        by_owner.pop((one.space, _as_owner(one)), None)
+    recorded = _recorded(api, by_owner.keys(), question.ran)
+    owners = _of_owners(api, {**dict.fromkeys(recorded, ()), **by_owner}, recorded)
+    bare = [replace(pod, members=(pod,), born=pod.created) for pod in pods if pod.owner is None]
+    return [*bare, *of_sets, *owners]
+
+
+def _as_owner(replica_set: Row) -> Owner:
+    return Owner("apps/v1", "ReplicaSet", replica_set.name)
+
+
+def _of_replica_sets(sets: Sequence[Row], by_owner: Mapping[tuple[str, Owner], list[Row]]) -> Iterator[Row]:
+    """Yield a row for the controller of the ReplicaSets, or for a ReplicaSet that has none."""
+    families: dict[tuple[str, Owner], list[Row]] = {}
+    for one in sorted(sets, key=lambda row: row.created):
+        families.setdefault((one.space, one.owner or _as_owner(one)), []).append(one)
+    for (space, owner), family in families.items():
+        active = [one for one in family if one.wanted] or family
+        yield Row(
+            owner.kind,
+            owner.name,
+            ready=sum(one.ready for one in active),
+            wanted=sum(one.wanted for one in active),
+            space=space,
+            uid=active[-1].uid,  # the events about missing pods are those of the ReplicaSet
+            owner=owner,
+            members=tuple(pod for one in family for pod in by_owner.get((space, _as_owner(one)), ())),
+            revisions=tuple(active),
+        )
+
+
+def _recorded(api: Api, known: Collection[tuple[str, Owner]], ran: Collection[Ran]) -> dict[tuple[str, Owner], int]:
+    """Map each controller that ran until the shutdown to its number of pods then, unless it is known to be deleted.
+
+    The record lacks the API group of a controller. A pod that has a controller of the same kind gives it.
+    """
+    versions = {owner.kind: owner.api_version for __, owner in known}
+    recorded = {}
+    for one in (one for one in ran if one.kind != "Pod"):
+        space, __, name = one.name.partition("/")
+        recorded[space, Owner(versions.get(one.kind, ""), one.kind, name)] = one.ready
+    found = _look_up(api, [key for key in recorded if key not in known and key[1].api_version])
+    return {key: count for key, count in recorded.items() if found.get(key) != []}
+
+
+def _look_up(api: Api, owners: Sequence[tuple[str, Owner]]) -> dict[tuple[str, Owner], list[Row]]:
+    """Map each controller that could be asked for to its row, or to no row if it does not exist."""
+    paths = {key: tables.of_owner(*key) for key in owners[:EXAMINED]}
+    found = api.readable_rows([("", path) for path in paths.values()])
+    return {key: found[path] for key, path in paths.items() if path in found}
+
+
+def _of_owners(
+    api: Api, by_owner: Mapping[tuple[str, Owner], Sequence[Row]], recorded: Mapping[tuple[str, Owner], int]
+) -> Iterator[Row]:
+    """Yield a row for each controller that does not say how many pods it wants. It wants those that it has made."""
+    idle = {key for key, pods in by_owner.items() if all(map(_is_over, pods))}
+    completed = _completed(api, {space for space, __ in idle})
+    ended = [pod for pods in by_owner.values() for pod in pods if _is_over(pod)]
+    ended.sort(key=lambda pod: (pod.status in _OWN_EXITS, -pod.created))
+    wholes = api.wholes(map(tables.path_of, ended[:EXAMINED]))
+    read = {pod.uid: objects.pod_of(pod, whole) for pod in ended for whole in wholes.get(tables.path_of(pod), ())}
+    surplus = {pod.uid for pod in ended[EXAMINED:] if pod.status in _OWN_EXITS}  # a pile of failed tasks
+    for key, pods in by_owner.items():
+        space, owner = key
+        done = [pod for pod in completed if (pod.space, pod.owner) == key]
+        members = _without_replaced([pod for pod in pods if pod.uid not in surplus], done, read)
+        if key in recorded and not members and done:  # the checks tell whether the shutdown has ended this task
+            members = [max(done, key=lambda pod: pod.created)]
+        has_tasks = bool(done) or any(read[pod.uid].restart_policy != "Always" for pod in pods if pod.uid in read)
+        wanted = len(members) if has_tasks else max(len(members), recorded.get(key, 0))
+        ready = sum(pod.ready for pod in members)
+        yield Row(owner.kind, owner.name, ready, wanted, space, owner=owner, members=tuple(members))
+
+
+def _is_over(pod: Row) -> bool:
+    return pod.has_ended or pod.status == "Terminating"
+
+
+def _completed(api: Api, spaces: Collection[str]) -> list[Row]:
+    """Return the tasks in these namespaces that have succeeded."""
+    return [pod for rows in api.rows([("Pod", tables.completed_in(space)) for space in sorted(spaces)]) for pod in rows]
+
+
+def _without_replaced(pods: Sequence[Row], done: Sequence[Row], read: Mapping[str, Pod]) -> list[Row]:
+    """Leave out the pods of one controller that are over and have a successor.
+
+    A server needs a successor of its own, made after its end: a newer pod may be just another instance.
+    A task is dealt with if its controller has any other pod at work, or has made a newer one.
+    """
+    is_at_work = not all(map(_is_over, pods))
+    free, kept = sorted(pods, key=lambda pod: pod.created), []
+    for pod in list(free):
+        whole = read.get(pod.uid)
+        if not _is_over(pod):
+            kept.append(pod)
+        elif whole is not None and whole.restart_policy != "Always":
+            if not is_at_work and all(other.created <= pod.created for other in (*pods, *done)):
+                kept.append(pod)
+        else:
+            end = max(pod.created + 1, whole.unready_since - _CLOCKS if whole and pod.has_ended else 0)
+            successor = next((other for other in free if other.created >= end), None)
+            if successor is None:
+                kept.append(pod)
+            else:
+                free.remove(successor)
+    return kept
+
+
+def created_by_hand(api: Api, rows: Sequence[Row]) -> dict[str, int]:
+    """Map the object of each of these controllers to when the topmost controller above it was created, if known.
+
+    The creation of an object that has a controller proves nothing: that controller may have made it again.
+    """
+    asked = {row.object: (row.space, row.owner) for row in rows if row.owner is not None and row.owner.api_version}
+    created = {}
+    for __ in range(_CHAIN):
+        found = _look_up(api, list(asked.values()))
+        above = {name: row for name, key in asked.items() for row in found.get(key, ())}
+        created |= {name: row.created for name, row in above.items() if row.owner is None}
+        asked = {name: (row.space, row.owner) for name, row in above.items() if row.owner is not None}
+    return created
