@@ -119,6 +119,6 @@ def _of_driver(need: Need, node: Node, cluster: Cluster) -> tuple[str, ...]:
         if attachment.deleted and cluster.now.timestamp() - attachment.deleted > _DRIVER:
             return (f"its driver does not detach it from {node.name}", attachment.detach_error or name, advice)
         is_late = not attachment.is_attached and cluster.now.timestamp() - attachment.created > _DRIVER
-        if is_late and not attachment.deleted and account is not None and not account.is_own:
+        if is_late and not attachment.deleted and account is not None and not account.is_unrelated:
             return (f"its driver does not attach it to {node.name}", attachment.attach_error or name, advice)
     return ()

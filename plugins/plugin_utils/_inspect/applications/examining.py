@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 from collections import Counter
-from collections.abc import Iterable, Mapping, Sequence
+from collections.abc import Iterable, Sequence
 from dataclasses import replace
 
 from ..addons.addon_facts import ApiObject
@@ -175,7 +175,7 @@ def _changed(whole: ApiObject, revisions: Iterable[Row]) -> int:
     return 0 if objects.is_restart(whole, created) else created
 
 
-def _with_events(api: Api, workloads: Sequence[tuple[str, Workload]]) -> Mapping[str, Workload]:
+def _with_events(api: Api, workloads: Sequence[tuple[str, Workload]]) -> dict[str, Workload]:
     """Add the warnings about each UID's workload without a pod, and about each pod whose status shows no error."""
 
     def path(name: str, uid: str) -> str:

@@ -163,7 +163,7 @@ def created_by_hand(api: Api, rows: Sequence[Row]) -> dict[str, int]:
     The creation of an object that has a controller proves nothing: that controller may have made it again.
     """
     asked = {row.object: (row.space, row.owner) for row in rows if row.owner is not None and row.owner.api_version}
-    created = {}
+    created: dict[str, int] = {}
     for __ in range(_CHAIN):
         found = _look_up(api, list(asked.values()))
         above = {name: row for name, key in asked.items() for row in found.get(key, ())}
