@@ -35,7 +35,6 @@ YES_OR_NO = {
     "Container.is_on_probation": _OF_POD,
     "Workload.is_examined": "says itself that nobody asked",
     "Row.has_ended": "a cell of a table that was read to its end",
-    "Row.has_controller": "a cell of a table that was read to its end",
     "Comparison.is_early": "from the time of a start, on the controller; an unread view has a reason of its own",
     "Comparison.has_differed": "what the run itself has seen before",
     "Running.has_kubelet": "/proc needs no tool, and the field unread is set without an answer",
