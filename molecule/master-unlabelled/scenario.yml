@@ -8,7 +8,7 @@ breaks:
   - {fault: node.renamed_and_deleted}
 settle: 70
 undo: false # the deleted Node object would not come back
-allow: [repair.apply=host_name]
+allow: [repair.apply=host_name, node.register]
 finds:
   kubelet.host_name_changed: [m1]
 follows: ["node.*", "kubelet.*", "controllers.*", "addon.*"]

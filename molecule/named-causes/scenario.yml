@@ -1,11 +1,12 @@
 says: >-
-  Three things are wrong on three nodes. Two are repaired: kubelet's state file without content, and a deleted Node object. What nobody
+  Three things are wrong on three nodes. Two are repaired: kubelet's state file without content, and with consent a deleted Node. What nobody
   but a person may decide is named and left: an expired copy of admin.conf in a colleague's home.
 profile: current
 breaks:
   - {fault: pki.user_kubeconfig_expired, at: [m1]}
   - {fault: kubelet.dra_state_zeroed, at: [m2]}
   - {fault: kubelet.node_object_deleted, at: [w1]}
+allow: [node.register]
 finds:
   pki.user_kubeconfig_stale: [m1]
   kubelet.checkpoint_broken: [m2]

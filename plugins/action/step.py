@@ -49,6 +49,20 @@ class ActionModule(StepBase):
         return {**ActionBase.run(self, tmp, task_vars), **repair(self, task_vars or {})}
 
     def do(self, step: Step, task_vars: dict[str, Any]) -> dict[str, Any]:
+        """Apply the step. If it has stopped the kubelet of a Ready node, start that before the next node's turn."""
+        if self._task.check_mode:
+            return self._do_with_diff(step, task_vars)
+        if _has_followed(step):
+            return {"changed": False, "lines": [], "backup": "", "msg": f"{step.title}: done with an earlier step"}
+        result = self._do_with_diff(step, task_vars)
+        start = cast(registry.Conditions, step.args).get("then")
+        if start is None or "refused" in result or "lost_contact" in result:
+            return result
+        started = self.apply_other(Step.from_plain(start))
+        both = {"changed": result["changed"] or started["changed"], "lines": [*result["lines"], *started["lines"]]}
+        return {**(started if started.get("failed") and not result.get("failed") else result), **both}
+
+    def _do_with_diff(self, step: Step, task_vars: dict[str, Any]) -> dict[str, Any]:
         """Apply the step. With --diff, add the findings before and after the step; findings contain no secrets."""
         if not self._task.diff:
             return super().do(step, task_vars)
@@ -91,3 +105,13 @@ class ActionModule(StepBase):
             yield from super().apply(step)
         else:
             yield from importlib.import_module(registry.modules("apply")[self.KIND]).apply(self, step)
+
+
+def _has_followed(step: Step) -> bool:
+    """Tell whether this start of a kubelet has already followed the last step that stopped it."""
+    if not step.args.get("alone") or not step.seen_at or registry.KINDS[step.kind].starts != "kubelet":
+        return False
+    reports = RunStore.of_this_run().steps(since=datetime.fromisoformat(step.seen_at))
+    kinds = {step.kind, *(kind.kind for kind in registry.KINDS.values() if kind.then == step.kind)}
+    last = [(report.kind, report.state) for report in reports if report.host == step.host and report.kind in kinds][-1:]
+    return last == [(step.kind, "done")]

@@ -9,8 +9,8 @@ module: kubelet_backoff_reset
 short_description: Restart the kubelet to reset CrashLoopBackOff
 version_added: 0.1.0
 description:
-  - The kubelet keeps the back-off delay of up to five minutes only in memory. Its restart does not affect running
-    containers.
+  - The kubelet keeps the back-off delay of up to five minutes only in memory. Its restart needs the consent
+    C(node.restart_kubelet) if it may end a running pod.
   - Only planned if the cause of the crashes is repaired.
   - This repair only starts or stops something, so there is nothing to undo.
 options:

@@ -10,8 +10,8 @@ short_description: Restart a kubelet that has a stale view of the API or of a fi
 version_added: 1.0.0
 description:
   - After a restore of etcd, a kubelet waits for changes after the revisions that it has seen, and sees no new pods.
-  - Containers keep running, except those of pods that the API does not have. If such a pod has a volume with data, this
-    needs the consent C(node.end_pods).
+  - The new kubelet ends the pods that the API does not have. If such a pod has a volume with data, this needs the
+    consent C(node.end_pods). If it may end another running pod, this needs C(node.restart_kubelet).
   - Also restarts a kubelet that keeps the condition C(DiskPressure) although its disks have room, if no node takes
     pods.
   - This repair only starts or stops something, so there is nothing to undo.

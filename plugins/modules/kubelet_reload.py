@@ -9,7 +9,8 @@ module: kubelet_reload
 short_description: Restart a kubelet whose CA was replaced
 version_added: 1.0.0
 description:
-  - The kubelet reads the CA in its kubeconfig only at its start. Containers keep running.
+  - The kubelet reads the CA in its kubeconfig only at its start. Needs the consent C(node.restart_kubelet) if the
+    restart may end a running pod.
   - This repair only starts or stops something, so there is nothing to undo.
 options:
   allow:

@@ -12,6 +12,8 @@ description:
   - Enables and starts the unit, and waits up to 60 seconds until the kubelet is healthy, or has exited three times.
   - If etcd is down on a control plane node and kube-apiserver is still running, kube-apiserver is stopped first,
     because it would keep the kubelet from starting etcd.
+  - Needs the consent C(node.end_maintenance) on a cordoned node, C(node.register) if the Node object was deleted, and
+    C(node.restart_kubelet) if the kubelet would end a running pod.
   - Refused if the unit is masked, or if the kubelet would start etcd without its data as a new cluster.
   - C(rollback.yml) undoes this repair only if C(kuberevive_undo) names it, because the kubelet would not start after
     the next boot.

@@ -11,6 +11,8 @@ version_added: 1.0.0
 description:
   - Restarts the kubelet, which creates the Node object only when it starts. A control plane node of C(kubeadm) gets its
     label and taint back, as with M(kuberevive.cluster.node_mark). Other labels, taints and annotations are lost.
+  - "Needs the consent C(node.register), unless etcd was restored: somebody may have deleted the object to retire the
+    node."
   - Refused unless an API server says, directly before, that no Node has that name.
   - "C(rollback.yml) never undoes this repair: without the Node object, the pods of the node would be deleted."
 options:

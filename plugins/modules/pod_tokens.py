@@ -9,8 +9,9 @@ module: pod_tokens
 short_description: Renew the tokens of pods that a wrong service account key has signed
 version_added: 1.0.0
 description:
-  - Restarts the kubelet, which then requests new tokens, and waits until it has written them. Containers keep running.
-    Clients built on client-go read the new token within a minute; others may need a restart.
+  - Restarts the kubelet, which then requests new tokens, and waits until it has written them. Needs the consent
+    C(node.restart_kubelet) if the restart may end a running pod. Clients built on client-go read the new token within a
+    minute; others may need a restart.
   - This repair only starts or stops something, so there is nothing to undo.
 options:
   allow:

@@ -17,7 +17,8 @@ description:
     while a reboot would let it start an etcd member that has lost its data.
   - Control plane components that are systemd units are enabled and started without waiting for them, except if etcd
     would start without its data.
-  - Masked units are not changed.
+  - A stopped kubelet or runtime of a cordoned node needs the consent C(node.end_maintenance). Masked units are not
+    changed.
   - C(rollback.yml) undoes this repair only if C(kuberevive_undo) names it, because its services would not start after
     the next boot.
 options:

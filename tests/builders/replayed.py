@@ -27,12 +27,23 @@ case $sent in
   *"kr_read_lists() {"*) echo @done ;; # no list of pods was captured
   *"kr_is_booting() {"*) echo @done ;; # nothing advances on a captured node
   *"kr_view_rows() ("* | *"kr_silent=' '"* | *"kr_own_request() {"*) echo @done ;; # no views and no experiments
+  *"stops_with /"*) echo "pod 1-a"; echo @done ;; # one application has its directory, and no pod runs
+  *KR_SECTIONS=next_kubelet:*) cat "${0%/*}/next_kubelet.txt" ;;
   *"kr_step() {"*) REPAIR ;;
   *) TZ=UTC printf -v now '%(%FT%T)T.000000Z' -1
     [ -z "$log" ] || echo "$host $(sed -n "/^KR_SECTIONS=/{s/^KR_SECTIONS=//;s/[:0-9']//g;p;q}" <<<"$sent")" >>"$log"
     time=$(date -d "$clock" +%s.%N)
     sed -e "1{/^#/d}" -e "s/\(val\tnode_time\t\).*/\1$time/; s/@NOW@/$now/" "${0%/*}/nodes/$host.txt" ;;
 esac
+"""
+# Nothing has changed since the kubelet started.
+_NEXT_KUBELET = """@kuberevive 1
+@uid 0
+@kubelet yes
+next_kubelet|blob\trows.units\tplain\teA==
+next_kubelet|blob\ttimes\tplain\tMSAxIC9ldGM=
+next_kubelet|end=0
+@end
 """
 
 
@@ -70,6 +81,7 @@ def replayed(
     (folder / "ssh").write_text(head + _SSH.replace("REPAIR", repair), encoding="utf-8")
     (folder / "ssh").chmod(0o755)
     (folder / "workloads.txt").write_text("@code=200\n" * 50 + "@done\n", encoding="utf-8")  # none was captured
+    (folder / "next_kubelet.txt").write_text(sent(_NEXT_KUBELET), encoding="utf-8")
     (folder / "nodes").mkdir(exist_ok=True)
     given = situation if isinstance(situation, tuple) else of_today(situation) if today else _files(situation)
     for answer in given:

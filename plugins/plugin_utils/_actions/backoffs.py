@@ -7,6 +7,7 @@ from typing import Any
 
 from .._inspect.text.manifests import CONTROL_PLANE
 from .._repair.apiserver.apiserver_plan import restart_args
+from .._repair.kubelet.gate.gate import is_harmless
 from .._repair.plan import without_finding
 from .._repair.registry import Planned
 from .._report.progress import layer_of
@@ -23,14 +24,15 @@ _SEEN = {_KUBELET: "kubelet_started", _SCHEDULER: "started"}
 class Backoffs:
     """The back-offs that one wait on one node may end, each at most once.
 
-    The kubelet of a worker is never restarted for this, because its pods would be unready for a moment.
+    The kubelet of a worker, or of a master with applications, is never restarted for this: its pods would be unready
+    for a moment.
     """
 
     def __init__(self, work: StepBase, node: Node, *, is_stuck: bool) -> None:
         """Plan the restarts that may be needed. is_stuck: a cause is left that needs a repair."""
         is_due = not is_stuck and not work.has_tags and any(step.state == "done" for step in work.store.steps())
         self.has_ended = False
-        self._work = work
+        self._work, self._host = work, node.name
         self._service = _api_service(work) if is_due else ""
         # What is restarted, and for which static pod -> the step.
         self._steps = _restarts(node, work.cluster_known()) if is_due and (node.is_master or node.is_etcd_only) else {}
@@ -51,12 +53,24 @@ class Backoffs:
         if step is None or not started.isdecimal():
             self._steps.clear()
             return
+        if program == _KUBELET and not self._spares_applications():
+            self._steps = {key: kept for key, kept in self._steps.items() if key[0] != _KUBELET}
+            return
         with self._work.store.locked("backoffs"):
             result = self._work.apply_other(replace(step, args={**step.args, _SEEN[program]: int(started)}))
         self._work.say(layer_of(step.kind), result["msg"] if result.get("failed") else f"done: {step.title}")
         self.has_ended |= bool(result["changed"])
         if result.get("failed"):
             self._steps.clear()
+
+    def _spares_applications(self) -> bool:
+        """Tell whether the node runs no application, and its kubelet passes the gate. Pods start during a wait."""
+        cluster = self._work.cluster_known()
+        admission = self._work.admission(cluster, self._host)
+        node = replace(cluster.node(self._host), admission=admission)
+        if admission.pods_unread or any(pod.is_application for pod in admission.running):
+            return False
+        return is_harmless(node, replace(cluster, allow=frozenset()))
 
 
 def _restarts(node: Node, cluster: Cluster) -> dict[tuple[str, str], Step]:

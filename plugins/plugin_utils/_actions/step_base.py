@@ -20,6 +20,7 @@ from .._diagnose.common.functions import Proof, broken_by
 from .._diagnose.functions.table import proofs
 from .._diagnose.views.eviction import thresholds
 from .._inspect.edits.history import History
+from .._inspect.kubelet.admission import Admission
 from .._inspect.records import printable
 from .._repair.registry import KINDS
 from .._repair.step_report import Part, StepReport, StepState
@@ -44,6 +45,7 @@ from . import screen
 from .evaluate import LOCK, evaluate
 from .functions.canary import renew_canary
 from .look import look
+from .reads.admission_read import read_admission
 from .reads.history_read import history_of
 from .reads.read import Purpose, Scope
 
@@ -208,6 +210,10 @@ class StepBase(ActionBase):
     def history(self, cluster: Cluster, host: str) -> History:
         """Read the configuration files of a host, and their earlier versions."""
         return history_of(self, self.store, cluster, host)
+
+    def admission(self, cluster: Cluster, host: str) -> Admission:
+        """Read what decides whether a start of the host's kubelet does harm."""
+        return read_admission(self, cluster, host)
 
     def cluster_known(self) -> Cluster:
         """Return the cluster as it was last inspected."""

@@ -11,10 +11,12 @@ from .._diagnose.common.node_gates import clock_problem, exclusion, is_blank
 from .._diagnose.etcd.etcd_split import wrong_cluster
 from .._diagnose.views.node_names import named_twice
 from .._inspect.distributions import foreign
+from ..codec import to_plain
 from ..model import Choice, Cluster, Finding, Node, Refusal, Step, once
 from . import edited_objects, pod_counts, registry
 from .binding import bind, for_host, is_covered, name_of
 from .consents import names_in, to_apply
+from .kubelet.gate.gate import check_kubelets
 from .phases import PHASE, PHASES
 from .prerequisites import skip_futile_steps
 from .registry import Refuse
@@ -41,7 +43,20 @@ def plan(cluster: Cluster, findings: tuple[Finding, ...]) -> tuple[tuple[Step, .
     more, refused = _decide_all(cluster, _by_step(following))
     steps = sorted(steps + more, key=rank)
     kept, skipped = skip_futile_steps(cluster, findings, steps, refusals + refused)
-    return tuple(kept), (*refusals, *refused, *skipped)
+    return _with_own_starts(kept), (*refusals, *refused, *skipped)
+
+
+def _with_own_starts(steps: Sequence[Step]) -> tuple[Step, ...]:
+    """Give each step that stops the kubelet of a Ready node its start, which must come before the next stop."""
+    planned = {(step.kind, step.host): step for step in steps}
+
+    def with_start(step: Step) -> Step:
+        start = planned.get((registry.KINDS[step.kind].then, step.host))
+        if start is None or not step.args.get("alone") or step.args.get("keeps_kubelet"):
+            return step
+        return replace(step, args={**step.args, "then": to_plain(start)})
+
+    return tuple(map(with_start, steps))
 
 
 def without_finding(kind: str, node: Node, cluster: Cluster, plan_it: registry.Plan[Any] | None = None) -> Step | None:
@@ -210,12 +225,17 @@ def _decide(kind: registry.StepKind, node: Node, cluster: Cluster, findings: tup
     _check_allowed(kind, node, cluster)
     planned = _planned(kind, node, cluster, findings)
     used = _given_consent(kind, planned, cluster, findings)
-    used = " ".join(filter(None, (used, check_volumes(kind, node, cluster, findings, planned.args))))
+    of_volumes = check_volumes(kind, node, cluster, findings, planned.args)
+    passed = check_kubelets(kind, node, cluster, planned.args)
+    used = " ".join(filter(None, (used, of_volumes, *passed.consents)))
     seen = node.seen_at.isoformat() if node.seen_at else ""
     phase = planned.phase or kind.phase
     args = {**planned.args, "keeps_kubelet": True} if cluster.asks_next_boot else planned.args
+    if passed.is_alone:
+        args = {**args, "alone": True}
     step = Step(kind.kind, phase, node.name, planned.title, _codes(findings), args, used, seen, choices=planned.choices)
-    return replace(step, warnings=edited_objects.warnings(cluster, step)) if kind.edits else step
+    warnings = edited_objects.warnings(cluster, step) if kind.edits else ()
+    return replace(step, warnings=warnings if kind.then else (*warnings, *passed.warnings))
 
 
 def _planned(kind: registry.StepKind, node: Node, cluster: Cluster, findings: tuple[Finding, ...]) -> registry.Planned:

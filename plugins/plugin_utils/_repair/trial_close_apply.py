@@ -59,6 +59,7 @@ def _close(work: Work, step: Step[CloseArgs], run: str, name: str) -> Iterator[P
     if due and not is_same_outage and not step.args["may_take_back"]:
         why = f"{change} was never proven, and {problem}, perhaps for another reason. To take it back: {'; '.join(due)}"
         raise StepRefused("consent", why, TAKE_BACK)
+    run_undo.check_kubelets(work, undo, work.cluster_known())
     yield from run_undo.carry_out(work, step.title, run, undo, work.cluster_known())
     line = f"{change} was taken back, because {problem}" if due else f"nothing is left of {change}"
     yield replace(work.outcome(mark("back"), step.title), changed=True, lines=(line,))

@@ -10,6 +10,7 @@ from typing import Any, NamedTuple, Protocol
 from .._diagnose.common.functions import Proof
 from .._inspect.backup import Backup
 from .._inspect.edits.history import History
+from .._inspect.kubelet.admission import Admission
 from .._transport.answer import Answer
 from ..model import Cluster, Finding, Judgement, Node, Step
 from .step_report import Part, StepReport
@@ -116,6 +117,9 @@ class Work(Protocol):
 
     def history(self, cluster: Cluster, host: str) -> History:
         """Read the configuration files of a host, and their earlier versions."""
+
+    def admission(self, cluster: Cluster, host: str) -> Admission:
+        """Read what decides whether a start of the host's kubelet does harm."""
 
     def cluster_known(self) -> Cluster:
         """Return the cluster as it was last inspected."""

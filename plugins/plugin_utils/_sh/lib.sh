@@ -426,7 +426,7 @@ kr_unit_start() {
   kr_limit "$1" systemctl "$3" ${4:+"$4"} "$2.service" </dev/null
 }
 
-# kr_start_kubelet [start|restart [--no-block]]: start the kubelet. Containers keep running during a restart.
+# kr_start_kubelet [start|restart [--no-block]]: start the kubelet, which admits its pods anew (gate.py).
 kr_start_kubelet() { kr_unit_start 90 kubelet "${1:-start}" "${2:-}"; }
 
 # kr_kubelet_anew WHY: restart the kubelet and report that, or fail the step.

@@ -30,6 +30,7 @@ from .._inspect.functions.questions import Asked, Services
 from .._inspect.host.host import HostFacts
 from .._inspect.host.motion import Motion
 from .._inspect.host.run_lock import Holder
+from .._inspect.kubelet.admission import Admission
 from .._inspect.kubelet.kubelet import KubeletFacts
 from .._inspect.layout import Layout
 from .._inspect.logs.messages import Messages
@@ -113,6 +114,8 @@ class Node:
     running: Running | None = None
     # Each program that has not answered in time -> what pace.sh says of it.
     paces: dict[str, str] | None = None
+    # What decides whether a start of its kubelet does harm; only read for a step that may set one off.
+    admission: Admission | None = None
 
     def seen(self, layer: str) -> datetime | None:
         """Return the time at which the layer was read."""

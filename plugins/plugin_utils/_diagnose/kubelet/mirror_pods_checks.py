@@ -52,6 +52,6 @@ def _mirror_pods(node: Node, cluster: Cluster) -> Verdict:
         (
             "a finalizer or an admission policy may keep the kubelet from replacing it:"
             " journalctl -u kubelet | grep -i 'mirror pod'",
-            "otherwise restart the kubelet, which stops no container: systemctl restart kubelet",
+            "otherwise restart the kubelet, which admits its pods anew: systemctl restart kubelet",
         ),
     )

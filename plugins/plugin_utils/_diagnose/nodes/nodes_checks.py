@@ -54,7 +54,8 @@ def node_not_ready(node: Node, cluster: Cluster) -> Verdict:
 
     `node.object_missing`: The Node object was deleted. A kubelet creates it only when it starts.
 
-    Repair: `node_register`: restarts the kubelet; a control plane node gets its label and taint back.
+    Repair: `node_register`: restarts the kubelet, with the consent `node.register` unless etcd was restored; a control
+    plane node gets its label and taint back.
     """
     beats = heartbeats(cluster)
     if node.name in expected_down(cluster.settings):

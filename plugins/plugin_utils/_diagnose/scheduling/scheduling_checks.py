@@ -93,7 +93,7 @@ def _pending_lines(cluster: Cluster) -> tuple[str, ...]:
 def _lingers(node: Node, cluster: Cluster) -> Verdict:
     """A kubelet keeps DiskPressure for five minutes after its disks have room, and no other node takes pods.
 
-    Repair: `kubelet_relist`: restarts the kubelet, which ends that wait; containers keep running.
+    Repair: `kubelet_relist`: restarts the kubelet, which ends that wait.
     """
     if not only_lingers(node) or not is_needed(node, cluster):
         return Ok()

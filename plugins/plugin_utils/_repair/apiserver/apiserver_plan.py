@@ -20,6 +20,7 @@ from ..._inspect.pki.pki import Served
 from ..._inspect.text.flags import flag_values
 from ...model import Cluster, Finding, Node
 from ..etcd.etcd_start import unheld
+from ..kubelet.gate.gate import is_harmless
 from ..registry import Case, Conditions, Planned, Refuse, Restarts, StepKind, Undoing
 
 __all__ = [
@@ -152,11 +153,11 @@ def restart_args(node: Node, cluster: Cluster, components: tuple[str, ...]) -> d
 def kubelet_reset_args(node: Node, cluster: Cluster) -> dict[str, str]:
     """Return the argument that tells kr_urge_kubelet whether it may restart the kubelet.
 
-    The kubelet must be running and able to start again, and it must be safe for it to start etcd.
+    The kubelet must be running and able to start again, it must keep its pods, and it must be safe to start etcd.
     """
     is_running = node.kubelet is not None and node.kubelet.running and not node.kubelet.standalone
     may_reset = is_running and not unheld(node, cluster) and not lacks(node, cluster, "kubelet")
-    return {"may_reset": "yes" if may_reset else ""}
+    return {"may_reset": "yes" if may_reset and is_harmless(node, cluster) else ""}
 
 
 def _started(node: Node, component: str) -> int:
@@ -286,12 +287,12 @@ StepKind[Conditions](
     scripts=_RESET,
     alone=True,
     restarts=Restarts("kubelet"),
-    free="restarts the kubelet; containers keep running",
+    free="restarts a kubelet that will admit its running pods again",
     undo=Undoing("needless"),
     doc="""Restart the kubelet to reset CrashLoopBackOff.
 
-The kubelet keeps the back-off delay of up to five minutes only in memory. Its restart does not affect running
-containers.
+The kubelet keeps the back-off delay of up to five minutes only in memory. Its restart needs the consent
+C(node.restart_kubelet) if it may end a running pod.
 
 Only planned if the cause of the crashes is repaired.
 """,
@@ -307,12 +308,12 @@ StepKind[Conditions](
     scripts=_RESET,
     alone=True,
     restarts=Restarts("kubelet"),
-    free="restarts the kubelet; containers keep running",
+    free="restarts a kubelet that will admit its running pods again",
     undo=Undoing("needless"),
     doc="""Restart the kubelet to reset the CrashLoopBackOff of controllers.
 
-The kubelet keeps the back-off delay of up to five minutes only in memory. Its restart does not affect running
-containers.
+The kubelet keeps the back-off delay of up to five minutes only in memory. Its restart needs the consent
+C(node.restart_kubelet) if it may end a running pod.
 
 Only planned if the cause of the crashes of kube-controller-manager or kube-scheduler is repaired; usually, that
 was an API server that did not answer.

@@ -388,6 +388,13 @@ TERMS = {
         risks=("a workload with one replica is down while its pod is replaced",),
         stays="these pods keep the network that they got from a wrong CNI file",
     ),
+    "node.end_maintenance": Terms(
+        does="enable and start the stopped kubelet or container runtime of a node that may be in maintenance",
+        keeps=("the cordon",),
+        risks=("the node's pods start while somebody works on it",),
+        needs=("certainty that this work is finished",),
+        stays="the node stays out of service",
+    ),
     "node.end_pods": Terms(
         does="restart the kubelet, which ends the listed pods because the API does not have them",
         loses=("these pods, and the data in their emptyDirs",),
@@ -432,6 +439,24 @@ TERMS = {
         risks=("a control plane node gets the keys of the cluster, and its etcd member is replaced",),
         instead="if you have taken {} out on purpose, remove it from the inventory",
         stays="the machine stays outside the cluster",
+    ),
+    "node.register": Terms(
+        does="start or restart a kubelet whose Node object was deleted, so that it registers the node again",
+        risks=("new pods start on a machine that somebody may have retired",),
+        leaves=("the node lacks the cordon, taints and labels that it was given by hand",),
+        instead="if the machine is retired, remove it from the inventory",
+        stays="the machine is not a node of the cluster",
+    ),
+    "node.restart_kubelet": Terms(
+        does="start or restart the kubelet, which ends each of the listed pods that does not fit its node any more",
+        loses=("those pods, and the data in their emptyDirs",),
+        keeps=("their other volumes",),
+        risks=(
+            "a pod without a controller stays Failed, and one with a local volume stays Pending",
+            "a kubelet whose changed settings are listed may not start again",
+        ),
+        first="remove the listed reasons, for example by giving the node its label back, and run again",
+        stays="",
     ),
     "node.volume_stuck": Terms(
         does=(

@@ -62,14 +62,14 @@ StepKind(
     scripts="kubelet_again.sh",
     limit=300,
     restarts=Restarts("kubelet"),
-    free="restarts the kubelet; containers keep running",
+    free="restarts a kubelet that will admit its running pods again",
     undo=Undoing("needless"),
     doc="""Restart a kubelet that has a stale view of the API or of a file.
 
 After a restore of etcd, a kubelet waits for changes after the revisions that it has seen, and sees no new pods.
 
-Containers keep running, except those of pods that the API does not have. If such a pod has a volume with data, this
-needs the consent C(node.end_pods).
+The new kubelet ends the pods that the API does not have. If such a pod has a volume with data, this needs the consent
+C(node.end_pods). If it may end another running pod, this needs C(node.restart_kubelet).
 
 Also restarts a kubelet that keeps the condition C(DiskPressure) although its disks have room, if no node takes pods.
 """,

@@ -292,6 +292,7 @@ StepKind[HoldArgs](
     scripts=MEMBER_SCRIPTS,
     limit=900,
     holds=True,
+    pauses_kubelets=lambda node, args: [node.name],
     free="keeps an etcd member without data from starting, and changes no data",
     undo=Undoing("needless"),
     doc="""Keep an etcd member from starting before it is replaced.

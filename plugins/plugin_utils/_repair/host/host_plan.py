@@ -245,7 +245,7 @@ StepKind[_ServiceArgs](
         Case("kubelet.resolver_missing", when=_resolver_stopped),
     ),
     scripts="service_start.sh",
-    free="enables and starts the units of the kubelet, the runtime and the control plane",
+    free="enables and starts the units of the kubelet, the runtime and the control plane, except in maintenance",
     undo=Undoing("if_named", "its services would not start after the next boot"),
     doc="""Enable and start disabled services.
 
@@ -261,6 +261,6 @@ a reboot would let it start an etcd member that has lost its data.
 Control plane components that are systemd units are enabled and started without waiting for them, except if etcd would
 start without its data.
 
-Masked units are not changed.
+A stopped kubelet or runtime of a cordoned node needs the consent C(node.end_maintenance). Masked units are not changed.
 """,
 ).register()

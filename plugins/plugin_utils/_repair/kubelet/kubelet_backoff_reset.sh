@@ -1,5 +1,5 @@
 # shellcheck shell=sh
-# Restarts kubelet: its CrashLoopBackOff (up to 5 min) is kept in its memory, containers keep running.
+# Restarts the kubelet, which keeps a CrashLoopBackOff (up to 5 min) only in its memory.
 # KR_ARG_KUBELET_STARTED: epoch second of the kubelet that was seen; a newer one has no back-off any more.
 # KR_ARG_HEALTHZ: where it says that it is healthy (ADDRESS:PORT), or empty.
 # Needs: api.sh

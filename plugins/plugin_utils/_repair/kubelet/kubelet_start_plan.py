@@ -341,7 +341,7 @@ StepKind[_KubeletStartArgs](
     needs=("runtime.down",),
     starts="kubelet",
     restarts=Restarts("kubelet"),
-    free="starts the kubelet",
+    free="starts a kubelet that is not known to end a running pod, on a node that is not in maintenance",
     undo=Undoing("if_named", "the kubelet would not start after the next boot"),
     doc="""Enable and start the kubelet.
 
@@ -349,6 +349,9 @@ Enables and starts the unit, and waits up to 60 seconds until the kubelet is hea
 
 If etcd is down on a control plane node and kube-apiserver is still running, kube-apiserver is stopped first, because
 it would keep the kubelet from starting etcd.
+
+Needs the consent C(node.end_maintenance) on a cordoned node, C(node.register) if the Node object was deleted, and
+C(node.restart_kubelet) if the kubelet would end a running pod.
 
 Refused if the unit is masked, or if the kubelet would start etcd without its data as a new cluster.
 """,

@@ -95,12 +95,14 @@ StepKind[RegisterArgs](
     answers=("node.object_missing",),
     limit=300,
     restarts=Restarts("kubelet"),
-    free="lets the kubelet create its Node object again",
+    free="lets the kubelet create the Node object again that a restore of etcd has lost",
     undo=Undoing("never", "without the Node object, the pods of the node would be deleted"),
     doc="""Register a node again whose Node object was deleted.
 
 Restarts the kubelet, which creates the Node object only when it starts. A control plane node of C(kubeadm) gets its
 label and taint back, as with M(kuberevive.cluster.node_mark). Other labels, taints and annotations are lost.
+
+Needs the consent C(node.register), unless etcd was restored: somebody may have deleted the object to retire the node.
 
 Refused unless an API server says, directly before, that no Node has that name.
 """,

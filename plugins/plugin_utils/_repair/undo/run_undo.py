@@ -14,6 +14,7 @@ from ..._diagnose.common.node_gates import exclusion
 from ..._inspect.etcd.etcd_gateway import coded
 from ...model import Cluster, Node, Step
 from .. import registry
+from ..kubelet.gate.in_step import need_gate
 from ..pki import certs_renew_apply as certs_renew
 from ..pki.trust.etcd_restart_apply import keeps_quorum
 from ..pki.trust.keys_reload_plan import Quorum, quorum_args
@@ -26,7 +27,7 @@ from .object_undo import object_changes
 from .undo import CERTIFICATES, FileChange, Undo, changes_of, objects_of, of_trial, title_of, undo_of, with_etcd
 from .undo_by_time import completed
 
-__all__ = ["SCRIPTS", "apply", "carry_out", "describe_changes", "kept", "read", "undo_in"]
+__all__ = ["SCRIPTS", "apply", "carry_out", "check_kubelets", "describe_changes", "kept", "read", "undo_in"]
 
 SCRIPTS = "run_undo.sh"
 _OBJECTS = "object_undo.sh"
@@ -166,12 +167,27 @@ def apply(work: Work, step: Step[UndoArgs], cluster: Cluster) -> Iterator[Part]:
             check_restart(_node(work), cluster)
         except registry.Refuse as no:
             raise StepRefused("volume", no.reason, no.consent) from None
+    check_kubelets(work, undo, cluster)
     if undo.certificates:
         yield from _certificates(work, step, cluster)
     yield from carry_out(work, step.title, run, undo, cluster)
     if undo.etcd:
         yield from etcd_undo.apply(work, run, cluster)
     yield Part(lines=kept(undo))
+
+
+def check_kubelets(work: Work, undo: Undo, cluster: Cluster) -> None:
+    """Raise StepRefused if the undo restarts a kubelet that does not pass the gate."""
+    switched = (switch.split(" ", 1) for switch in undo.switches)
+    units = {name.removesuffix(".service") for word, name in switched if word == "try-restart"}
+    runtime = _node(work).runtime if units else None
+    changed = (*undo.back, *undo.away)
+    if undo.kubelet or "kubelet" in units:
+        need_gate(work, cluster, work.host, changed)
+    elif runtime is not None and units & {runtime.unit, runtime.shim}:
+        need_gate(work, cluster, work.host, changed, by_runtime=True)
+    for host in undo.etcd:  # the hold of a member restarts its kubelet
+        need_gate(work, cluster, host)
 
 
 def carry_out(work: Work, title: str, run: str, undo: Undo, cluster: Cluster) -> Iterator[Part]:

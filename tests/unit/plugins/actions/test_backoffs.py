@@ -11,11 +11,13 @@ from types import SimpleNamespace
 
 import pytest
 from ansible.playbook.task import Task
+from builders.admitting import NOTEBOOK, admission_of
 from builders.captured import captured, changed
 from builders.confined import confined
 from builders.sh_files import sh_text
 
 from ansible_collections.kuberevive.cluster.plugins.action.settle import ActionModule
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._inspect.kubelet.admission import Admission
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._inspect.pods.pod_needs import NamedFile
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._inspect.records import FileFact
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._repair.step_report import StepReport
@@ -30,7 +32,9 @@ def healthy():
     return captured("current", "healthy")
 
 
-def waited(tmp_path, monkeypatch, cluster, host="m1", *, found=(), state="done", args=None, tags=("all",), reset=""):
+def waited(
+    tmp_path, monkeypatch, cluster, host="m1", *, found=(), state="done", args=None, tags=("all",), reset="", pods=None
+):
     """Wait on the host while settle.sh finds these back-offs. Return the result, the scripts' arguments, the store."""
     store, calls, left = RunStore(tmp_path), [], list(found)
     for node in cluster.hosts:
@@ -46,6 +50,7 @@ def waited(tmp_path, monkeypatch, cluster, host="m1", *, found=(), state="done",
 
     monkeypatch.setattr(RunStore, "of_this_run", classmethod(lambda cls: store))
     monkeypatch.setattr(ActionModule, "pipe", pipe)
+    monkeypatch.setattr(ActionModule, "admission", lambda *args: pods or Admission())
     monkeypatch.setattr(ActionModule, "lock", lambda *args: None)
     monkeypatch.setattr(ActionModule, "cluster_known", lambda self: cluster)
     task = Task()
@@ -71,6 +76,20 @@ def test_the_kubelet_is_restarted_once_for_each_pod_as_a_step_of_the_run(tmp_pat
 @pytest.mark.parametrize("found", ["kubelet 100 coredns", "kubelet $(reboot) etcd", "etcd", "sshd 1 etcd"])
 def test_an_answer_that_was_not_asked_for_restarts_nothing(tmp_path, monkeypatch, found):
     result, calls, _ = waited(tmp_path, monkeypatch, healthy(), found=[found])
+    assert [(script, given["resettable"]) for script, given in calls] == [("settle.sh", ALL), ("settle.sh", [])]
+    assert not result["changed"]
+
+
+@pytest.mark.parametrize(
+    "pods",
+    [
+        pytest.param(admission_of(NOTEBOOK, labels={"pool": "fast"}), id="an application would be unready"),
+        pytest.param(admission_of(replace(NOTEBOOK, name="kube-system/dns")), id="a pod of the system would end"),
+        pytest.param(Admission(pods_unread="no answer"), id="the pods are unknown"),
+    ],
+)
+def test_the_kubelet_of_a_master_keeps_running_if(tmp_path, monkeypatch, pods):
+    result, calls, _ = waited(tmp_path, monkeypatch, healthy(), found=["kubelet 100 etcd"], pods=pods)
     assert [(script, given["resettable"]) for script, given in calls] == [("settle.sh", ALL), ("settle.sh", [])]
     assert not result["changed"]
 

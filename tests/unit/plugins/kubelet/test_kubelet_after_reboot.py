@@ -122,7 +122,7 @@ def test_a_node_whose_object_was_deleted_registers_again(host: str) -> None:
             node, controllers=replace(seen, nodes=tuple(n for n in seen.nodes if n.name != host), leases=leases)
         )
 
-    subject = replace(subject, nodes=tuple(map(forgets, subject.nodes)))
+    subject = replace(subject, nodes=tuple(map(forgets, subject.nodes)), allow=frozenset({"node.register"}))
     findings = tuple(f for f in judge(subject)[0] if f.code == "node.object_missing")
     assert [f.host for f in findings] == [host]
     (step,), _ = plan(subject, findings)

@@ -78,7 +78,7 @@ def test_a_node_that_registers_after_the_last_phase_is_marked_at_the_end():
 
 
 def test_a_preview_shows_the_marks_after_the_start_that_registers_the_node():
-    cluster = captured("current", "healthy")
+    cluster = captured("current", "healthy").allowing(frozenset({"node.register"}))
     for master in cluster.masters:
         nodes = tuple(each for each in master.controllers.nodes if each.name != "m2")
         cluster = changed(cluster, master.name, "controllers", nodes=nodes)

@@ -281,6 +281,7 @@ StepKind[RestoreArgs](
         Case("etcd.members_disagree", when=lambda finding, node, cluster: not agreement(cluster).is_majority),
     ),
     restarts=Restarts("kubelet"),
+    pauses_kubelets=lambda node, args: [*args["others"], *args["rivals"]],
     visits=Visits(everyone=("controllers",), others=lambda args: args["others"], place="first"),
     undo=Undoing(
         "never",

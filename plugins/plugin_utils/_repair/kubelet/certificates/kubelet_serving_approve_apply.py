@@ -17,6 +17,7 @@ from ....model import Step
 from ...etcd.etcd_client import PartFailed
 from ...step_report import Part
 from ...work import StepRefused, Work
+from ..gate.in_step import need_gate
 from .kubelet_serving_plan import ApproveArgs
 
 with suppress(ImportError):  # ansible-core depends on it; only ansible-test imports this file without
@@ -50,6 +51,8 @@ def apply(work: Work, step: Step[ApproveArgs]) -> Iterator[Part]:
         asked = _ask(work, args, title)
     request, line = asked.request, asked.line
     if request is None:
+        if args.get("request"):  # so the plan has not expected a restart
+            need_gate(work, work.cluster_known(), step.host)
         again = {**args, "why": ", so that it requests a serving certificate"}
         yield work.outcome(work.pipe("kubelet_again.sh", again), title)
         request, line = _ask_again(work, args, title, asked.seen)

@@ -125,8 +125,9 @@ Saves C(kubelet.crt) and C(kubelet.key), stops the kubelet, moves the files away
 with a TLS handshake that the kubelet serves the new certificate and that it is valid long enough. Otherwise, the old
 files are restored and the kubelet is restarted.
 
-If the kubelet is not running, the files are only moved away; M(kuberevive.cluster.kubelet_start) starts it. Pods are
-not affected.
+If the kubelet is not running, the files are only moved away; M(kuberevive.cluster.kubelet_start) starts it.
+
+Needs the consent C(node.restart_kubelet) if the restart may end a running pod.
 """,
 ).register()
 StepKind[ApproveArgs](

@@ -114,11 +114,12 @@ StepKind[Conditions](
     limit=300,
     alone=True,
     restarts=Restarts("kubelet"),
-    free="restarts the kubelet; containers keep running",
+    free="restarts a kubelet that will admit its running pods again",
     undo=Undoing("needless"),
     doc="""Restart a kubelet whose CA was replaced.
 
-The kubelet reads the CA in its kubeconfig only at its start. Containers keep running.
+The kubelet reads the CA in its kubeconfig only at its start.
+Needs the consent C(node.restart_kubelet) if the restart may end a running pod.
 """,
 ).register()
 
@@ -160,11 +161,12 @@ StepKind[_TokenArgs](
     scripts="pod_tokens.sh",
     limit=360,
     restarts=Restarts("kubelet"),
-    free="restarts the kubelet, which renews the tokens of pods; containers keep running",
+    free="restarts a kubelet that will admit its running pods again, to renew their tokens",
     undo=Undoing("needless"),
     doc="""Renew the tokens of pods that a wrong service account key has signed.
 
-Restarts the kubelet, which then requests new tokens, and waits until it has written them. Containers keep running.
+Restarts the kubelet, which then requests new tokens, and waits until it has written them.
+Needs the consent C(node.restart_kubelet) if the restart may end a running pod.
 Clients built on client-go read the new token within a minute; others may need a restart.
 """,
 ).register()
