@@ -13,9 +13,9 @@ description:
     have filled it, then the logs of the system and of pods, until the target is reached. Other files of the site go
     only until the finding ends, the oldest first. If an etcd member is lost, its replacement gets the room that it
     needs. Under DiskPressure on a disk that has room, only the logs that the finding names are emptied.
-  - Unless the disk is full, only logs of the kubelet, the runtime and the control plane go without the consent
-    C(host.delete_files). Security logs always need it. Nothing is deleted unless that can help, and the step fails if
-    the finding stays.
+  - A disk is full below 100 MB or 1,000 inodes. On any other disk, only logs of the kubelet, the runtime and the
+    control plane go without the consent C(host.delete_files). Security logs always need it, and so do gigabytes of an
+    application's files. Nothing is deleted unless that can help, and the step fails if the finding stays.
   - The result lists every file with its size. Only files are removed, never directories.
   - Never touches images, volumes, data of pods, the storage of the container runtime, etcd data, audit logs, or the
     buffers of log shippers.

@@ -10,8 +10,8 @@ short_description: Stop a kubelet that would start a pod whose volume is not mou
 version_added: 2.0.0
 description:
   - Only on a worker that runs no pod yet, as after a boot without an API server. The rest of the cluster can then be
-    repaired. Once the file system is mounted, M(kuberevive.cluster.kubelet_start) starts the kubelet again; so does a
-    reboot.
+    repaired. Once the file system is mounted, or an API server shows that the volume is on another one,
+    M(kuberevive.cluster.kubelet_start) starts the kubelet again; so does a reboot.
   - This repair only starts or stops something, so there is nothing to undo.
 options:
   allow:

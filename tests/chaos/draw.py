@@ -30,7 +30,6 @@ LEFT_OUT = {
     "kubelet.only_etcd_manifest_emptied": "it needs a single control plane node",
     "kubelet.only_manifests_emptied": "it needs a single control plane node",
     "etcd.restored_by_hand": "it needs a single control plane node",
-    "host.overloaded": "nothing is broken, and only its end makes the node healthy",
     "workload.broker_deadlock": "only the application's team can end it",
     "workload.database_applied_again": "only the application's team can end it",
     "host.route_missing": "it only breaks flannel",
