@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import os
+import re
 import signal
 import subprocess
 import time
@@ -17,14 +18,38 @@ __all__ = ["low_battery", "stubbed"]
 _HOOKS = Path(__file__).resolve().parents[2] / "extras/ups"
 # upsmon takes no other place for its PID file.
 _OWN_PID_FILE = ("unshare", "--mount", "sh", "-c", '[ ! -d /run/nut ] || mount -t tmpfs none /run/nut; exec "$@"', "sh")
+_SSH = """while [ $# -gt 2 ]; do shift; done
+export NODE="${1#*@}"
+[ "$NODE" != dead ] || exit 255
+[ "$NODE" = own ] || set -- "$1" "$(printf '%s\\n' "$2" | sed 's,/proc/sys/kernel/hostname,,')"
+exec sh -c "$2" """
 
 
-def stubbed(folder: Path, kuberevive: str) -> dict[str, str]:
-    """Return an environment in which `shutdown` and `kuberevive` note their calls. The second then runs that sh."""
+def stubbed(folder: Path, kuberevive: str | None, nodes: str = "") -> dict[str, str]:
+    """Return an environment with copies of the hooks, in which all that could power off is a stub that notes its call.
+
+    `kuberevive` then runs that sh; None: only the caller's PATH has it. `nodes` is the list for the fallback. The stub
+    of ssh runs its command here: the node "begun" is taking its steps, "own" is this machine, and "dead" is off.
+    """
     (folder / "calls").write_text("")
-    for name, body in {"shutdown": "", "kuberevive": kuberevive}.items():
-        tool(folder / "bin", name, f'echo "{name} $*" >>{folder}/calls\n{body}')
-    env = {"PATH": f"{folder}/bin:{_HOOKS}:/usr/bin:/bin", "HOME": str(folder)}
+    (folder / "nodes").write_text(nodes)
+    note = f'echo "${{0##*/}} $*" >>{folder}/calls'
+    tool(folder / "bin", "shutdown", note)
+    tool(folder / "bin", "logger", f'echo "$*" >>{folder}/syslog')
+    tool(folder / "bin", "systemd-run", f'echo "$*" >{folder}/unit; until [ "$1" = /bin/sh ]; do shift; done; "$@"')
+    tool(folder / ("bin" if kuberevive is None else "places"), "kuberevive", f"{note}\n{kuberevive or ''}")
+    tool(folder / "places", "poweroff", f'echo "poweroff $NODE" >>{folder}/calls')
+    tool(folder / "places", "sudo", 'shift; exec "$@"')
+    tool(folder / "places", "ssh", _SSH)
+    (folder / "begun").mkdir(exist_ok=True)
+    places = {"/run/systemd/system": str(folder), "/run/kuberevive/shutdown": f"{folder}/\\$NODE"}
+    for name in ("kuberevive-ups", "doshutdown"):
+        text = re.sub("^PLACES=.*", f"PLACES={folder}/places:/usr/bin:/bin", (_HOOKS / name).read_text(), flags=re.M)
+        text = re.sub("^NODES=.*", f"NODES={folder}/nodes", text, flags=re.M)
+        for path, here in places.items():
+            text = text.replace(path, here)
+        tool(folder / "bin", name, text)
+    env = {"PATH": f"{folder}/bin:/usr/bin:/bin", "HOME": str(folder)}
     assert (
         subprocess.check_output(["sh", "-c", "command -v shutdown"], env=env, text=True) == f"{folder}/bin/shutdown\n"
     )
