@@ -102,6 +102,7 @@ plugin_routing:
     runtime_database: {redirect: kuberevive.cluster.step}
     runtime_start: {redirect: kuberevive.cluster.step}
     service_start: {redirect: kuberevive.cluster.step}
+    shutdown_end: {redirect: kuberevive.cluster.step}
     static_pod_restart: {redirect: kuberevive.cluster.step}
     stored_token: {redirect: kuberevive.cluster.step}
     swap_off: {redirect: kuberevive.cluster.step}

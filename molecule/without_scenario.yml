@@ -21,6 +21,9 @@
     - node.logs_unavailable
     - pki.tokens_rejected
     - workload.node_at_fault
+- reason: Needs a shutdown whose controller is killed, which tests/scenarios/test_shutdown_interrupted.py plays.
+  codes:
+    - host.shutdown_waiting
 - reason: Only arises during or after a repair, or because the operator asks for something.
   codes:
     - etcd.replacement_unfinished

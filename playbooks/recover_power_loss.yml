@@ -8,6 +8,17 @@
     kuberevive_etcd_compare: true # however long ago the power loss was
     survey_is_recovery: true # always ends with the canaries, and repairs what they reveal
 
+- name: "End a shutdown that has lost its controller"
+  hosts: "{{ groups['kr_shutdown'] | default([]) }}"
+  gather_facts: false
+  tags: [shutdown]
+  tasks:
+    - name: Run the due repairs
+      ansible.builtin.import_role:
+        name: kuberevive.cluster.host
+        tasks_from: shutdown
+        rolespec_validate: false
+
 - name: "Rebuild nodes that were reset or installed again"
   hosts: "{{ groups['kr_rebuild'] | default([]) }}"
   gather_facts: false

@@ -33,6 +33,7 @@ __all__ = ["ActionModule"]
 
 _CONFIRM = "kuberevive_shutdown_confirm"
 _FORCE = "kuberevive_shutdown_force"
+_STORAGE = "kuberevive_storage_namespaces"
 _CALLED = "shutdown called"  # the note with the time at which the deadline began
 _ASKED = 3  # masters whose API servers are asked
 
@@ -99,7 +100,7 @@ class ActionModule(StepBase):
             tuple(groups["masters"][:_ASKED]),
             tuple(control_plane(groups)),
             frozenset(setting(self._templar, self.variables, EXPECTED_DOWN) or ()),
-            frozenset(listed(args.get("storage_namespaces"))),
+            _namespaces(args.get("storage_namespaces")),
         )
 
     def _stop(self, conductor: Conductor, wish: Wish) -> dict[str, Any]:
@@ -146,6 +147,8 @@ class ActionModule(StepBase):
         yield from conductor.unreached()
         if names := [survey.host for survey in conductor.surveys if not survey.is_listed]:
             yield f"the container runtime of {briefly(names)} does not answer, so only the power-off stops its pods"
+        if names := conductor.unused_namespaces():
+            yield f"{_STORAGE} has {briefly(names)}, where no pod runs: check the spelling"
         if conductor.roll is None:
             yield "no API server has answered in time, so it is unknown whether the inventory has all nodes"
         if wish.back_on and not self._is_given(_FORCE):
@@ -186,6 +189,21 @@ class ActionModule(StepBase):
 
 def _option(variable: str, flag: str) -> str:
     return flag if call.current() else f"-e {variable}=true"
+
+
+def _namespaces(value: object) -> frozenset[str]:
+    """Read the namespaces with storage. A name that matches nothing would let that storage stop too early."""
+    try:
+        names = listed(value)
+    except ValueError as error:
+        raise AnsibleError(f"{_STORAGE} must be {error}") from None
+    for name in names:
+        if not re.fullmatch(r"[a-z0-9]([-a-z0-9]{0,61}[a-z0-9])?", name):
+            raise AnsibleError(
+                f"{_STORAGE} has {name!r}, which cannot be the name of a namespace: use only lower-case letters, "
+                "digits and hyphens, and one entry for each name, as in [store-a, store-b]"
+            )
+    return frozenset(names)
 
 
 def _deadline(value: object) -> int | None:

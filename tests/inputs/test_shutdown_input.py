@@ -36,6 +36,10 @@ def given(name, value):
         (given("back_on", "2020-01-31"), "has passed"),
         (given("back_on", "31.01.2099"), "must be a date such as"),
         ((*given("within", "2m"), *given("back_on", "2w")), "leave out the day of return"),
+        (("-e", '{"kuberevive_storage_namespaces": ["store-a, store-b"]}'), "has 'store-a, store-b', which cannot be"),
+        (("-e", '{"kuberevive_storage_namespaces": "store-a; store-b"}'), "has 'store-a;', which cannot be"),
+        (("-e", "kuberevive_storage_namespaces=Store-A"), "has 'Store-A', which cannot be"),
+        (("-e", "kuberevive_storage_namespaces=store-*"), "has 'store-*', which cannot be"),
         (("--limit", "w1"), "leave out --limit w1"),
     ],
 )

@@ -8,14 +8,18 @@ import json
 import os
 import re
 import shutil
+import signal
 import subprocess
 import sys
 import tarfile
 import tempfile
 import time
 from collections.abc import Callable, Sequence
+from contextlib import suppress
 from dataclasses import dataclass
 from pathlib import Path
+
+from builders.probe_functions import tool
 
 from kr_lab import power
 from kr_lab.cluster import kubectl
@@ -179,6 +183,43 @@ def init_of(lab: Lab, node: Node) -> Path:
     """Return the directory in /proc of a node's first process, which is gone once the node is off."""
     inspect = ["podman", "inspect", "-f", "{{.State.Pid}}", lab.container(node)]
     return Path("/proc", subprocess.check_output(inspect, text=True).strip())
+
+
+def run(lab, *words):
+    """Run a shutdown, and return its exit code and its output."""
+    process = launch(lab, command(lab, *words))
+    said = process.communicate()[0]
+    print(said)
+    return process.returncode, said
+
+
+def switched_off(lab, nodes, seconds):
+    """Return a function that waits until these nodes are off, and fails if that takes longer from now."""
+    inits, end = [init_of(lab, node) for node in nodes], time.monotonic() + seconds
+
+    def wait():
+        until(lambda: not any(init.exists() for init in inits), end - time.monotonic(), "the nodes to be off")
+
+    return wait
+
+
+def killed_before(lab, step, *words):
+    """Start a shutdown whose ssh loses the release of that step, and kill the controller when it has come that far."""
+    tool(lab.home / "bin", "ssh", f'sed "/^KR_ARG_STEP={step.name}$/Q" | ssh "$@"')
+    process = launch(lab, command(lab, "-e", f"ansible_ssh_executable={lab.home}/bin/ssh", *words))
+    for line in process.stdout:
+        print(line, end="")
+        if f" s: {step.title}" in line:
+            break
+    assert process.poll() is None
+    left = [process.pid]
+    while left:  # Ansible's workers have sessions of their own
+        with suppress(OSError):
+            os.kill(pid := left.pop(), signal.SIGSTOP)
+            lists = Path(f"/proc/{pid}").glob("task/*/children")
+            left += [int(child) for path in lists for child in path.read_text().split()]
+            os.kill(pid, signal.SIGKILL)
+    process.wait()
 
 
 def plain_poweroff(lab: Lab, node: Node) -> None:

@@ -9,17 +9,14 @@ from __future__ import annotations
 import json
 import os
 import shlex
-import signal
 import subprocess
 import time
-from contextlib import nullcontext, suppress
-from pathlib import Path
+from contextlib import nullcontext
 
 import pexpect
 import pytest
 import yaml
 from builders.nut import low_battery, stubbed
-from builders.probe_functions import tool
 
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._actions.shutdown.order import STEPS
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._inspect.shutdown import LOG, RECORD, RUNNING
@@ -31,7 +28,7 @@ from scenarios import switching
 from scenarios.recovery import on_a_lab
 from scenarios.shards import is_first_shard_of_all
 from scenarios.story import Story
-from scenarios.switching import Stopped, command, launch, until
+from scenarios.switching import Stopped, command, killed_before, launch, run, switched_off
 
 _GIVEN = os.environ.get("KUBEREVIVE_SHUTDOWN_LAB")
 __test__ = bool(_GIVEN) or is_first_shard_of_all()
@@ -75,42 +72,6 @@ def lab(shop):
     switching.switch_on(shop)
     assert (switching.await_shop(shop), switching.lost_rows(shop)) == (0, 0)
     assert "SchedulingDisabled" not in kubectl(shop, "get", "nodes")
-
-
-def run(lab, *words):
-    process = launch(lab, command(lab, *words))
-    said = process.communicate()[0]
-    print(said)
-    return process.returncode, said
-
-
-def switched_off(lab, nodes, seconds):
-    """Return a function that waits until these nodes are off, and fails if that takes longer from now."""
-    inits, end = [switching.init_of(lab, node) for node in nodes], time.monotonic() + seconds
-
-    def wait():
-        until(lambda: not any(init.exists() for init in inits), end - time.monotonic(), "the nodes to be off")
-
-    return wait
-
-
-def killed_before(lab, step, *words):
-    """Start a shutdown whose ssh loses the release of that step, and kill the controller when it has come that far."""
-    tool(lab.home / "bin", "ssh", f'sed "/^KR_ARG_STEP={step.name}$/Q" | ssh "$@"')
-    process = launch(lab, command(lab, "-e", f"ansible_ssh_executable={lab.home}/bin/ssh", *words))
-    for line in process.stdout:
-        print(line, end="")
-        if f" s: {step.title}" in line:
-            break
-    assert process.poll() is None
-    left = [process.pid]
-    while left:  # Ansible's workers have sessions of their own
-        with suppress(OSError):
-            os.kill(pid := left.pop(), signal.SIGSTOP)
-            lists = Path(f"/proc/{pid}").glob("task/*/children")
-            left += [int(child) for path in lists for child in path.read_text().split()]
-            os.kill(pid, signal.SIGKILL)
-    process.wait()
 
 
 def test_nothing_stops_in_a_check_without_a_yes_or_with_bad_input(shop):
@@ -170,6 +131,7 @@ def test_a_low_battery_with_a_deaf_pod_a_hanging_volume_a_lock_a_dead_node_and_n
     python, *__, hosts = command(lab)
     places = f"PYTHONPATH={switching.ROOT / 'collections'}:{switching.ROOT / 'src'} COLUMNS=1000"
     inits = [switching.init_of(lab, node) for node in (master, first)]
+    places += f" PATH={shlex.quote(os.environ['PATH'])}"  # the real ssh, which reaches the lab
     env = stubbed(tmp_path, f'{places} exec {shlex.quote(python)} -m kuberevive "$@"')
     low_battery(tmp_path, env, f"120s -i {hosts}", 200)
     print(said := (tmp_path / "said").read_text())

@@ -40,7 +40,7 @@ class _NotRun(CouldNotTell):
 
 # The files <subject>/<name>_checks.py. Within a layer, findings are reported in this order.
 _ORDER = """
-    addons.faults host.volumes
+    host.shutdown addons.faults host.volumes
     addons.addons network.addresses apiserver.apiserver functions.functions runtime.cgroup_driver network.connections
     controllers.controllers controllers.controllers_restarting encryption.encryption network.endpoint etcd.etcd
     etcd.etcd_cluster apiserver.health_probes host.host kubelet.kubelet kubelet.kubelet_credential

@@ -9,9 +9,10 @@ __all__ = ["LOG", "RECORD", "RUNNING", "Ran", "Record"]
 
 # A Record, as one line of JSON. It is on the disk before anything stops.
 RECORD = "/var/lib/kuberevive/shutdown.json"
-# Lines "STEP note TEXT", "STEP problem TEXT" and "STEP done". The last one is "off began".
+# Lines "STEP note TEXT", "STEP problem TEXT" and "STEP done". The last one is "off began", if the node has
+# powered off.
 LOG = "/var/lib/kuberevive/shutdown.log"
-# A directory that exists from the beginning of a shutdown until the next boot.
+# A directory that exists from the beginning of a shutdown until the next boot, or until its steps are ended.
 RUNNING = "/run/kuberevive/shutdown"
 
 

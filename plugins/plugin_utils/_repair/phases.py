@@ -59,6 +59,7 @@ class Playbook:
 
 
 _TABLE = (
+    Phase("shutdown", "End a shutdown that has lost its controller", "host", "shutdown", tag="shutdown"),
     Phase("rebuild", "Rebuild nodes that were reset or installed again", "host", "rebuild", tag="rebuild"),
     Phase(
         "etcd_hold",

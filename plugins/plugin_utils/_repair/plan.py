@@ -16,6 +16,7 @@ from ..model import Choice, Cluster, Finding, Node, Refusal, Step, once
 from . import edited_objects, pod_counts, registry
 from .binding import bind, for_host, is_covered, name_of
 from .consents import names_in, to_apply
+from .host.shutdown_gate import ENDS_SHUTDOWN, check_shutdown
 from .kubelet.gate.gate import check_kubelets
 from .phases import PHASE, PHASES
 from .prerequisites import skip_futile_steps
@@ -273,8 +274,11 @@ def _check_allowed(kind: registry.StepKind, node: Node, cluster: Cluster) -> Non
     other = _foreign_node(cluster)
     if other is not None:
         raise Refuse(f"{other.name}: {foreign(other.distribution)}")
+    check_shutdown(kind.kind, cluster)
     if cluster.locked_by is not None:
         raise Refuse(f"no node is changed: {cluster.locked_by.sentence}")
+    if kind.kind == ENDS_SHUTDOWN:  # it needs no disk, and all other repairs wait for it
+        return
     if twice := named_twice(cluster):
         names = " and ".join(next(iter(twice.values())))
         raise Refuse(f"no node is changed: {names} are the same machine: remove one of them from the inventory")

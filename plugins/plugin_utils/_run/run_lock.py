@@ -13,7 +13,7 @@ from .._inspect.host.run_lock import Holder, holder_of
 from ..model import Node
 from .store import RunStore, is_running, this_machine
 
-__all__ = ["NotStored", "lock", "locked_by", "unlock"]
+__all__ = ["NotStored", "lock", "locked_by", "process_word", "unlock"]
 
 _SPARE = 120  # seconds for which a lock is valid after the step that it was taken or renewed for
 # Seconds after which a new step asks the nodes again: one may have rebooted, or the lock may have been broken.
@@ -93,8 +93,12 @@ def _owner(store: RunStore) -> str:
         user = re.sub(r"\s", "_", getpass.getuser())
     except (KeyError, OSError):  # a container's user may have no name
         user = "unknown"
-    process = store.process
-    return f"{user} {this_machine()} {f'{process}:{_started(process)}' if process else '-'}"
+    return f"{user} {this_machine()} {process_word(store.process) if store.process else '-'}"
+
+
+def process_word(process: int) -> str:
+    """Name a process of this machine in a lock, so that a later run can tell whether the process has ended."""
+    return f"{process}:{_started(process)}"
 
 
 def _is_over(holder: Holder, broken: str) -> bool:

@@ -10,3 +10,7 @@ argument_specs:
     short_description: Give a node that was reset or installed again its files
     author: The Kuberevive engineers
     options: {}
+  shutdown:
+    short_description: End the steps of a shutdown that has lost its controller
+    author: The Kuberevive engineers
+    options: {}

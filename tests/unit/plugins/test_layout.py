@@ -96,7 +96,8 @@ def test_lost_members_of_etcd_are_held_before_anything_could_start_them(path: Pa
     starting = [
         n for n, each in enumerate(hosts) if any(f"groups['kr_{p}']" in each for p in ("pki", "kubelet", "etcd"))
     ]
-    first = next((each for each in hosts[1:] if "kr_rebuild" not in each), "")  # a rebuild holds its own member
+    # The end of a shutdown starts nothing, and a rebuild holds its own member.
+    first = next((each for each in hosts[1:] if "kr_shutdown" not in each and "kr_rebuild" not in each), "")
     restarts_nothing = path.stem == "repair_reboot"  # its plans refuse to enable a kubelet beside a lost member
     assert not starting or restarts_nothing or "groups['kr_etcd_hold']" in first
 

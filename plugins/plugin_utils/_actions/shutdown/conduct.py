@@ -5,7 +5,7 @@ from __future__ import annotations
 import json
 import socket
 import time
-from collections.abc import Callable, Iterator, Mapping
+from collections.abc import Callable, Iterable, Iterator, Mapping
 from contextlib import suppress
 from dataclasses import dataclass
 from datetime import datetime, timezone
@@ -17,15 +17,19 @@ from ..._diagnose.common.node_gates import briefly
 from ..._diagnose.common.sizes import counted, grouped
 from ..._inspect.shutdown import Record
 from ..._report.terminal import Tone
+from ..._run.rerun import mention
 from ..._transport.waiting import scaled
 from ...codec import to_plain
 from .crew import Crew, Host
-from .order import STEPS, ends, lacking, storage_namespaces, turns
-from .survey import Container, Roll, Survey
+from .order import Step, ends, lacking, step_of, steps_for
+from .roll import PodFacts, Roll
+from .survey import Container, Survey
+from .turns import Turn, sidecar_places, turns, virtual_machines
 
 __all__ = ["Conductor", "Wish"]
 
 _PATIENCE = 60  # seconds for the surveys, without a deadline
+_ALONE = 240  # seconds for which a node waits for a lost controller, and the controller for a lost node
 _PAUSE, _OWN_PAUSE = 1, 4  # seconds between the release of the power-off and its beginning
 _MACHINE_ID = Path("/etc/machine-id")
 
@@ -59,6 +63,9 @@ class Conductor:
         self._began = datetime.now(timezone.utc)
         self._planned: set[str] = set()
         self._released = 0  # steps
+        self._steps: tuple[Step, ...] = ()  # set by the surveys that arrive in time
+        self._facts = PodFacts()
+        self._turns_by_surveys: dict[int, dict[str, Turn]] = {}
         self._ends: dict[str, float] = {}
         self._zero = wish.called  # of the times that are printed
         self._told: set[tuple[str, str]] = set()
@@ -71,18 +78,22 @@ class Conductor:
 
     @property
     def roll(self) -> Roll | None:
-        """Return what the first API server has said."""
-        return next(filter(None, self._crew.rolls.values()), None)
+        """Return the most that an API server has said."""
+        rolls = (host.roll for host in self._hosts if host.roll)
+        return max(rolls, key=lambda roll: roll.pods is not None, default=None)
 
     def survey(self) -> None:
         """Wait for the hosts and for one API server. With a deadline, a host that takes longer joins later."""
 
         def is_over() -> bool:
-            has_roll = self.roll is not None or len(self._crew.rolls) == len(self._wish.masters)
+            has_pods = self.roll is not None and self.roll.pods is not None
+            has_roll = has_pods or all(self._crew.hosts[name].has_rolled for name in self._wish.masters)
             return has_roll and all(host.survey or host.why for host in self._hosts)
 
         within = self._wish.within
         self._crew.wait(time.monotonic() + (min(within / 12, _PATIENCE) if within else scaled(_PATIENCE)), is_over)
+        self._facts = (self.roll and self.roll.pods) or PodFacts()
+        self._steps = steps_for(self._turns().values())
 
     def unreached(self) -> list[str]:
         """Say which hosts have not answered, and why."""
@@ -97,31 +108,43 @@ class Conductor:
         silent = {host.name: self._wish.addresses[host.name] for host in self._hosts if not host.survey}
         return lacking(self.roll.nodes, self.surveys, silent) if self.roll else []
 
-    def _turns(self, survey: Survey) -> dict[str, str]:
-        return turns(survey, storage_namespaces(self.surveys), self._wish.storage, survey.host in self._wish.central)
+    def unused_namespaces(self) -> list[str]:
+        """Return those of the operator's storage namespaces in which no pod runs."""
+        used = {container.namespace for survey in self.surveys for container in survey.containers}
+        return sorted(self._wish.storage - used)
 
-    def _by_step(self) -> dict[str, list[Container]]:
-        steps = {uid: step for survey in self.surveys for uid, step in self._turns(survey).items()}
-        return grouped((steps[one.uid], one) for survey in self.surveys for one in survey.containers)
+    def _turns(self) -> dict[str, Turn]:
+        """Map the UID of each pod that is known by now to its turn."""
+        surveys, known = self.surveys, self._turns_by_surveys
+        if len(surveys) not in known:
+            known[len(surveys)] = turns(surveys, self._facts, self._wish.storage, self._wish.central)
+        return known[len(surveys)]
+
+    def _by_step(self, surveys: Iterable[Survey]) -> dict[str, list[Container]]:
+        turn_of = self._turns()
+        containers = (container for survey in surveys for container in survey.containers)
+        return grouped((step_of(turn_of[container.uid], self._steps), container) for container in containers)
 
     def _schedule(self) -> dict[str, float]:
         """Return the time.monotonic() at which each step ends, if the first begins now."""
         now, within = time.monotonic(), self._wish.within
-        graces = {step: max(one.grace for one in same) for step, same in self._by_step().items()}
+        graces = {step: max(one.grace for one in same) for step, same in self._by_step(self.surveys).items()}
         left = max(self._wish.called + within - now, 0) if within else None
-        return {step: now + seconds for step, seconds in ends(left, graces, scaled(1)).items()}
+        return {step: now + seconds for step, seconds in ends(self._steps, left, graces, scaled(1)).items()}
 
     def plan(self) -> Iterator[str]:
         """Yield a line for each step: what it stops, and when it ends at the latest."""
-        containers, schedule = self._by_step(), self._schedule()
+        containers, schedule = self._by_step(self.surveys), self._schedule()
         self._zero = self._wish.called if self._wish.within else time.monotonic()
-        for number, step in enumerate(STEPS, 1):
+        for number, step in enumerate(self._steps, 1):
             same = containers.get(step.name, [])
             pods = grouped((namespace, uid) for namespace, uid in sorted({(one.namespace, one.uid) for one in same}))
             what = ", ".join(f"{counted(uids, 'pod')} in {namespace}" for namespace, uids in pods.items())
-            if same and step.name in ("applications", "storage"):
+            if same and step.name.startswith(("applications", "servers", "storage")):
                 slowest = max(same, key=lambda one: one.grace)
                 what += f"; the longest grace period is {slowest.grace} s, of {slowest.namespace}/{slowest.pod}"
+                if machines := virtual_machines(same, self._facts):
+                    what += f"; the virtual machines {', '.join(machines)} shut down, and may have to be started again"
             elif step.name == "off":
                 what = ", ".join(survey.host for survey in self.surveys)
             yield f"{number}. {step.title}, by {schedule[step.name] - self._zero:.0f} s{what and f': {what}'}"
@@ -130,26 +153,47 @@ class Conductor:
         """Take all steps, and wait until the machines no longer answer."""
         self._began, self._ends = datetime.now(timezone.utc), self._schedule()
         self._say("", "From here on, the nodes finish by themselves, also after Ctrl-C.", "")
-        for step in STEPS[:-1]:
+        for step in self._steps[:-1]:
             self._say("", f"{self._elapsed()}: {step.title}", "")
             self._released += 1
             for name in self._planned:
                 self._crew.send(name, 0)
             self._crew.wait(self._ends[step.name], partial(self._has_finished, step.name))
-        self._say("", f"{self._elapsed()}: {STEPS[-1].title}", "")
+            if self._must_call_off():
+                self._call_off()
+                return
+        self._say("", f"{self._elapsed()}: {self._steps[-1].title}", "")
         self._power_off()
+
+    def _must_call_off(self) -> bool:
+        """Tell whether planned work must not go on, because a host may run pods again that need the others."""
+        return not self._wish.within and any(host.has_left for host in self._hosts)
+
+    def _call_off(self) -> None:
+        left = [host.name for host in self._hosts if host.has_left]
+        self._crew.call_off(self._planned)
+        self.problems.append(
+            f"the shutdown was called off, because {briefly(left)} left it: a kubelet was started again, or another "
+            f"run has taken over. To start the cluster again, run {mention('recover-power-loss')}"
+        )
+        if armed := [name for name in sorted(self._planned) if not self._crew.hosts[name].is_called_off]:
+            self.problems.append(f"{briefly(armed)} may still power off")
 
     def _elapsed(self) -> str:
         return f"{time.monotonic() - self._zero:.0f} s"
 
     def _has_finished(self, step: str) -> bool:
-        """Follow the hosts, and tell whether all have finished the step.
-
-        A host that is lost after it has begun goes on by the clock, so the others must not be ahead of that.
-        """
+        """Follow the hosts, and tell whether all have finished the step."""
         self._follow()
-        awaited = (host for host in self._hosts if host.has_begun or not host.why)
-        return all(step in host.done for host in awaited if host.survey or host.name not in self._wish.expected_down)
+        return self._must_call_off() or all(step in host.done for host in self._hosts if self._is_awaited(host))
+
+    def _is_awaited(self, host: Host) -> bool:
+        """Tell whether the others wait for a host. One that is lost midway goes on alone, after some minutes."""
+        if host.has_left or (not host.survey and host.name in self._wish.expected_down):
+            return False
+        if host.why:
+            return host.has_begun and time.monotonic() - host.heard < scaled(_ALONE)
+        return True
 
     def _follow(self) -> None:
         """Give each surveyed host its plan, and print what the hosts have reported."""
@@ -161,7 +205,7 @@ class Conductor:
                     self._crew.send(host.name, 0)
             lines = [line for step in host.done.values() for line in step]
             if host.has_begun and host.why and "off" not in host.done:
-                lines.append("note no answer, so the others keep to the latest times, as this host does by itself")
+                lines.append("note no answer, so the others wait for some minutes, and this host goes on by itself")
             for line in (line for line in lines if (host.name, line) not in self._told):
                 self._told.add((host.name, line))
                 kind, text = line.split(" ", 1)
@@ -172,6 +216,8 @@ class Conductor:
     def _plan_of(self, survey: Survey) -> dict[str, Any]:
         """Return the arguments of a host's steps. A host that joins late shares out the time that is left."""
         schedule = self._schedule()
+        pods = {f"{one.namespace}/{one.pod}": one.uid for one in survey.containers if not one.is_static}
+        known = self._facts.controllers
         record = Record(
             self._wish.run,
             self._began,
@@ -181,15 +227,19 @@ class Conductor:
             survey.boot_id,
             hosts=tuple(host.name for host in self._hosts if host.survey),
             unreached=tuple(host.name for host in self._hosts if not host.survey),
-            pods=tuple(sorted({f"{one.namespace}/{one.pod}" for one in survey.containers if not one.is_static})),
+            pods=tuple(sorted(pods)),
             workloads=self.roll.workloads if self.roll and survey.host in self._wish.masters else None,
+            controllers={pod: known[uid] for pod, uid in sorted(pods.items()) if uid in known},
         )
+        steps = {one.uid: step for step, same in self._by_step([survey]).items() for one in same}
         return {
             "schedule": [f"{step} {int(end + survey.clock)}" for step, end in schedule.items()],
-            "late": [f"{uid} {step}" for uid, step in self._turns(survey).items() if step != "applications"],
+            "late": [f"{uid} {step}" for uid, step in steps.items() if step != "applications"],
+            "sidecars": [f"{name} {place}" for name, place in sidecar_places(survey, self._facts).items()],
+            "patience": scaled(_ALONE),
             "hard": bool(self._wish.within),
             "record": json.dumps(to_plain(record)),
-            "seconds": int(schedule["off"] - time.monotonic()) + 60,
+            "seconds": int(schedule["off"] - time.monotonic()),
         }
 
     def _power_off(self) -> None:
@@ -203,7 +253,7 @@ class Conductor:
             for name in self._planned - told - {host.name for host in own}:
                 told.add(name)
                 self._crew.send(name, _PAUSE)
-            return all(host.is_silent or host.why for host in others if host.survey)
+            return all(host.is_silent or host.why or host.has_left for host in others if host.survey)
 
         # At the end of the step before, the own machine goes down by itself.
         self._crew.wait(self._ends["etcd" if own else "off"], is_over)
@@ -221,6 +271,8 @@ class Conductor:
         """Say why a host may still be on, or did not stop in order. Return "" if it is known to have stopped."""
         if host.is_silent or (not host.survey and host.name in self._wish.expected_down):
             return ""
+        if host.has_left:
+            return f"{host.name} stays on: it has booted or left the shutdown, or another shutdown has taken over"
         if not host.has_begun:
             return (
                 f"{host.name} was not switched off: {host.why or (host.survey and host.survey.foreign) or 'no answer'}"

@@ -13,13 +13,13 @@ from typing import Any, TypeVar
 
 from ansible.errors import AnsibleError
 
-from ..._inspect.host.run_lock import holder_of
-from ..._run.store import this_machine
 from ..._sh.step_text import assignments, unguarded
 from ..._transport.answer import Answer
+from ..._transport.waiting import scaled
 from ..step_base import StepBase
-from .order import STEPS
-from .survey import SCRIPT, Roll, Survey, roll_of, survey_of
+from .lock import Lock
+from .roll import Roll, rolls_of
+from .survey import SCRIPT, Survey, survey_of
 
 __all__ = ["Crew", "Host", "steps_text"]
 
@@ -41,6 +41,15 @@ class Host:
     # Each step that it has finished -> the lines "note TEXT" and "problem TEXT".
     done: dict[str, list[str]] = field(default_factory=dict)
     is_silent: bool = False
+    # It no longer has its steps: it has abandoned them or booted, or another run has ended or replaced them.
+    has_left: bool = False
+    # Whether the controller could end its steps; None before an attempt has returned.
+    is_called_off: bool | None = None
+    # Of a master: what its API server has said so far, and whether that is all.
+    roll: Roll | None = None
+    has_rolled: bool = False
+    # The time.monotonic() of its last report. While `why` is set, that of the first failure.
+    heard: float = field(default_factory=time.monotonic)
 
 
 class Crew:
@@ -48,8 +57,7 @@ class Crew:
 
     def __init__(self, work: StepBase, hosts: Iterable[str], masters: Iterable[str]) -> None:
         self.hosts = {name: Host(name) for name in hosts}
-        # Master -> what its API server has said, or None if it said nothing.
-        self.rolls: dict[str, Roll | None] = {}
+        self._work = work
         self._processes: list[BaseProcess] = []
         self._lines: dict[Connection, str] = {}
         self._of_host = {name: self._fork(_attend, work, name) for name in self.hosts}
@@ -81,7 +89,7 @@ class Crew:
     def wait(self, until: float, is_over: Callable[[], bool]) -> None:
         """Take in reports until `is_over`, or until that time.monotonic()."""
         while not is_over() and (left := until - time.monotonic()) > 0:
-            for line in wait(list(self._lines), left):
+            for line in wait(list(self._lines), min(left, _AGAIN)):
                 assert isinstance(line, Connection)
                 self._hear(line)
 
@@ -92,11 +100,22 @@ class Crew:
         except (EOFError, OSError):
             del self._lines[line]
             return
-        if field_name == "roll":
-            self.rolls[name] = value
-        else:
-            self.hosts[name].why = ""
-            setattr(self.hosts[name], field_name, value)
+        host = self.hosts[name]
+        if field_name not in ("roll", "has_rolled"):  # these come from another process
+            if not host.why:
+                host.heard = time.monotonic()
+            host.why = ""
+        setattr(host, field_name, value)
+
+    def call_off(self, names: Iterable[str]) -> None:
+        """End the processes, and then the steps on these hosts."""
+        self.dismiss()
+        self._lines.clear()
+        hosts = [self.hosts[name] for name in names]
+        for host in hosts:
+            self._fork(_call_off, self._work, host.name)
+        until = time.monotonic() + scaled(2 * _LIMIT)
+        self.wait(until, lambda: all(host.is_called_off is not None for host in hosts))
 
     def dismiss(self) -> None:
         """End the processes. A host that has begun goes on by itself."""
@@ -109,15 +128,15 @@ class Crew:
 def steps_text(run: str, survey: Survey, plan: Mapping[str, Any]) -> str:
     """Return the script that takes all steps on a host. No time factor applies, because the plan has the times."""
     args = {"do": "run", "runtime": survey.runtime, "socket": survey.socket}
-    args |= {name: plan[name] for name in ("schedule", "late", "hard")}
+    args |= {name: plan[name] for name in ("schedule", "late", "sidecars", "hard", "patience")}
     return unguarded(SCRIPT, [f"KR_RUN={run}", *assignments(args)], survey.runtime)
 
 
 def _call_roll(work: StepBase, master: str, line: Connection) -> None:
-    roll = None
     with suppress(AnsibleError, ValueError, LookupError):
-        roll = roll_of(work, master)
-    line.send(("roll", roll))
+        for roll in rolls_of(work, master):
+            line.send(("roll", roll))
+    line.send(("has_rolled", True))
 
 
 def _attend(work: StepBase, host: str, line: Connection) -> None:
@@ -137,31 +156,45 @@ def _attend(work: StepBase, host: str, line: Connection) -> None:
                 line.send(("why", " ".join(str(error).removeprefix(f"{host}: ").split()) or "no answer"))
                 time.sleep(_AGAIN)
 
+    def finish(step: str) -> Answer:
+        """Wait for the order, release the step, and return when the host has finished the step or has left."""
+        while not line.poll(_AGAIN):
+            lock.renew()
+        pause = line.recv()
+        while not (answer := insist(ask, "release", step=step, pause=pause)).values.keys() & {"done", "left"}:
+            line.send(("why", ""))
+            lock.renew()
+        return answer
+
     survey = insist(survey_of, work, host)
     line.send(("survey", survey))
     plan = line.recv()
     steps = steps_text(work.store.run_id, survey, plan)
     insist(ask, "start", steps=steps, record=plan["record"], schedule=plan["schedule"])
     line.send(("has_begun", True))
-    if host in work.masters:
-        _seize_lock(work, host, plan["seconds"])
+    lock = Lock(work, host, time.monotonic() + plan["seconds"] if plan["hard"] else None)
+    lock.seize()
     done: dict[str, list[str]] = {}
-    for step in STEPS:
-        pause = line.recv()
-        while not (answer := insist(ask, "release", step=step.name, pause=pause)).values.get("done"):
-            line.send(("why", ""))
+    for step in (row.split()[0] for row in plan["schedule"]):
+        answer = finish(step)
+        if "left" in answer.values:
+            line.send(("has_left", True))
+            return
         said = (text.removeprefix("log ") for text in answer.rest)
-        done[step.name] = [text for text in said if text.startswith(("note ", "problem "))]
+        done[step] = [text for text in said if text.startswith(("note ", "problem "))]
         line.send(("done", done))
+        if step != "off":
+            lock.renew()
     with suppress(AnsibleError):
         while not line.poll(_AGAIN):
             ask("answer")
     line.send(("is_silent", True))
 
 
-def _seize_lock(work: StepBase, master: str, seconds: int) -> None:
-    """Take the lock from whoever has it, so that no repair starts a kubelet again. It outlives this process."""
-    args = {"owner": f"shutdown {this_machine()} -", "seconds": seconds, "unlock": "", "over": ""}
+def _call_off(work: StepBase, host: str, line: Connection) -> None:
+    """End the steps of this shutdown on a host, and give its lock back."""
+    is_ended = False
     with suppress(AnsibleError):
-        if holder := holder_of(work.pipe("run_lock.sh", args, _LIMIT, master).values.get("held", "")):
-            work.pipe("run_lock.sh", {**args, "over": holder.run}, _LIMIT, master)
+        is_ended = work.pipe("shutdown_end.sh", {"runs": [work.store.run_id]}, _LIMIT, host).done
+        Lock(work, host, None).release()
+    line.send(("is_called_off", is_ended))

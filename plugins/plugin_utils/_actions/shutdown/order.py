@@ -1,15 +1,18 @@
-"""In which step of a shutdown each container stops, and when each step ends. Pure."""
+"""The steps of a shutdown, when each of them ends, and the nodes that it would miss. Pure."""
 
 from __future__ import annotations
 
 import re
-from collections.abc import Collection, Iterable, Mapping
+from collections import Counter
+from collections.abc import Iterable, Mapping, Sequence
 from itertools import accumulate
 from typing import NamedTuple
 
-from .survey import Container, Member, Survey
+from .roll import Member
+from .survey import Survey
+from .turns import Turn
 
-__all__ = ["LEAST", "STEPS", "Step", "ends", "lacking", "storage_namespaces", "turns"]
+__all__ = ["LEAST", "STEPS", "Step", "ends", "lacking", "step_of", "steps_for"]
 
 LEAST = 40  # seconds: the shortest deadline
 
@@ -25,6 +28,7 @@ class Step(NamedTuple):
     spare: int
 
 
+# The steps of a cluster that has only one round, that of the applications (see turns.py).
 STEPS = (
     Step("controllers", "stop the kubelets, controller managers and schedulers", 0.15, 30),
     Step("applications", "stop the applications", 0.58, 10),
@@ -35,46 +39,44 @@ STEPS = (
     Step("etcd", "stop etcd", 0.86, 30),
     Step("off", "power off", 1, 180),
 )
-_OF_STATIC = {"kube-controller-manager": "controllers", "kube-scheduler": "controllers", "etcd": "etcd"}
-_STORAGE = re.compile(r"\b(rook|ceph|longhorn|openebs|mayastor|piraeus|linstor|portworx|glusterfs)\b")
-_SYSTEM = re.compile(r"^kube-system$|\b(calico|tigera|cilium|flannel|ovn|antrea|weave|metallb|istio|linkerd)\b")
-# SMB, NFS, iSCSI, Ceph's monitors, NVMe over TCP, GlusterFS.
-_STORAGE_PORTS = {445, 2049, 3260, 3300, 6789, 4420, 24007}
+_LEAST_SHARE = 0.2  # of all pods: a round with fewer pods gets as much of a deadline as if it had so many
 
 
-def storage_namespaces(surveys: Iterable[Survey]) -> frozenset[str]:
-    """Return the namespaces of storage drivers. Their servers are usually there, too."""
-    found = {one.namespace for survey in surveys for one in survey.containers if one.is_driver}
-    return frozenset(name for name in found if name != "default" and not _SYSTEM.search(name))
+def steps_for(turns: Iterable[Turn]) -> tuple[Step, ...]:
+    """Return the steps for pods with these turns. The rounds share the time of the applications and their volumes."""
+    pods = Counter(turn for turn in turns if isinstance(turn, int))
+    controllers, applications, volumes, *later = STEPS
+    if not max(pods, default=0):
+        return STEPS
+    weights = [max(pods[number], _LEAST_SHARE * pods.total()) for number in range(max(pods) + 1)]
+    span = volumes.until - controllers.until
+    for_unmounts = (volumes.until - applications.until) / span
+    rounds, until = [], controllers.until
+    for number, weight in enumerate(weights):
+        share = span * weight / sum(weights)
+        until += share
+        stop, unmount = applications, volumes
+        if number:
+            stop = stop._replace(name=f"servers_{number}", title="stop the pods that may serve those volumes")
+            unmount = unmount._replace(name=f"volumes_{number}")
+        rounds += [stop._replace(until=until - share * for_unmounts), unmount._replace(until=until)]
+    return (controllers, *rounds, *later)
 
 
-def turns(survey: Survey, of_drivers: Collection[str], named: Collection[str], is_central: bool) -> dict[str, str]:
-    """Map the UID of each pod on a host to its step. `named` are the operator's namespaces with storage servers."""
-    pods: dict[str, list[Container]] = {}
-    for container in survey.containers:
-        pods.setdefault(container.uid, []).append(container)
-
-    def turn(containers: list[Container]) -> str:
-        first, volume = containers[0], survey.volumes.get(containers[0].uid)
-        last = "control_plane" if is_central else "workers"
-        if first.is_static and first.namespace == "kube-system":
-            return next((_OF_STATIC[one.name] for one in containers if one.name in _OF_STATIC), last)
-        is_server = any(_STORAGE_PORTS.intersection(one.ports) for one in containers)
-        if first.namespace in named or _STORAGE.search(first.namespace) or is_server:
-            return "storage"
-        if any(one.is_driver for one in containers) or (first.namespace in of_drivers and volume != "remote"):
-            return "storage"
-        return last if _SYSTEM.search(first.namespace) and not volume else "applications"
-
-    return {uid: turn(containers) for uid, containers in pods.items()}
+def step_of(turn: Turn, steps: Sequence[Step]) -> str:
+    """Return the name of a turn's step. A host that joins late may need a round that the steps lack."""
+    if isinstance(turn, str):
+        return turn
+    name = f"servers_{turn}" if turn else "applications"
+    return name if any(step.name == name for step in steps) else "storage"
 
 
-def ends(seconds: float | None, graces: Mapping[str, int], factor: int = 1) -> dict[str, float]:
+def ends(steps: Sequence[Step], seconds: float | None, graces: Mapping[str, int], factor: int = 1) -> dict[str, float]:
     """Return after how many seconds each step ends at the latest. `graces` has the longest grace period of each."""
     if seconds is not None:
-        return {step.name: step.until * seconds for step in STEPS}
-    lengths = (graces.get(step.name, 0) + step.spare * factor for step in STEPS)
-    return dict(zip((step.name for step in STEPS), accumulate(lengths), strict=True))
+        return {step.name: step.until * seconds for step in steps}
+    lengths = (graces.get(step.name, 0) + step.spare * factor for step in steps)
+    return dict(zip((step.name for step in steps), accumulate(lengths), strict=True))
 
 
 def lacking(nodes: Iterable[Member], surveys: Iterable[Survey], silent: Mapping[str, str]) -> list[str]:

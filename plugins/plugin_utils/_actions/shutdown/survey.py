@@ -1,21 +1,16 @@
-"""Reads what a shutdown must know: what runs on each host, and, if an API server answers, the nodes and workloads."""
+"""Reads what runs on a host of a shutdown, and what is mounted there. Needs no API server."""
 
 from __future__ import annotations
 
-import json
 import re
 import time
-from dataclasses import dataclass, field
+from dataclasses import dataclass
 from datetime import datetime, timezone
 from urllib.parse import parse_qs
 
 from ansible.errors import AnsibleError
 
-from ..._inspect.applications.tables import named, rows_of
-from ..._inspect.lists import read_lists, why_unread
 from ..._inspect.probe_script import assemble
-from ..._inspect.shutdown import Ran
-from ..._repair.apiserver.apiserver_plan import asking_args
 from ..._run.groups import groups_of, roles_of
 from ..._run.observe import observe
 from ..._transport.answer import Answer
@@ -24,11 +19,10 @@ from ...model import Node
 from ..look import overrides_of, run_probe
 from ..step_base import StepBase
 
-__all__ = ["SCRIPT", "Container", "Member", "Roll", "Survey", "roll_of", "survey_in", "survey_of"]
+__all__ = ["SCRIPT", "Container", "Mount", "Survey", "inspected", "survey_in", "survey_of"]
 
 SCRIPT = "shutdown.sh"
 _LIMIT = 30  # seconds
-_KINDS = ("Deployment", "StatefulSet", "DaemonSet")
 
 
 @dataclass(frozen=True)
@@ -41,6 +35,7 @@ class Container:
     name: str
     # The pod's grace period in seconds.
     grace: int = 30
+    # The ports that it declares, and those on which its pod listens.
     ports: tuple[int, ...] = ()
     # It mounts volumes for the kubelet.
     is_driver: bool = False
@@ -49,6 +44,20 @@ class Container:
     def is_static(self) -> bool:
         """Tell whether it belongs to a static pod, whose UID is a hash."""
         return "-" not in self.uid
+
+
+@dataclass(frozen=True)
+class Mount:
+    """A persistent volume of a pod, or another mount that a server may provide."""
+
+    # "local" or "remote" for a pod's volume, else "other".
+    kind: str
+    # "-" for a mount of the node or of a driver.
+    uid: str
+    # The device, or else the type of the file system.
+    source: str
+    # The server's address; "-" if the mount does not tell.
+    server: str = "-"
 
 
 @dataclass(frozen=True)
@@ -64,8 +73,7 @@ class Survey:
     containers: tuple[Container, ...] = ()
     # False if the runtime did not answer.
     is_listed: bool = True
-    # The UID of each pod with a persistent volume -> "remote" if one of them is not a local volume, else "local".
-    volumes: dict[str, str] = field(default_factory=dict)
+    mounts: tuple[Mount, ...] = ()
     host_name: str = ""
     addresses: tuple[str, ...] = ()
     machine_id: str = ""
@@ -74,25 +82,9 @@ class Survey:
     clock: float = 0
 
 
-@dataclass(frozen=True)
-class Member:
-    """A Node object that is Ready."""
-
-    name: str
-    address: str
-
-
-@dataclass(frozen=True)
-class Roll:
-    """What an API server has said."""
-
-    nodes: tuple[Member, ...]
-    workloads: tuple[Ran, ...] | None
-
-
 def survey_of(work: StepBase, host: str) -> Survey:
     """Read what runs on a host, or raise AnsibleError."""
-    node = _inspected(work, host, ("runtime",))
+    node = inspected(work, host, ("runtime",))
     if node.distribution:
         return Survey(host, foreign=node.why)
     runtime, socket = (node.runtime.kind, node.runtime.socket) if node.runtime else ("unknown", "")
@@ -107,14 +99,14 @@ def survey_in(answer: Answer, host: str, runtime: str, socket: str) -> Survey:
     """Parse the answer to a survey that has just arrived."""
     lines = [line.split(" ") for line in answer.rest]
     queries = (parse_qs(words[1]) for words in lines if words[0] == "container" and len(words) == 2)
-    mounts = sorted(words[1:3] for words in lines if words[0] == "mount" and len(words) == 4)
+    mounts = (words[1:] for words in lines if words[0] == "mount" and len(words) == 6)
     return Survey(
         host,
         runtime=runtime,
         socket=socket,
         containers=tuple(_container(query) for query in queries if "uid" in query),
         is_listed="unlisted" not in answer.values,
-        volumes={uid: kind for kind, uid in mounts if kind != "other"},  # "remote" sorts last
+        mounts=tuple(Mount(kind, uid, source, server) for kind, uid, __, source, server in mounts),
         host_name=answer.values["name"],
         addresses=tuple(answer.values["addresses"].split()),
         machine_id=answer.values["machine"],
@@ -125,35 +117,20 @@ def survey_in(answer: Answer, host: str, runtime: str, socket: str) -> Survey:
 
 def _container(query: dict[str, list[str]]) -> Container:
     value = {name: values[0] for name, values in query.items()}
+    declared = map(int, re.findall(r'"containerPort":(\d+)', value.get("ports", "")))
+    listening = (int(port, 16) for port in query.get("listens", ()))
     return Container(
         value.get("namespace", ""),
         value.get("pod", ""),
         value["uid"],
         value.get("name", ""),
         int(value["grace"]) if value.get("grace", "").isdecimal() else 30,
-        tuple(map(int, re.findall(r'"containerPort":(\d+)', value.get("ports", "")))),
+        tuple(sorted({*declared, *listening})),
         any(re.search(r"kubelet|/pods/?$", path) for path in query.get("shared", ())),
     )
 
 
-def roll_of(work: StepBase, master: str) -> Roll:
-    """Ask a master's own API server for the nodes and the workloads, or raise AnsibleError."""
-    node = _inspected(work, master, ("pki", "apiserver"))
-    if node.apiserver is None or not node.apiserver.serves:
-        raise AnsibleError("its API server does not answer")
-    paths = ["/api/v1/nodes", *(path for kind in _KINDS for path in named(kind, None))]
-    args = {**asking_args(node), "do": "lists", "confs": node.layout.admin_confs, "paths": paths}
-    nodes, *tables = read_lists("\n".join(work.pipe("pod_reads.sh", args, _LIMIT, master).rest), len(paths))
-    if nodes.why:
-        raise AnsibleError(nodes.why)
-    cells = [json.loads(line)["cells"] for line in nodes.lines if line.startswith("{")]
-    rows = (row for kind, table in zip(_KINDS, tables, strict=False) for row in rows_of(kind, table))
-    ran = tuple(Ran(row.kind, f"{row.space}/{row.name}", row.ready, row.wanted) for row in rows if row.ready)
-    members = tuple(Member(row[0], row[5]) for row in cells if row[1].startswith("Ready"))
-    return Roll(members, None if why_unread(tables) else ran)
-
-
-def _inspected(work: StepBase, host: str, sections: tuple[str, ...]) -> Node:
+def inspected(work: StepBase, host: str, sections: tuple[str, ...]) -> Node:
     """Run some sections of the probe. Unlike `look`, this does not wait for another inspection of the host."""
     script = assemble(sections, overrides_of(work, host, work.variables), scaled(1))
     answer = run_probe(work, host, work.variables, script, None, is_connected=False)

@@ -88,7 +88,7 @@ RUNBOOKS = {
         "kubelet.manifest_shadowed"
     ),
     "the-ca-expires": "pki.ca_copy_outdated pki.ca_expired pki.ca_near_expiry",
-    "the-run-refused-or-hung": "host.run_in_progress host.named_twice host.trial_open",
+    "the-run-refused-or-hung": "host.run_in_progress host.shutdown_waiting host.named_twice host.trial_open",
     "tocommit-is-out-of-range": "etcd.member_data_lost etcd.member_removed etcd.replacement_unfinished",
     "unable-to-load-bootstrap-kubeconfig": (
         "kubelet.client_cert_empty kubelet.client_cert_expired kubelet.kubeconfig_missing "

@@ -18,6 +18,7 @@ from ..common.node_gates import _vital, clock_problem, is_critical, is_low, is_o
 from ..common.sizes import human
 from ..scheduling.pressure import pressing_logs
 from ..workloads.addons import system_workloads
+from .armed_shutdown import why_under_way
 from .units import TIME_UNITS, unit_problems
 
 __all__: list[str] = []
@@ -124,7 +125,7 @@ def _other_run(node: Node, cluster: Cluster) -> Verdict:
     Repair: reported only; no node is changed.
     """
     other = cluster.locked_by
-    if other is None:
+    if other is None or why_under_way(cluster):  # host.shutdown_waiting reports a shutdown
         return Ok()
     how = f"if it was killed: its lock expires in {other.left} s, and {other.break_option} removes it now"
     return Found("warning", other.sentence, (how,))

@@ -6,7 +6,8 @@ import re
 from dataclasses import dataclass, field, replace
 
 from ..records import Output, Section, to_int
-from . import kernel, last_shutdown, volumes
+from . import armed_shutdown, kernel, last_shutdown, volumes
+from .armed_shutdown import ArmedShutdown
 from .kernel import KernelFacts, SilentMount
 from .last_shutdown import LastShutdown
 from .reclaimable import Candidate, candidates
@@ -207,6 +208,7 @@ class HostFacts:
     uptime: int = 0
     # Only on the first day of a boot.
     shutdown: LastShutdown | None = None
+    armed_shutdown: ArmedShutdown | None = None
 
     def unit(self, name: str) -> Unit | None:
         """Return the unit of that name (without .service), or None if the probe did not ask for it."""
@@ -226,6 +228,7 @@ def parse(section: Section) -> HostFacts:
         has_hwclock="hwclock" not in section.all("lacks"),
         uptime=section.number("uptime"),
         shutdown=last_shutdown.parse(section, node_time - section.number("uptime")),
+        armed_shutdown=armed_shutdown.parse(section),
         hardware=section.value("hardware").lower(),
         disks=tuple(disk for disk in disks if disk.mount != _RUN),
         run=next((disk for disk in disks if disk.mount == _RUN), None),

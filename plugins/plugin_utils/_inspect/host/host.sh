@@ -237,6 +237,19 @@ kr_host_shutdown() {
   kr_out pod_logs kr_limit 3 stat -L -c %Y /var/log/pods/*/*/*.log
 }
 
+# kr_host_armed DIRECTORY: report the shutdown whose steps are in this directory, if there is one.
+kr_host_armed() {
+  set -- "$1"/*/steps
+  [ -f "$1" ] || return 0
+  for kr_f; do
+    kr_d=${kr_f%/*}
+    kr_val armed_run "${kr_d##*/}"
+  done
+  ! grep -qsx KR_ARG_HARD=true "$kr_d/steps" || kr_val armed_deadline yes
+  kr_out armed_steps grep -sE '^[a-z_0-9]+ (done|began)$' "$kr_d/log"
+  kr_out armed_units kr_limit 3 systemctl is-active 'kuberevive-shutdown-*'
+}
+
 kr_section_host() {
   date "+val${TAB}node_time$TAB%s.%N"
   kr_have hwclock || kr_val lacks hwclock
@@ -256,6 +269,7 @@ kr_section_host() {
   # Report the lock of a run (see run_lock.sh), and the uptime, by which the lock expires.
   { read -r kr_w </run/kuberevive/run && read -r kr_up _ </proc/uptime && kr_val run "$kr_w ${kr_up%.*}"; } 2>/dev/null
   kr_host_shutdown
+  kr_host_armed /run/kuberevive/shutdown
   kr_host_repairing
   kr_host_unfinished
   { read -r kr_w </var/lib/kuberevive/last-backup && kr_val last_backup "$kr_w"; } 2>/dev/null

@@ -6,7 +6,9 @@ import re
 import shlex
 from dataclasses import dataclass
 
-__all__ = ["Holder", "holder_of"]
+__all__ = ["SHUTDOWN", "Holder", "holder_of"]
+
+SHUTDOWN = "shutdown"  # the user in the lock of a shutdown
 
 
 @dataclass(frozen=True)
@@ -28,8 +30,10 @@ class Holder:
         """Say who is repairing the cluster, and since when."""
         time = re.match(r"(\d{4})(\d\d)(\d\d)T(\d\d)(\d\d)", self.run)
         since = f" since {time[1]}-{time[2]}-{time[3]} {time[4]}:{time[5]} UTC" if time else ""
-        who = f"{self.user} on {self.machine.partition('/')[0]}"
-        return f"another run is repairing this cluster{since}: {self.run}, started by {who}"
+        machine = self.machine.partition("/")[0]
+        if self.user == SHUTDOWN:
+            return f"a shutdown is switching this cluster off{since}: {self.run}, started on {machine}"
+        return f"another run is repairing this cluster{since}: {self.run}, started by {self.user} on {machine}"
 
     @property
     def break_option(self) -> str:

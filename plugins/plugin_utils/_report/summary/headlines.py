@@ -19,6 +19,7 @@ HEADLINES = {
     "host.disk_full": "a disk is nearly full",
     "host.inodes_exhausted": "a disk has no inodes left for new files",
     "host.run_in_progress": "another run is repairing the cluster",
+    "host.shutdown_waiting": "a shutdown will still power the node off",
     "host.clock_wrong": "the node's clock differs from that of the control machine",
     "host.swap_on": "swap will be on after the next boot, and the kubelet does not start with it",
     "host.ip_forward_off": "IP forwarding is off",

@@ -9,6 +9,7 @@ from ..._diagnose.cold.answers import RebootJudgement
 from ..._diagnose.common.log_lines import tidy
 from ..._diagnose.common.node_gates import is_blank
 from ..._diagnose.common.sizes import age, grouped
+from ..._diagnose.host.armed_shutdown import why_under_way
 from ..._diagnose.site_findings import SiteFinding
 from ..._diagnose.starting import makes_progress, sign_of_progress
 from ..._diagnose.views.backups import last_backup
@@ -81,6 +82,12 @@ def next_steps(
 
     is_after_run: a run has tried to repair the cluster, even if `done` is empty. For the rest, see report_text.as_text.
     """
+    if why_under_way(cluster):
+        text = (
+            "Let the shutdown finish, and switch the machines on again. If a shutdown without a deadline was "
+            "interrupted, only wait until its lock has expired. Then run:"
+        )
+        return [NextStep(text, tuple(again), task="Wait until the shutdown has ended")]
     if other := cluster.locked_by:
         killed = f"If it was killed, add {other.break_option}."
         text = f"Change nothing while another run is repairing this cluster. {killed} When it has ended, run:"

@@ -1,4 +1,4 @@
-"""Which step stops a pod, how the time is shared, and which nodes an inventory lacks."""
+"""How the time of a shutdown is shared, and which nodes an inventory lacks."""
 
 from __future__ import annotations
 
@@ -6,68 +6,37 @@ import pytest
 
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._actions.shutdown.order import (
     LEAST,
+    STEPS,
     ends,
     lacking,
-    storage_namespaces,
-    turns,
+    step_of,
+    steps_for,
 )
-from ansible_collections.kuberevive.cluster.plugins.plugin_utils._actions.shutdown.survey import (
-    Container,
-    Member,
-    Survey,
-)
-
-_DRIVERS = Survey(
-    "w2",
-    containers=tuple(
-        Container(namespace, "csi", "1-1", "plugin", is_driver=True)
-        for namespace in ("trident", "default", "kube-system", "calico-system")
-    ),
-)
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._actions.shutdown.roll import Member
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._actions.shutdown.survey import Survey
 
 
-@pytest.mark.parametrize(
-    ("namespace", "more", "volume", "step"),
-    [
-        ("shop", {}, "", "applications"),
-        ("shop", {"name": "etcd"}, "remote", "applications"),
-        ("default", {}, "", "applications"),
-        ("brooklyn", {}, "", "applications"),
-        ("kube-system", {"name": "etcd"}, "local", "applications"),
-        ("kube-system", {"name": "prometheus"}, "remote", "applications"),
-        ("trident", {}, "remote", "applications"),
-        ("trident", {}, "", "storage"),
-        ("rook-ceph", {}, "remote", "storage"),
-        ("longhorn-system", {}, "", "storage"),
-        ("files", {}, "remote", "storage"),
-        ("shop", {"ports": (111, 2049)}, "remote", "storage"),
-        ("kube-system", {"is_driver": True}, "", "storage"),
-        ("kube-system", {}, "", "workers"),
-        ("calico-system", {}, "", "workers"),
-        ("kube-system", {"uid": "ab", "name": "kube-vip"}, "", "workers"),
-        ("kube-system", {"uid": "ab", "name": "kube-scheduler"}, "", "controllers"),
-        ("kube-system", {"uid": "ab", "name": "etcd"}, "", "etcd"),
-        ("shop", {"uid": "ab", "name": "etcd"}, "", "applications"),
-    ],
-)
-def test_the_step_of_a_pod(namespace, more, volume, step):
-    container = Container(**{"namespace": namespace, "pod": "a", "uid": "a-b", "name": "main", **more})
-    sidecar = Container(namespace, "a", container.uid, "sidecar")
-    survey = Survey("w1", containers=(sidecar, container), volumes={container.uid: volume} if volume else {})
-    of_drivers = storage_namespaces([_DRIVERS])
-    assert turns(survey, of_drivers, ["files"], False) == {container.uid: step}
-    assert turns(survey, of_drivers, ["files"], True) == {container.uid: step.replace("workers", "control_plane")}
+def test_each_round_of_servers_gets_a_stop_and_an_unmount():
+    assert steps_for([0, "storage", "etcd"]) == STEPS
+    steps = steps_for([*[0] * 50, 1, 2])
+    names = [step.name for step in steps]
+    assert names[1:8] == ["applications", "volumes", "servers_1", "volumes_1", "servers_2", "volumes_2", "storage"]
+    assert [step_of(turn, steps) for turn in (0, 2, 3, "etcd")] == ["applications", "servers_2", "storage", "etcd"]
+    times = ends(steps, 120, {})
+    assert times["applications"] - times["controllers"] > 30, "many applications keep most of their time"
+    assert times["volumes_2"] == pytest.approx(ends(STEPS, 120, {})["volumes"])
 
 
 @pytest.mark.parametrize("seconds", [LEAST, 120, 3600])
-def test_no_grace_period_and_no_time_factor_moves_a_deadline(seconds):
-    times = list(ends(seconds, {"applications": 86400}, 10).values())
+@pytest.mark.parametrize("rounds", [1, 3])
+def test_no_grace_period_and_no_time_factor_moves_a_deadline(seconds, rounds):
+    times = list(ends(steps_for(range(rounds)), seconds, {"applications": 86400}, 10).values())
     assert (times, times[-1]) == (sorted(set(times)), seconds)
     assert times[-1] - times[-2] >= 5
 
 
 def test_planned_work_waits_for_the_longest_grace_period():
-    times = ends(None, {"applications": 1800})
+    times = ends(STEPS, None, {"applications": 1800})
     assert times["applications"] - times["controllers"] > 1800
 
 

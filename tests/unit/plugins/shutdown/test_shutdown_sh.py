@@ -1,157 +1,41 @@
-"""The steps of a shutdown on one node. Its containers are processes of the test, and nothing here can power off."""
+"""The steps of a shutdown on one node."""
 
 from __future__ import annotations
 
-import base64
-import json
-import os
 import signal
-import subprocess
 import time
-from pathlib import Path
 
 import pytest
-from builders.confined import confined
 from builders.probe_functions import tool
+from builders.stopping_node import PODS, Node, uptime
 
-from ansible_collections.kuberevive.cluster.plugins.plugin_utils._actions.shutdown.crew import steps_text
-from ansible_collections.kuberevive.cluster.plugins.plugin_utils._actions.shutdown.order import STEPS
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._actions.shutdown.order import STEPS, steps_for
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._actions.shutdown.survey import (
     Container,
-    Survey,
+    Mount,
     survey_in,
 )
-from ansible_collections.kuberevive.cluster.plugins.plugin_utils._sh.step_text import assignments, joined
-from ansible_collections.kuberevive.cluster.plugins.plugin_utils._transport.answer import Answer
 
-_STUBS = ("systemctl", "systemd-run", "poweroff", "umount", "sync", "ctr", "crictl", "docker")
-_PODS = "/var/lib/kubelet/pods"
 _HOOK = ["sh", "-c", "echo \"a b\" && x=%41+$HOME\\n >'y'\nPASSWORD=hunter2 z"]
-_CTR = """shift 4
-case "$1 $2" in
-  'tasks ls') echo 'TASK PID STATUS'; cat "$HOME"/*.task ;;
-  'containers ls') cut -d' ' -f1 "$HOME"/*.task ;;
-  'containers info') cat "$HOME/$3.containerd" ;;
-  'tasks exec') shift 5; printf '%s\\0' "$@" >"$HOME/hook"; echo hook >>"$HOME/calls" ;;
-esac"""
-_OTHER = """case " $* " in
-  *' ps '*) cut -d' ' -f1 "$HOME"/*.task ;;
-  *' inspect '*) for id; do :; done; cat "$HOME/$id.%s" ;;
-esac"""
-
-
-class Node:
-    def __init__(self, home: Path, shell: list[str]) -> None:
-        self.home, self.shell, self.processes = home, shell, []
-        self.own = home / "run/shutdown/run1"
-        for name in _STUBS:
-            tool(home / "bin", name, f'echo "{name} $*" >>"$HOME/calls"')
-        for name, body in {"ctr": _CTR, "crictl": _OTHER % "crio", "docker": _OTHER % "docker"}.items():
-            tool(home / "bin", name, body)
-        (home / "mountinfo").write_text("")
-        (home / "calls").write_text("")
-
-    def container(self, name, *, on="TERM", stop_signal="", grace=30, hook=None, shared="", ports=""):
-        """Start a process that notes the signal `on` and exits, and ignores the others."""
-        note = f"trap 'echo {on} {name} >>{self.home}/calls; exit' {on}" if on else ":"
-        body = f"trap '' TERM; {note}; echo; while :; do sleep 0.1; done"
-        process = subprocess.Popen(["dash", "-c", body, f"id-{name}"], stdout=subprocess.PIPE, start_new_session=True)
-        process.stdout.readline()
-        self.processes.append(process)
-        labels = {"pod.namespace": "shop", "pod.name": f"{name}-0", "pod.uid": f"0-{name}", "container.name": name}
-        notes = {"pod.terminationGracePeriod": str(grace), "container.ports": ports}
-        notes |= {"container.preStopHandler": json.dumps(hook).replace("&", "\\u0026")} if hook else {}
-        labels, notes = ({f"io.kubernetes.{k}": v for k, v in given.items()} for given in (labels, notes))
-        mounts = [{"host_path": "/var/lib/kubelet"}, {"host_path": shared, "propagation": 2}]
-        config = {"envs": [{"value": "hunter2"}], "mounts": mounts, "labels": labels, "annotations": notes}
-        stored = base64.b64encode(json.dumps({"Metadata": {"Config": config, "StopSignal": stop_signal}}).encode())
-        extension = {"io.cri-containerd.container.metadata": {"type_url": "x", "value": stored.decode()}}
-        records = {
-            "containerd": json.dumps({"Extensions": extension}, indent=4),
-            "crio": json.dumps(
-                {
-                    "status": {
-                        "labels": labels,
-                        "annotations": notes,
-                        "mounts": [{"hostPath": shared, "propagation": "PROPAGATION_BIDIRECTIONAL"}],
-                    },
-                    "info": {"pid": process.pid},
-                },
-                indent=2,
-            ),
-            "docker": json.dumps(
-                {
-                    "State": {"Pid": process.pid},
-                    "Mounts": [{"Source": shared, "Propagation": "rshared"}],
-                    "Config": {"Labels": labels | {f"annotation.{k}": v for k, v in notes.items()}},
-                }
-            ),
-            "task": f"id-{name} {process.pid} RUNNING",
-        }
-        for ending, text in records.items():
-            (self.home / f"id-{name}.{ending}").write_text(f"{text}\n")
-        return process
-
-    def mounts(self, *points):
-        lines = (f"30 1 0:5 / {point} rw shared:1 - {kind} server:/a rw\n" for point, kind in points)
-        (self.home / "mountinfo").write_text("".join(lines))
-
-    def sh(self, text):
-        guard = "".join(f'[ "$(command -v {name})" = {self.home}/bin/{name} ] || exit 99\n' for name in _STUBS)
-        places = {"/proc/self/mountinfo": f"{self.home}/mountinfo", "/run/systemd/system": str(self.home)}
-        for path, here in {**places, '-0}/cgroup"': '-0}/cmdline"'}.items():
-            text = text.replace(path, here)
-        script, self.said = (self.home / f"{name}{len(self.processes)}" for name in ("script", "said"))
-        script.write_text(guard + confined(text, self.home))
-        env = {"HOME": str(self.home), "PATH": f"{self.home}/bin:{os.environ['PATH']}"}
-        with self.said.open("w") as said:
-            process = subprocess.Popen([*self.shell, script], env=env, stdout=said, stderr=said, start_new_session=True)
-        self.processes.append(process)
-        return process
-
-    def ask(self, do, runtime="containerd", **args):
-        head = ["KR_RUN=run1 KR_STEP=shutdown@w1 KR_LIMIT=60 KR_GRACE=1 KR_HUNG=180"]
-        code = self.sh(
-            joined("shutdown.sh", head + assignments({"do": do, "runtime": runtime, **args}), runtime)
-        ).wait()
-        return Answer(code, self.said.read_text(), "")
-
-    def begin(self, ends=None, released=None, late=(), hard=False, runtime="containerd"):
-        """Start the steps. A step that is not in `ends` has a minute."""
-        now = int(float(Path("/proc/uptime").read_text().split()[0]))
-        schedule = [f"{step.name} {now + (ends or {}).get(step.name, 60)}" for step in STEPS]
-        assert self.ask("start", schedule=schedule, record='{"run": "run1"}', steps="").done
-        (self.home / "calls").write_text("")
-        for step in STEPS[:released]:
-            (self.own / f"{step.name}.go").write_text("0\n")
-        plan = {"schedule": schedule, "late": late, "hard": hard}
-        return self.sh(steps_text("run1", Survey("w1", runtime=runtime), plan))
-
-    def calls(self, *words):
-        return [line for line in (self.home / "calls").read_text().splitlines() if line.startswith(words)]
-
-    def log(self):
-        return (self.home / "vault/shutdown.log").read_text()
+_WEEK = {step.name: 604800 + 60 * number for number, step in enumerate(STEPS) if number}
+_VOLUME = f"{PODS}/0-db/volumes/kubernetes.io~csi/pvc/mount"
 
 
 @pytest.fixture
 def node(tmp_path, shell):
     made = Node(tmp_path, shell)
     yield made
-    for process in made.processes:
-        if subprocess.run(["pgrep", "-g", str(process.pid)], capture_output=True, check=False).stdout:
-            os.killpg(process.pid, signal.SIGKILL)
-        process.wait()
+    made.end()
 
 
 @pytest.mark.parametrize("runtime", ["containerd", "crio", "docker"])
 def test_a_survey_names_the_containers_without_their_secrets_and_writes_nothing(node, runtime):
     node.container("db", grace=45, hook={"exec": {"command": _HOOK}}, ports='[{"containerPort":5432}]')
-    node.container("csi", shared=_PODS)
+    node.container("csi", shared=PODS)
     node.mounts(
-        (f"{_PODS}/0-db/volumes/kubernetes.io~csi/pvc/mount", "ext4"),
-        (f"{_PODS}/0-db/volumes/kubernetes.io~local-volume/a", "ext4"),
-        (f"{_PODS}/0-c/volumes/kubernetes.io~csi/keys/mount", "tmpfs"),
+        (f"{PODS}/0-db/volumes/kubernetes.io~csi/pvc/mount", "ext4"),
+        (f"{PODS}/0-db/volumes/kubernetes.io~local-volume/a", "ext4"),
+        (f"{PODS}/0-c/volumes/kubernetes.io~csi/keys/mount", "tmpfs"),
     )
     answer = node.ask("survey", runtime)
     survey = survey_in(answer, "w1", runtime, "")
@@ -159,7 +43,8 @@ def test_a_survey_names_the_containers_without_their_secrets_and_writes_nothing(
         Container("shop", "db-0", "0-db", "db", 45, (5432,)),
         Container("shop", "csi-0", "0-csi", "csi", is_driver=True),
     }
-    assert (survey.volumes, survey.is_listed) == ({"0-db": "remote"}, True)
+    assert [(mount.kind, mount.uid) for mount in survey.mounts] == [("remote", "0-db"), ("local", "0-db")]
+    assert (survey.mounts[0].server, survey.is_listed) == ("10.96.0.9", True)
     assert "hunter2" not in node.said.read_text()
     assert [name for name in ("run", "vault") if (node.home / name).exists()] == []
 
@@ -170,9 +55,9 @@ def test_everything_stops_in_order_with_its_hook_and_its_own_signal(node):
         node.container(name)
     node.mounts(
         ("/", "nfs4"),
-        (f"{_PODS}/0-db/volumes/kubernetes.io~nfs/my\\040data", "nfs4"),
-        (f"{_PODS}/0-db/volumes/kubernetes.io~empty-dir/a", "ext4"),
-        (f"{_PODS}/0-ce/volumes/kubernetes.io~csi/osd/mount", "ext4"),
+        (f"{PODS}/0-db/volumes/kubernetes.io~nfs/my\\040data", "nfs4"),
+        (f"{PODS}/0-db/volumes/kubernetes.io~empty-dir/a", "ext4"),
+        (f"{PODS}/0-ce/volumes/kubernetes.io~csi/osd/mount", "ext4"),
     )
     late = ["0-ceph storage", "0-ce storage", "0-etcd etcd", "0-scheduler controllers"]
     assert node.begin(late=late).wait(100) == 0
@@ -181,7 +66,7 @@ def test_everything_stops_in_order_with_its_hook_and_its_own_signal(node):
         "TERM scheduler",
         "hook",
         "USR1 db",
-        f"umount {_PODS}/0-db/volumes/kubernetes.io~nfs/my data",
+        f"umount {PODS}/0-db/volumes/kubernetes.io~nfs/my data",
         "TERM ceph",
         "TERM etcd",
         "systemctl poweroff --ignore-inhibitors --no-block",
@@ -189,7 +74,8 @@ def test_everything_stops_in_order_with_its_hook_and_its_own_signal(node):
     assert (node.home / "hook").read_text().split("\0")[:-1] == _HOOK
     assert node.log().splitlines() == [*(f"{step.name} done" for step in STEPS[:-1]), "off began"]
     assert sorted(path.name for path in (node.home / "vault").iterdir()) == ["shutdown.json", "shutdown.log"]
-    assert {call.split()[1] for call in node.calls("systemctl")} == {"stop", "poweroff"}  # nothing outlasts a boot
+    verbs = {call.split()[1] for call in node.calls("systemctl")}
+    assert verbs == {"stop", "is-active", "poweroff"}, "nothing outlasts a boot"
 
 
 def test_a_step_waits_for_its_release(node):
@@ -238,5 +124,182 @@ def test_a_dead_runtime_and_a_full_disk_do_not_keep_the_power_on(node):
 def test_a_second_shutdown_replaces_the_steps_and_keeps_the_first_record(node):
     (node.home / "run/shutdown/earlier").mkdir(parents=True)
     assert node.ask("start", schedule=["off 1"], record="{}", steps="").done
-    assert node.calls("systemctl") == ["systemctl kill -s KILL kuberevive-shutdown-*"]
+    assert node.calls("systemctl")[0] == "systemctl kill -s KILL kuberevive-shutdown-*"
+    assert not (node.home / "run/shutdown/earlier").exists()
     assert not (node.own / "json").exists()
+
+
+def start_kubelet(node):
+    """Let the kubelet run until it is stopped."""
+    body = """echo "systemctl $*" >>"$HOME/calls"
+case $* in
+  'stop kubelet.service') rm -f "$HOME/kubelet" ;;
+  'is-active kubelet.service') cat "$HOME/kubelet" ;;
+esac"""
+    tool(node.home / "bin", "new", body)
+    (node.home / "bin/new").rename(node.home / "bin/systemctl")
+    (node.home / "kubelet").write_text("active\n")
+
+
+def test_without_a_controller_a_finished_step_does_not_wait_for_a_grace_period_of_a_week(node):
+    node.container("db", grace=604800)
+    assert node.begin(_WEEK, released=1, patience=1).wait(60) == 0
+    assert node.calls("TERM", "systemctl poweroff") == ["TERM db", "systemctl poweroff --ignore-inhibitors --no-block"]
+
+
+@pytest.mark.parametrize(("holder", "waits"), [("run1", True), ("recovery", False)])
+def test_a_finished_step_waits_as_long_as_its_own_controller_has_the_lock(node, holder, waits):
+    (node.home / "run").mkdir()
+    (node.home / "run/run").write_text(f"{holder} shutdown jump/1 - {uptime() + 600}\n")
+    application = node.container("db")
+    node.begin(_WEEK, released=1, patience=1)
+    assert node.ask("release", step="controllers", pause=0).values == {"done": "yes"}
+    until = time.monotonic() + (4 if waits else 60)
+    while application.poll() is None and time.monotonic() < until:
+        time.sleep(0.1)
+    assert (application.poll() is None) == waits
+
+
+def test_a_volume_that_hangs_does_not_get_the_week_that_the_applications_have_left(node):
+    node.mounts(("/srv/nfs", "nfs4"))
+    tool(node.home / "bin", "umount", '[ "$1" = -l ] || exec sleep 600')
+    node.begin({**_WEEK, "volumes": _WEEK["applications"] + 2}, patience=2).wait(60)
+    assert "volumes problem the unmount of /srv/nfs did not end" in node.log()
+
+
+@pytest.mark.parametrize("moment", ["between two steps", "as the next step is released", "during a step"])
+def test_a_node_whose_kubelet_runs_again_abandons_its_steps(node, moment):
+    node.container("db", on="" if moment == "during a step" else "TERM", grace=604800)
+    node.container("etcd")
+    node.mounts((_VOLUME, "ext4"))
+    steps = node.begin(_WEEK, released=2, late=["0-etcd etcd"])
+    assert node.ask("release", step="controllers" if moment == "during a step" else "applications", pause=0).values
+    start_kubelet(node)
+    if moment == "as the next step is released":
+        node.ask("release", step="volumes", pause=0)
+    steps.wait(60)
+    assert node.calls("umount", "TERM etcd", "systemctl poweroff") == []
+    assert "the kubelet was started again" in node.log()
+    assert node.ask("release", step="volumes", pause=0).values == {"left": "yes"}
+
+
+def test_with_a_deadline_a_kubelet_that_runs_again_is_stopped_with_its_new_pods(node):
+    node.mounts((_VOLUME, "ext4"))
+    node.begin(released=2, hard=True)
+    assert node.ask("release", step="applications", pause=0).values == {"done": "yes"}
+    start_kubelet(node)
+    node.container("db")
+    assert "the kubelet was started again" in " ".join(node.ask("release", step="volumes", pause=0).rest)
+    assert node.calls("systemctl stop kubelet", "TERM", "umount")[1:] == [
+        "systemctl stop kubelet.service",
+        "TERM db",
+        f"umount {_VOLUME}",
+    ]
+
+
+def test_a_server_stops_and_is_unmounted_between_its_users_and_its_storage(node):
+    for name in ("db", "fa", "ceph"):
+        node.container(name)
+    share = f"{PODS}/0-fa/volumes/kubernetes.io~csi/share/mount"
+    node.mounts((_VOLUME, "nfs4"), (share, "ext4"))
+    node.begin(steps=steps_for([0, 1]), late=["0-fa servers_1", "0-ceph storage"]).wait(100)
+    assert node.calls("TERM", "umount") == ["TERM db", f"umount {_VOLUME}", "TERM fa", f"umount {share}", "TERM ceph"]
+
+
+@pytest.mark.parametrize(
+    ("program", "body", "problem"),
+    [
+        ("sync", '[ "$1" != -f ] || { echo "sync: error syncing: Input/output error" >&2; exit 1; }', "the flush of"),
+        ("umount", 'echo "umount: $1: target is busy." >&2; exit 32', "the unmount of"),
+        ("sync", '[ "$1" != -f ] || { echo "sync: error opening $2: Permission denied" >&2; exit 1; }', ""),
+        ("sync", """[ "$1" != -f ] || { echo "sync: invalid option -- 'f'" >&2; exit 1; }""", ""),
+        ("umount", '[ -e "$HOME/tried" ] || { : >"$HOME/tried"; exit 32; }', ""),
+        ("umount", ': >"$HOME/mountinfo"; echo "umount: $1: not mounted." >&2; exit 32', ""),
+    ],
+    ids=["I/O error", "busy", "root is kept out", "old sync", "busy for a moment", "already unmounted"],
+)
+def test_a_volume_that_is_not_flushed_and_unmounted_is_a_problem(node, program, body, problem):
+    node.mounts((_VOLUME, "ext4"))
+    tool(node.home / "bin", program, body)
+    node.begin(runtime="").wait(100)
+    problems = [line.partition(" has failed (")[0] for line in node.log().splitlines() if " problem " in line]
+    assert problems == ([f"volumes problem {problem} {_VOLUME}"] if problem else [])
+
+
+def test_the_file_system_of_the_logins_own_directory_is_only_flushed(node, monkeypatch):
+    monkeypatch.chdir(node.home / "bin")
+    node.mounts((node.home, "nfs4"))
+    node.begin().wait(100)
+    assert node.calls("sync -f", "umount") == [f"sync -f {node.home}"]
+
+
+def test_sidecars_stop_after_their_own_pod_in_their_order(node):
+    node.container("db", slow=2)
+    node.container("proxy", pod="db")
+    node.container("logs", pod="db", slow=1)
+    node.container("gateway")
+    node.begin(sidecars=["0-db/logs 1", "0-db/proxy 2", "0-gateway/gateway 1"]).wait(100)
+    assert node.calls("TERM") == ["TERM gateway", "TERM db", "TERM logs", "TERM proxy"]
+
+
+@pytest.mark.parametrize(
+    ("request_", "urls"),
+    [
+        ({"path": "/quit?a=1&b=$(id)", "port": 81}, ["http://127.1.2.3:81/quit?a=1&b=$(id)"]),
+        ({"path": "a b", "port": "admin", "scheme": "HTTPS"}, ["https://127.1.2.3:9000/a%20b"]),
+        ({"port": "unknown"}, []),
+    ],
+)
+def test_an_http_hook_is_sent_before_the_signal(node, request_, urls):
+    headers = [{"name": "Empty", "value": ""}, {"name": "X-Token", "value": 'hunter2 "a\\b"'}]
+    hook = {"httpGet": {**request_, "host": "127.1.2.3", "httpHeaders": headers}}
+    node.container("db", hook=hook, ports='[{"name":"a","containerPort":1},{"name":"admin","containerPort":9000}]')
+    tool(node.home / "bin", "curl", 'for url; do :; done; cat >"$HOME/config"; echo "http $url" >>"$HOME/calls"')
+    node.begin().wait(100)
+    assert node.calls("http", "TERM") == [*(f"http {url}" for url in urls), "TERM db"]
+    assert ("preStop hook of shop/db-0/db has failed" in node.log()) == (not urls)
+    if urls:
+        assert (node.home / "config").read_text() == 'header = "X-Token: hunter2 \\"a\\\\b\\""\n'
+
+
+def test_an_http_hook_goes_to_the_first_address_of_the_pod_that_accepts_it(node):
+    local = "  |-- {}\n     /32 host LOCAL\n"
+    trie = local.format("127.0.0.1") + local.format("10.244.1.5") + "  |-- 10.244.1.255\n     /32 link BROADCAST\n"
+    (node.home / "net/fib_trie").write_text(trie * 2)
+    six = ("fe80" + "0" * 27 + "1 02 40 20", "fd00" + "0" * 27 + "5 02 40 00", "fd00" + "0" * 27 + "6 02 40 00")
+    (node.home / "net/if_inet6").write_text("".join(f"{line} 80 eth0\n" for line in six))
+    node.container("db", hook={"httpGet": {"port": 80}})
+    body = 'for url; do :; done; echo "$url" >>"$HOME/calls"; case $url in *//10.*) exit 7 ;; esac'
+    tool(node.home / "bin", "curl", body)
+    node.begin().wait(100)
+    assert node.calls("http") == ["http://10.244.1.5:80/", "http://[fd00:0000:0000:0000:0000:0000:0000:0005]:80/"]
+    assert " note " not in node.log()
+
+
+def test_a_survey_finds_the_ports_on_which_a_pod_listens_and_its_raw_devices(node):
+    node.container("share")
+    rows = ("00000000:0801 00000000:0000 0A", "0100007F:01BD 00000000:0000 0A", "0501F40A:0CBC 0601F40A:9000 01")
+    (node.home / "net/tcp").write_text("".join(f" 0: {row} 0\n" for row in rows))
+    device = "/var/lib/kubelet/plugins/kubernetes.io/csi/volumeDevices/pvc/dev/0-fa"
+    (node.home / "mountinfo").write_text(f"30 1 0:5 /rbd0 {device} rw - devtmpfs udev rw\n")
+    survey = survey_in(node.ask("survey"), "w1", "containerd", "")
+    assert survey.containers[0].ports == (2049,)
+    assert survey.mounts == (Mount("remote", "0-fa", "/dev/rbd0"),)
+
+
+@pytest.mark.parametrize(
+    ("runs", "log", "why"),
+    [
+        (["run1"], "", ""),
+        (["older"], "", "another shutdown has begun"),
+        (["run1"], "off began\n", "begun to power off"),
+    ],
+)
+def test_only_the_shutdown_that_was_seen_is_ended(node, runs, log, why):
+    node.own.mkdir(parents=True)
+    (node.own / "log").write_text(log)
+    answer = node.ask("", script="shutdown_end.sh", runs=runs)
+    assert why in answer.why
+    assert answer.changed == (not why)
+    assert node.own.exists() == bool(why)
+    assert bool(node.calls("systemctl kill")) == (runs == ["run1"])

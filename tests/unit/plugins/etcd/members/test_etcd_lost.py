@@ -63,7 +63,8 @@ def test_a_kubelet_is_started_only_behind_the_hold_of_its_lost_member() -> None:
     )
     _, steps, _ = decide(subject)
     assert kinds(steps) == ["etcd_hold@m2", "etcd_hold@m3"]
-    assert PHASES[:2] == ("rebuild", "etcd_hold"), "only a rebuild, which holds its own member, comes before it"
+    # The end of a shutdown starts nothing, and a rebuild holds its own member.
+    assert PHASES[:3] == ("shutdown", "rebuild", "etcd_hold")
 
 
 @pytest.mark.parametrize("kubelet", [{"running": True}, {"active": "activating"}, {}], ids=["runs", "tries", "stopped"])

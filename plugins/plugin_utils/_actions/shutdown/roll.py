@@ -1,0 +1,98 @@
+"""Reads what an API server adds to the surveys of a shutdown: the nodes, the workloads, and facts about the pods."""
+
+from __future__ import annotations
+
+import json
+from collections.abc import Iterator
+from dataclasses import dataclass, field, replace
+from urllib.parse import parse_qs
+
+from ansible.errors import AnsibleError
+
+from ..._inspect.applications.tables import named, rows_of
+from ..._inspect.lists import Listed, read_lists, why_unread
+from ..._inspect.shutdown import Ran
+from ..._repair.apiserver.apiserver_plan import asking_args
+from ..step_base import StepBase
+from .survey import inspected
+
+__all__ = ["Member", "PodFacts", "Roll", "pod_facts_in", "rolls_of"]
+
+_LIMIT = 30  # seconds
+_KINDS = ("Deployment", "StatefulSet", "DaemonSet")
+
+
+@dataclass(frozen=True)
+class Member:
+    """A Node object that is Ready."""
+
+    name: str
+    address: str
+
+
+@dataclass(frozen=True)
+class PodFacts:
+    """What only an API server knows about the pods. A missing entry means that it is not known."""
+
+    # UID -> the controller as KIND/NAME; "" if the pod has none.
+    controllers: dict[str, str] = field(default_factory=dict)
+    # UID -> the names of the native sidecars, in the order of their start.
+    sidecars: dict[str, tuple[str, ...]] = field(default_factory=dict)
+    # The address of a pod or a Service -> the UIDs of the pods that answer there.
+    behind: dict[str, tuple[str, ...]] = field(default_factory=dict)
+
+
+@dataclass(frozen=True)
+class Roll:
+    """What an API server has said."""
+
+    nodes: tuple[Member, ...]
+    workloads: tuple[Ran, ...] | None
+    pods: PodFacts | None = None
+
+
+def rolls_of(work: StepBase, master: str) -> Iterator[Roll]:
+    """Ask a master's own API server, or raise AnsibleError. Yield a roll without the pods first, as they take long."""
+    node = inspected(work, master, ("pki", "apiserver"))
+    if node.apiserver is None or not node.apiserver.serves:
+        raise AnsibleError("its API server does not answer")
+    paths = ["/api/v1/nodes", *(path for kind in _KINDS for path in named(kind, None))]
+    args = {**asking_args(node), "do": "lists", "confs": node.layout.admin_confs, "paths": paths}
+    answer = work.pipe("pod_reads.sh", args, _LIMIT, master)
+    nodes, *tables = read_lists("\n".join(answer.rest), len(paths))
+    if nodes.why:
+        raise AnsibleError(nodes.why)
+    cells = [json.loads(line)["cells"] for line in nodes.lines if line.startswith("{")]
+    rows = (row for kind, table in zip(_KINDS, tables, strict=False) for row in rows_of(kind, table))
+    ran = tuple(Ran(row.kind, f"{row.space}/{row.name}", row.ready, row.wanted) for row in rows if row.ready)
+    members = tuple(Member(row[0], row[5]) for row in cells if row[1].startswith("Ready"))
+    roll = Roll(members, None if why_unread(tables) else ran)
+    yield roll
+    answer = work.pipe("shutdown_roll.sh", {**asking_args(node), "conf": answer.values["conf"]}, _LIMIT, master)
+    yield replace(roll, pods=pod_facts_in("\n".join(answer.rest)))
+
+
+def pod_facts_in(text: str) -> PodFacts | None:
+    """Parse the output of shutdown_roll.sh. Return None if the pods were not listed."""
+    pods, services, endpoints = read_lists(text, 3)[:3]
+    if pods.why:
+        return None
+    facts = PodFacts()
+    for pod in _rows(pods):
+        uid = pod["uid"][0]
+        facts.controllers[uid] = "/".join((*pod.get("kind", ()), *pod.get("controller", ())))
+        if "sidecar" in pod:
+            facts.sidecars[uid] = tuple(pod["sidecar"])
+        if "host_network" not in pod:
+            for address in pod.get("address", ()):  # a pod that has ended keeps its address
+                facts.behind[address] = (*facts.behind.get(address, ()), uid)
+    backends = {(*row["namespace"], *row["name"]): row.get("uid", ()) for row in _rows(endpoints)}
+    for service in _rows(services):
+        uids = backends.get((*service["namespace"], *service["name"]), ())
+        for address in set(service.get("address", ())) - {"None"}:  # Services may share a balancer's address
+            facts.behind[address] = (*facts.behind.get(address, ()), *uids)
+    return facts
+
+
+def _rows(listed: Listed) -> Iterator[dict[str, list[str]]]:
+    return (parse_qs(line.removeprefix("row ")) for line in listed.lines if line.startswith("row "))
