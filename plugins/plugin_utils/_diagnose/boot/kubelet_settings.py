@@ -1,7 +1,7 @@
 """The settings of the next kubelet, and those with which it would not work. Pure.
 
 The kubelet has no way to test its configuration, so this file knows the usual reasons for which it rejects one.
-kubelet_values.py decides about the settings against which nothing is known.
+unevaluated.py decides about the settings against which nothing is known.
 """
 
 from __future__ import annotations
