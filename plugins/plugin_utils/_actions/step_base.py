@@ -18,7 +18,7 @@ from ansible.plugins.action import ActionBase
 
 from .._diagnose.common.functions import Proof, broken_by
 from .._diagnose.functions.table import proofs
-from .._diagnose.views.eviction import thresholds
+from .._diagnose.scheduling.eviction import thresholds
 from .._inspect.edits.history import History
 from .._inspect.kubelet.admission import Admission
 from .._inspect.records import printable

@@ -5,7 +5,7 @@ from dataclasses import replace
 import pytest
 from builders.captured import captured, changed
 
-from ansible_collections.kuberevive.cluster.plugins.plugin_utils._diagnose.views.eviction import thresholds
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._diagnose.scheduling.eviction import thresholds
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._inspect.host.host import Freeable
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._inspect.host.reclaimable import Candidate
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._run.judgement import judged, with_consents

@@ -8,6 +8,7 @@ from dataclasses import replace
 import pytest
 from builders.captured import captured, changed
 from builders.sh_files import sh_text
+from builders.small_steps import Machine
 
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._run.judgement import judged
 
@@ -91,3 +92,8 @@ def test_a_program_that_wants_a_processor_is_busy(shell, tmp_path):
             assert pace_of(shell, tmp_path, process.pid) == "busy"
         finally:
             process.kill()
+
+
+def test_each_program_is_reported_under_its_name(shell, tmp_path):
+    answer = Machine(tmp_path, shell).run("paces.sh", programs="no-such-one\nnor-this")
+    assert answer.values == {"no-such-one": "gone", "nor-this": "gone"}
