@@ -18,7 +18,7 @@ from ansible.utils.display import Display
 from ..plugin_utils._actions.look import in_parallel
 from ..plugin_utils._actions.offline import facts_to_save
 from ..plugin_utils._actions.step_base import StepBase
-from ..plugin_utils._actions.unwinding import unwinding
+from ..plugin_utils._backup.unwinding import unwinding
 from ..plugin_utils._report.private_file import private_file
 from ..plugin_utils._report.terminal import plain
 from ..plugin_utils._run.evidence_archive import archive_path

@@ -16,6 +16,7 @@ from ..._backup.archive import Contents, packing
 from ..._backup.errors import BackupError
 from ..._backup.store import Store, put_backup
 from ..._backup.streams import Writer
+from ..._backup.unwinding import unwinding
 from ..._diagnose.nodes.machines import unfit
 from ..._diagnose.pki.identity import ca_of
 from ..._diagnose.views.backups import traits_of
@@ -37,7 +38,6 @@ from ..._repair.work import StepRefused
 from ...model import Cluster, Node
 from ..look import look
 from ..step_base import StepBase
-from ..unwinding import unwinding
 from .backup_place import kept_place
 from .backup_trial import Stage, proof_of, runs_apiserver, stage_for
 
