@@ -9,8 +9,8 @@ from .._repair.step_report import Wait
 from .._run.applications_wait import ApplicationsWait
 from ..model import Cluster, Judgement
 from .evaluate import evaluate
-from .reads.applications_read import READ_AT
 from .reads.read import Scope
+from .reads.workloads.applications_read import READ_AT
 from .step_base import StepBase
 
 __all__ = ["await_applications"]

@@ -167,5 +167,6 @@ READS: list[Read[Any]] = []
 
 def load() -> None:
     """Import all files that register reads (idempotent)."""
-    for path in sorted(Path(__file__).parent.glob("*_read.py")):
-        importlib.import_module(f"{__package__}.{path.stem}")
+    folder = Path(__file__).parent
+    for path in sorted(folder.rglob("*_read.py")):
+        importlib.import_module(".".join((str(__package__), *path.relative_to(folder).with_suffix("").parts)))

@@ -58,4 +58,4 @@ def _from_etcd(work: Reader, cluster: Cluster) -> Placed:
     return read_placed(work, cluster, host, f"{etcd.data_dir}/member/snap/db")
 
 
-ClusterRead("volume_paths", 95, "the paths of the volumes", _due, _read).register()
+ClusterRead("volume_paths", 96, "the paths of the volumes", _due, _read).register()

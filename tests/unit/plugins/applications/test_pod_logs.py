@@ -9,7 +9,8 @@ from builders.applications import DAY, HOUR, Site, booted, crash_loop, crashing,
 from builders.probe_functions import probe_section
 from builders.reading import read_once
 
-from ansible_collections.kuberevive.cluster.plugins.plugin_utils._actions.reads import applications_read, pod_logs
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._actions.reads import pod_logs
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._actions.reads.workloads import applications_read
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._diagnose.applications.last_error import last_error
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._inspect.applications.applications import NodeRuns
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._inspect.text.logs import Line

@@ -10,7 +10,7 @@ from http.server import BaseHTTPRequestHandler, HTTPServer
 import pytest
 from builders.applications import DAY, HOUR, Site, booted, crash_loop, crashing, quiet_cluster, waiting
 
-from ansible_collections.kuberevive.cluster.plugins.plugin_utils._actions.reads.urls_read import request_all
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._actions.reads.workloads.urls_read import request_all
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._report.report import end
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._run import preflight
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._run.evidence_archive import fact_files

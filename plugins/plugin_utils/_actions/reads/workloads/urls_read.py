@@ -9,11 +9,11 @@ from urllib.error import HTTPError, URLError
 from urllib.parse import urlsplit
 from urllib.request import urlopen
 
-from ..._diagnose.applications.required import required_urls
-from ..._inspect.excerpt import excerpt
-from ..._run.proving import LAST_PHASE
-from ..._transport.waiting import scaled
-from .read import ClusterRead, Known, Reader
+from ...._diagnose.applications.required import required_urls
+from ...._inspect.excerpt import excerpt
+from ...._run.proving import LAST_PHASE
+from ...._transport.waiting import scaled
+from ..read import ClusterRead, Known, Reader
 
 __all__ = ["request_all"]
 

@@ -11,30 +11,30 @@ from typing import Literal
 
 from ansible.errors import AnsibleError
 
-from ..._diagnose.addons.suspects import reader
-from ..._diagnose.applications.accounts import accounts
-from ..._diagnose.applications.outages import DAY, api_lost_at, kubelet_started
-from ..._diagnose.applications.question import question_about
-from ..._diagnose.applications.required import required_workloads
-from ..._diagnose.applications.silence import host_of, why_stale
-from ..._diagnose.common.sizes import grouped
-from ..._diagnose.views.last_shutdown import ran_before
-from ..._diagnose.views.leases import heartbeats, lease_reporter, names_of
-from ..._inspect.addons.addon_facts import AddonFacts, ApiObject, with_objects
-from ..._inspect.applications import boot_clock, pod_runs
-from ..._inspect.applications.applications import Applications, NodeRuns
-from ..._inspect.applications.gathering import Api, gather
-from ..._inspect.lists import Listed, read_lists
-from ..._repair.apiserver.apiserver_plan import asking_args
-from ..._run.judgement import judged
-from ..._run.proving import LAST_PHASE
-from ..._run.store import RunStore
-from ...model import Cluster, Node
-from ..look import in_parallel
-from .addons_read import whole_objects
-from .pod_logs import started_pods, unread_pods, with_logs
-from .read import ClusterRead, Known, Reader
-from .sections import MOST_NODES, ask_sections
+from ...._diagnose.addons.suspects import reader
+from ...._diagnose.applications.accounts import accounts
+from ...._diagnose.applications.outages import DAY, api_lost_at, kubelet_started
+from ...._diagnose.applications.question import question_about
+from ...._diagnose.applications.required import required_workloads
+from ...._diagnose.applications.silence import host_of, why_stale
+from ...._diagnose.common.sizes import grouped
+from ...._diagnose.views.last_shutdown import ran_before
+from ...._diagnose.views.leases import heartbeats, lease_reporter, names_of
+from ...._inspect.addons.addon_facts import AddonFacts, ApiObject, with_objects
+from ...._inspect.applications import boot_clock, pod_runs
+from ...._inspect.applications.applications import Applications, NodeRuns
+from ...._inspect.applications.gathering import Api, gather
+from ...._inspect.lists import Listed, read_lists
+from ...._repair.apiserver.apiserver_plan import asking_args
+from ...._run.judgement import judged
+from ...._run.proving import LAST_PHASE
+from ...._run.store import RunStore
+from ....model import Cluster, Node
+from ...look import in_parallel
+from ..addons_read import whole_objects
+from ..pod_logs import started_pods, unread_pods, with_logs
+from ..read import ClusterRead, Known, Reader
+from ..sections import MOST_NODES, ask_sections
 
 __all__ = ["READ_AT", "list_workloads"]
 

@@ -9,16 +9,16 @@ from dataclasses import replace
 
 from ansible.errors import AnsibleError
 
-from ..._diagnose.nodes.stranded import Stranded, may_hold, silent_nodes, stranded_of
-from ..._diagnose.starting import is_starting
-from ..._diagnose.views.leases import STALE, heartbeats, lease_reporter
-from ..._inspect.fencing import silent
-from ..._inspect.fencing.silent import Sign, SilentNode
-from ..._repair.apiserver.apiserver_plan import asking_args
-from ..._repair.fencing.running import read_running
-from ...model import Cluster, Node
-from ..fence_command import ask_power
-from .read import Known, NodeRead, Reader
+from ...._diagnose.nodes.stranded import Stranded, may_hold, silent_nodes, stranded_of
+from ...._diagnose.starting import is_starting
+from ...._diagnose.views.leases import STALE, heartbeats, lease_reporter
+from ...._inspect.fencing import silent
+from ...._inspect.fencing.silent import Sign, SilentNode
+from ...._repair.apiserver.apiserver_plan import asking_args
+from ...._repair.fencing.running import read_running
+from ....model import Cluster, Node
+from ...fence_command import ask_power
+from ..read import Known, NodeRead, Reader
 
 __all__: list[str] = []
 

@@ -8,13 +8,13 @@ from typing import NamedTuple
 
 from ansible.errors import AnsibleError
 
-from ..._diagnose.pods.stuck_volumes import needs_on
-from ..._diagnose.workloads.pods import unregistered_drivers
-from ..._inspect.kubelet.kubelet import KubeletFacts
-from ..._inspect.pods.volume_state import VolumeState, parse
-from ...model import Cluster, facts_of
-from .read import Known, NodeRead, Reader
-from .sections import MOST_NODES
+from ...._diagnose.pods.stuck_volumes import needs_on
+from ...._diagnose.workloads.pods import unregistered_drivers
+from ...._inspect.kubelet.kubelet import KubeletFacts
+from ...._inspect.pods.volume_state import VolumeState, parse
+from ....model import Cluster, facts_of
+from ..read import Known, NodeRead, Reader
+from ..sections import MOST_NODES
 
 __all__: list[str] = []
 

@@ -9,16 +9,16 @@ from dataclasses import replace
 
 from ansible.errors import AnsibleError
 
-from ..._diagnose.common.sizes import grouped
-from ..._diagnose.runtime.layers import layer_donors, steps_on, suspects
-from ..._inspect.runtime.layers import ImageDamage
-from ..._inspect.runtime.runtime import RuntimeFacts
-from ..._repair.runtime.layer_comparison import Comparison
-from ..._transport.waiting import scaled
-from ...model import Cluster, facts_of
-from ..look import in_parallel
-from .read import ClusterRead, Known, Reader
-from .sections import MOST_NODES
+from ...._diagnose.common.sizes import grouped
+from ...._diagnose.runtime.layers import layer_donors, steps_on, suspects
+from ...._inspect.runtime.layers import ImageDamage
+from ...._inspect.runtime.runtime import RuntimeFacts
+from ...._repair.runtime.layer_comparison import Comparison
+from ...._transport.waiting import scaled
+from ....model import Cluster, facts_of
+from ...look import in_parallel
+from ..read import ClusterRead, Known, Reader
+from ..sections import MOST_NODES
 
 __all__: list[str] = []
 

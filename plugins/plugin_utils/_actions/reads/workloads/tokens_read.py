@@ -6,11 +6,11 @@ from collections.abc import Iterator, Sequence
 
 from ansible.errors import AnsibleError
 
-from ..._diagnose.addons.suspects import reader
-from ..._diagnose.pki.stored_tokens import secrets_to_test
-from ..._inspect.pki.stored_tokens import StoredTokens
-from ..._repair.apiserver.apiserver_plan import asking_args
-from .read import ClusterRead, Known, Reader
+from ...._diagnose.addons.suspects import reader
+from ...._diagnose.pki.stored_tokens import secrets_to_test
+from ...._inspect.pki.stored_tokens import StoredTokens
+from ...._repair.apiserver.apiserver_plan import asking_args
+from ..read import ClusterRead, Known, Reader
 
 __all__: list[str] = []
 
