@@ -13,8 +13,8 @@ description:
     If the node's kubelet is older than 1.28, it also deletes these pods and marks the volumes as unused. Pods without a
     controller are saved in the run directory first. No claim is deleted, and no finalizer is removed.
   - If SSH shows that the node runs no kubelet and none of these pods, and has no volume mounted, or if its
-    C(kuberevive_fence_command) says C(off), it needs the consent C(node.free_pods=HOST). Otherwise it needs
-    C(node.is_off=HOST), which only counts in the bound form that the refusal gives.
+    C(kuberevive_fence_command) says C(off) and rules out a saved guest, it needs the consent C(node.free_pods=HOST).
+    Otherwise it needs C(node.is_off=HOST), which only counts in the bound form that the refusal gives.
   - Refused, whatever is allowed, if the machine shows a sign of life, or if the cluster has another fencing operator.
   - "C(rollback.yml) never undoes this repair: the pods run elsewhere; a recovery removes the taint after the node's
     next boot."
