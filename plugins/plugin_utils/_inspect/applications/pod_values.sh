@@ -2,11 +2,13 @@
 # Which pods are applications, and the values that they were given. These only go through a pipe into plain_text.sh.
 
 # kr_of_cluster <DIRECTORIES: print the log directories of the control plane and the add-ons. KR_SET_ADDONS is an
-# expression for the names of add-ons. A pod with such a name in a team's namespace is an application.
+# expression for the names of add-ons. A pod with such a name in a team's namespace is an application. So is a pod such
+# as etcd-backup: those of the control plane are static, and only the UID of a static pod has no hyphen.
 kr_of_cluster() {
-  kr_spaces='(kube-[a-z-]+|[a-z0-9-]+-system|cilium|coredns|metallb)'
+  kr_spaces='(kube-[a-z-]+|(calico|cilium|coredns|longhorn|metallb)(-system)?|[a-z0-9-]*csi[a-z0-9-]*-system)'
   kr_plane='etcd|kube-apiserver|kube-controller-manager|kube-scheduler|haproxy|keepalived|nginx-proxy'
-  grep -E "/${kr_spaces}_($kr_plane${KR_SET_ADDONS:+|$KR_SET_ADDONS})(-[a-z0-9.-]+)?_[^/]*/[^/]*\$"
+  kr_static="kube-system_[^/]*_[^/_-]*/($kr_plane)"
+  grep -E "/($kr_static${KR_SET_ADDONS:+|${kr_spaces}_($KR_SET_ADDONS)(-[a-z0-9.-]+)?_[^/]*/[^/]*})\$"
 }
 
 kr_is_of_cluster() { [ -n "$(printf '%s\n' "$1" | kr_of_cluster)" ]; }

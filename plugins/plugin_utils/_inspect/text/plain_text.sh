@@ -22,13 +22,20 @@ KR_TOKENS='
     fill(SCHEMES, "amqp amqps file grpc http https jdbc:mysql jdbc:postgresql mongodb mysql nats postgres " \
       "postgresql redis rediss s3 tcp udp unix")
     fill(PHRASES, "i/o input/output read-only append-only tcp/ip non-zero back-off $path " \
-      "plugin/errors plugin/loop runtime/cgo")
+      "plugin/errors plugin/loop runtime/cgo innodb wiredtiger wsrep mysql mariadb mongodb postgresql rabbitmq")
+    fill(LEVELS, "trace debug info notice warn warning err error crit critical fatal panic")
+    CAUSES = "exec format error|no such file or directory|no space left on device|read-only file system|" \
+      "input/output error|permission denied|operation not permitted|connection refused|no route to host|" \
+      "address already in use|cannot allocate memory|too many open files|stale file handle|disk quota exceeded|" \
+      "structure needs cleaning|vm[.]max_map_count|timeout_waiting_for_tables"
     OCTET = "[0-9][0-9]?[0-9]?"; IPV4 = "^" OCTET "\\." OCTET "\\." OCTET "\\." OCTET "$"
-    DATE = "20[0-9][0-9][-/][01][0-9][-/][0-3][0-9][T ]|[0-3][0-9] [A-Z][a-z][a-z] 20[0-9][0-9] "
-    TIME = "[0-2][0-9]:[0-5][0-9]:[0-6][0-9]([.,][0-9]+)?(Z|[+-][0-9:]+)?"
+    DATE = "20[0-9][0-9][-/][01][0-9][-/][0-3][0-9](T| +)|[0-3][0-9] [A-Z][a-z][a-z] 20[0-9][0-9] "
+    TIME = "[0-2]?[0-9]:[0-5][0-9]:[0-6][0-9]([.,][0-9]+)?(Z|[+-][0-9:]+)?"
     HEAD = "^([0-9]+:[MCSX] |\\[|time=\")?(" DATE ")?" TIME "[]\"]?( UTC)?( \\[[0-9]+\\])? "
     OF_PATHS = "file|dir|path|^(open|stat|read|write|create|access|load|denied|exists|socket|volume|from|to|in|at|of)$"
     CREDENTIAL = "pass|pw|secret|token|cred|key|auth(s|orization)?$|bearer|basic|cookie|identified|login|^pin$|otp|dsn"
+    CREDENTIAL = CREDENTIAL "|(add|create)[_-]?user|useradd"
+    CALLED_SECRET = "^[\"\047`]? (is|was)( not| no)?( an?| the)?( [a-z]+)? (pass(word|phrase)|secret|token|key|pin)"
   }
   function is_word(text,   stem) {
     if (text !~ /^([A-Z]?[a-z0-9\047]+|[A-Z0-9\047]+)$/) return 0
@@ -130,13 +137,13 @@ KR_TOKENS='
 # leaves the node:  no such file
 # stays:            no such hunter2
 KR_GIVEN='
-  # The name of a workload, an address and a port are public. They only count as given if they are known as a secret.
+  # The name of a workload, an address, a port and a log level only count as given if they are known as a secret.
   function note_value(text, is_secret_value) {
     gsub(/^[ \t"\047]+|[ \t\r"\047,;]+$/, "", text)
     if (text == "" || length(text) > 500 || values_noted++ > 20000) return
     if (is_secret_value) given[text] = 1
     else if (length(text) > 2 && !is_name(text) && !(text in PORTS) && !(text in given)) {
-      if (endpoint(text, 1) == "") given[text] = 0
+      if (!(tolower(text) in LEVELS) && endpoint(text, 1) == "") given[text] = 0
     }
   }
   # Note the text, and the values inside it: those of a connection string, a URL, or a line of a configuration file.
@@ -163,7 +170,6 @@ KR_GIVEN='
     } else if (match(line, /^[A-Za-z_][A-Za-z0-9_.-]*=/)) {
       name = tolower(substr(line, 1, RLENGTH - 1)); line = substr(line, RLENGTH + 1)
       if (sub(/_service_host$/, "", name)) { gsub(/_/, "-", name); names[name] }
-      else if (name ~ /log_?level$/ && line ~ /^[A-Za-z]+$/ && is_sure(line)) return
       else if (name ~ /_port_[0-9]+_(tcp|udp)_proto$/) return # the kubelet adds these for each Service
       else note_values(line, name ~ /pass|pw$|secret|token|key$|auth$|pin$/ && name !~ /(file|path|dir|host)$/)
     } else note_values(line, 0) # a further line of a value
@@ -185,6 +191,27 @@ KR_GIVEN='
       }
     }
     return out
+  }
+  function is_part_of_given(text,   value) {
+    for (value in given) if (index(value, text)) return 1
+    return 0
+  }
+  # Return the text without the given values, and with \002NUMBER\002 in place of each of the CAUSES. So a fixed message
+  # of the system stays whole, even if the pod was given one of its words, or if it follows a word such as "key".
+  function with_marks(text,   masked, out, start, size, count) {
+    gsub(/\002/, "\001", text); masked = without_given(text)
+    while (match(tolower(text), CAUSES)) {
+      start = RSTART; size = RLENGTH; causes[++count] = substr(text, start, size)
+      if (is_part_of_given(causes[count])) out = out substr(masked, 1, start + size - 1)
+      else out = out substr(masked, 1, start - 1) "\002" count "\002"
+      text = substr(text, start + size); masked = substr(masked, start + size)
+    }
+    return out masked
+  }
+  # Return the cause whose mark is in the token, or "".
+  function marked_cause(token,   part) {
+    if (split(token, part, "\002") < 3) return ""
+    return (part[1] == "" ? "" : "blanked ") causes[part[2]] (part[3] == "" ? "" : " blanked")
   }'
 
 # plain_line(TEXT): return one line of an application without all that is not known to be harmless.
@@ -208,6 +235,8 @@ KR_PLAIN=$KR_TOKENS$KR_GIVEN'
   # Return what may be shown of a token. is_value: it is alone in quotes, behind "=", or alone in its line.
   function plain_token(token, is_value, after,   known, is_program) {
     if (secret_due == "certain") return ""
+    if (index(token, "\002")) return marked_cause(token)
+    if (after ~ CALLED_SECRET && (is_value || !is_sure(token))) return ""
     if (is_sure(token) && !(is_wary && is_value && word_before !~ /^(level|severity)$/)) return token
     if (secret_due) return ""
     if (is_wary && word_before !~ /^(file|open|stat|read|to|tcp|at|from|host|port|line|code|status)$/) return ""
@@ -264,11 +293,12 @@ KR_PLAIN=$KR_TOKENS$KR_GIVEN'
     if (is_key) shown = secret_due != "certain" && is_of_words(field) ? field : ""
     else shown = plain_token(field, is_quoted || is_assigned || is_alone, closing after)
     is_assigned = 0
+    if (index(field, "\002")) { field = marked_cause(field); sub(/.* /, "", field) }
     note_token(field, closing)
     if (shown != "") return opening shown (length(closing) > 4 ? "" : closing)
     # The punctuation around a secret may be a part of it.
     shown = opening ~ /[\047`]/ && sub(/^[\047`]/, "", closing) ? "\047blanked\047" : "blanked"
-    return shown (closing ~ /^[:,]$/ ? closing : "")
+    return (opening == ":" && is_of_object ? ":" : "") shown (closing ~ /^[:,]$/ ? closing : "")
   }
   # Return the length of the time and the process with which a line begins, as klog, PostgreSQL or Redis write them.
   function head_of(text) {
@@ -279,7 +309,7 @@ KR_PLAIN=$KR_TOKENS$KR_GIVEN'
     text = substr(text, 1, 4000)
     gsub(/(\033|\\u001b)\[[0-9;]*[A-Za-z]/, "", text); sub(/\r$/, "", text)
     out = substr(text, 1, head_of(text))
-    text = substr(without_given(substr(text, length(out) + 1)), 1, 1200)
+    text = substr(with_marks(substr(text, length(out) + 1)), 1, 1200)
     gsub(/\\+[nrt]/, " ", text); gsub(/\\+"/, "\"", text); gsub(/\t/, " ", text)
     if (out ~ /^[IWEF]/ && match(text, /^[^ ]+:[0-9]+\] /)) {
       out = out "blanked:0] "; text = substr(text, RLENGTH + 1) # the place in the source, which the report leaves out

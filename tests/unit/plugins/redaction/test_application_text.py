@@ -18,6 +18,7 @@ from ansible_collections.kuberevive.cluster.plugins.plugin_utils._inspect.applic
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._inspect.logs import messages
 
 CORPUS = yaml.safe_load((Path(__file__).parents[3] / "fixtures" / "application_logs.yml").read_text())
+UNSEEN = yaml.safe_load((Path(__file__).parents[3] / "fixtures" / "unseen_logs.yml").read_text())
 SH = ["dash"]
 CAUSE = 'FATAL: lock file "postmaster.pid" is empty'
 CRI = "2027-01-01T00:00:00Z stderr F "
@@ -41,6 +42,50 @@ def filtered(awk, lines):
     shown = through(awk, "kr_plain_lines", lines)
     assert len(shown) == len(lines)
     return shown
+
+
+def filtered_for_pod(awk, values, lines):
+    return through(awk, "kr_plain_lines given", [*values, "@text", *lines])
+
+
+@pytest.mark.parametrize("kind", ["given", "secret"])
+def test_secrets_that_the_author_of_the_filter_has_not_seen_are_blanked(awk, kind):
+    rows = UNSEEN[kind]
+    values = [f"env SETTING={row['part']}" for row in rows if kind == "given"]
+    shown = filtered_for_pod(awk, values, [row["line"] for row in rows])
+    assert [line for row, line in zip(rows, shown, strict=True) if row["part"].lower() in line.lower()] == []
+
+
+def test_causes_that_the_author_of_the_filter_has_not_seen_survive(awk):
+    rows = UNSEEN["cause"]
+    shown = filtered(awk, [row["line"] for row in rows])
+    assert [line for row, line in zip(rows, shown, strict=True) if row["part"] not in line] == []
+
+
+@pytest.mark.parametrize(
+    ("values", "line"),
+    [
+        (["arg --log-level=error"], "exec /bin/server: exec format error"),
+        (["arg bundle", "arg exec"], "/bin/server: exec format error"),
+        (["env RUST_LOG=error", "arg -v", "arg fatal"], "error: fatal mismatch"),
+        (["env CACHE_DRIVER=file"], "open /data/x: Read-only file system"),
+        ([], "failed to save key: no space left on device"),
+        ([], "cannot read token (Input/output error)"),
+    ],
+)
+def test_an_ordinary_setting_or_word_hides_no_cause(awk, values, line):
+    assert filtered_for_pod(awk, values, [line]) == [line]
+
+
+@pytest.mark.parametrize("value", ["A=connection refused", "A=old connection refused", "PASSWORD=error"])
+def test_a_given_value_that_looks_like_a_cause_is_blanked(awk, value):
+    secret = value.partition("=")[2]
+    assert filtered_for_pod(awk, [f"env {value}"], [f"cannot use {secret} now"]) == ["cannot use blanked now"]
+
+
+@pytest.mark.parametrize("line", ["archive is not the password", '"archive" was no valid token', "adduser app archive"])
+def test_a_word_is_blanked_if_the_line_calls_it_a_secret(awk, line):
+    assert "archive" not in filtered(awk, [line])[0]
 
 
 def test_ordinary_causes_are_unchanged(awk):
@@ -145,6 +190,13 @@ def test_the_search_for_a_cause_filters_the_log_of_a_failing_pod(awk, tmp_path):
         ("billing-system_web-1", False),
         ("kube-system_web-1", False),
         ("shop_coredns-1", False),
+        ("kube-system_etcd-backup-29-x", False),
+        ("kube-system_haproxy-ingress-1", False),
+        ("billing-system_etcd-0", False),
+        ("billing-system_canal-1", False),
+        ("metallb-system_speaker-1", True),
+        ("calico-system_calico-node-1", True),
+        ("kube-system_kube-proxy-1", True),
         ("kube-system_coredns-1", True),
         ("kube-flannel_kube-flannel-ds-1", True),
     ],
@@ -153,6 +205,14 @@ def test_unasked_the_search_only_reads_the_logs_of_the_cluster_itself(tmp_path, 
     script = f"{node_with_pod(tmp_path, pod=pod)}kr_section_messages"
     logged = messages.parse(probe_section(SH, script, tmp_path / "bin", root=tmp_path)).logged
     assert bool(logged) == is_read
+
+
+@pytest.mark.parametrize("name", ["etcd", "kube-apiserver", "haproxy", "kube-vip"])
+def test_the_log_of_a_static_pod_of_the_control_plane_is_not_filtered(tmp_path, name):
+    put(tmp_path, f"var/log/pods/kube-system_{name}-m1_{'0a' * 16}/{name}/0.log", f"{CRI}error: flag wbe is unknown\n")
+    script = f"{node_with_pod(tmp_path)}kr_section_messages"
+    logged = messages.parse(probe_section(SH, script, tmp_path / "bin", root=tmp_path)).logged
+    assert [message.text for message in logged] == ["error: flag wbe is unknown"]
 
 
 def test_an_application_with_the_name_of_an_add_on_is_filtered(tmp_path):
