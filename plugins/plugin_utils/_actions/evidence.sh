@@ -3,13 +3,20 @@
 # last KR_ARG_BYTES are sent, packed. KR_ARG_UNITS: of kubelet, runtime and control plane.
 # Requires: bytes units
 
+# kr_redacted_end BYTES <TEXT: redact all lines, and print those that begin within the last bytes of the text as it was.
+kr_redacted_end() {
+  awk -v most="$1" "$KR_RULES"'
+    { begins[NR] = size; size += length($0) + 1; said[NR] = safe_line(substr($0, 1, 16384)) }
+    END { for (number = 1; number <= NR; number++) if (begins[number] >= size - most) print said[number] }'
+}
+
 # kr_evidence_piece KEY COMMAND…: the redactor reads more than is sent, because a cut can part a secret from its name.
 kr_evidence_piece() {
   kr_name=$1
   shift
   [ "$1" = kr_log_end ] || set -- kr_limit 20 "$@"
-  kr_value "$kr_name" "$({ "$@" 2>&1 </dev/null; } | tail -c $((KR_ARG_BYTES + 16384)) | kr_redact |
-    tail -c "$KR_ARG_BYTES" | gzip -c | base64 | tr -d '\n')"
+  kr_value "$kr_name" "$({ "$@" 2>&1 </dev/null; } | tail -c $((KR_ARG_BYTES + 16384)) |
+    kr_redacted_end "$KR_ARG_BYTES" | tail -c "$KR_ARG_BYTES" | gzip -c | base64 | tr -d '\n')"
 }
 
 kr_have gzip || kr_refuse no_gzip "there is no gzip on this node to pack the logs with: install it"

@@ -87,6 +87,8 @@ KR_QUOTES='
   function without_quotes(text,   end, has_head) {
     has_head = text ~ KLOG
     if (has_head || text ~ /time="[0-9]|systemd\[1\]: |^[a-z-]+\.service: /) { in_quote = 0; in_klog = has_head }
+    # The first line that was read may be in the middle of a quote.
+    if (NR == 1 && text ~ /^[^ ]+ [^ ]+ kubelet\[[0-9]+\]: [ \t]/) in_quote = 1
     if (in_quote) return "blanked" after_quote(text)
     if (!match(text, QUOTE)) return without_program(text)
     end = RSTART + RLENGTH - 1; quote_mark = substr(text, RSTART, RLENGTH)

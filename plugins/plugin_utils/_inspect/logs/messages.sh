@@ -165,6 +165,7 @@ kr_messages() {
     # The stack after a crash, and the help after a wrong flag, can be thousands of lines.
     line ~ /^(goroutine |created by |Usage of |[A-Za-z ]*([Ff]lags|Usage|USAGE|OPTIONS|Commands|Examples):$)/ ||
       line ~ /^([a-z][^ ]*[(].*[)]$|[a-z][a-z0-9]* +0x[0-9a-f]+$|PC=0x|Use .* --help|Flag --)/ { is_aside = 1; next }
+    line ~ /^[ \t]/ && text == "" && program != "-" { next } # the rest of an entry whose beginning was not read
     line ~ /^[ \t]/ && (is_aside || line ~ /^[ \t]+at [^ ]+ ?[(]/) { next }
     {
       is_aside = 0; named = level_of(line)

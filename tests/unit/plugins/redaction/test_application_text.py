@@ -251,6 +251,14 @@ def test_what_the_kubelet_repeats_of_a_pod_is_dropped_and_its_next_line_kept(awk
     assert said.count("the lease is lost") == (1 if "messages" in reader else len(REPEATED))
 
 
+@pytest.mark.parametrize("reader", ["kr_redact", "kr_last_words", "kr_messages yes ''"])
+def test_a_journal_that_begins_within_the_output_of_a_probe_loses_that_output(awk, reader):
+    lines = ["        error: cannot use sunshine", "        sunshine", " >", f"{KLOG}the lease is lost"]
+    said = "\n".join(through(awk, reader, [f"{KUBELET}{line}" for line in lines]))
+    assert "sunshine" not in said
+    assert "the lease is lost" in said
+
+
 @pytest.mark.parametrize(
     ("before", "message", "kept"),
     [

@@ -127,6 +127,17 @@ def test_no_planted_secret_is_in_the_evidence(shell, tmp_path, monkeypatch):
         assert log.splitlines()[-1] == CORPUS["log"]["shown"][-1]
 
 
+def test_the_evidence_has_no_rest_of_a_line_that_its_limit_has_cut(shell, tmp_path, monkeypatch):
+    line = f'E0101 00:00:00.000000 7 a.go:1] "Probe failed" output="{"sunshine " * 500}"\n'
+    (tmp_path / "journal").write_text(line * 20)
+    tool(tmp_path / "bin", "systemctl", "")
+    monkeypatch.setenv("PATH", str(tool(tmp_path / "bin", "journalctl", f"cat {tmp_path}/journal")), prepend=":")
+    values = step(shell, tmp_path, "evidence.sh", bytes="20000", units="kubelet").values
+    log = gzip.decompress(base64.b64decode(values["kubelet"])).decode()
+    assert "sunshine" not in log
+    assert "Probe failed" in log
+
+
 @pytest.mark.parametrize("form", sorted(CORPUS.keys() - {"log", "foreign"}))
 def test_no_planted_secret_is_in_a_report(tmp_path, form):
     cluster = captured("current", "healthy")
