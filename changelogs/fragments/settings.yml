@@ -2,7 +2,7 @@
 breaking_changes:
   - >-
     **A setting that would have no effect stops the run.** That is one in a file that Ansible does not load, such as ``group_vars/all.yml`` beside
-    ``group_vars/all/``; one with two values for the same group or host, also in two inventories; one that reaches no node; a misspelt name of the
+    ``group_vars/all/``; one with two values for the same group or host; one that reaches no node; a misspelt name of the
     required workloads, URLs or checks; and a host with two addresses. Run ``kuberevive diagnose`` for each cluster and ``kuberevive-run --validate
     JOB`` for each job, and correct the lines that they name.
   - >-

@@ -54,7 +54,7 @@ def misread(action: Any, task_vars: Mapping[str, Any]) -> list[str]:
     found = misread_inventory(loader, inventory._sources, inventory._inventory.processed_sources)
     found += dropped_values(context.CLIARGS.get("extra_vars") or ())
     found = list(dict.fromkeys(found + misread_variables(loader, list(loader._FILE_CACHE))))
-    found = found or dropped_settings(loader, inventory, task_vars)
+    found = found or dropped_settings(loader, inventory, task_vars, action._task.get_variable_manager().extra_vars)
     RunStore.of_this_run().put_note(_NOTE, found)
     return found
 

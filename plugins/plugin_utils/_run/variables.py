@@ -141,9 +141,10 @@ def misspelt(names: Iterable[str]) -> list[str]:
 def misspelt_requirements(own: Collection[Mapping[str, Any]]) -> list[str]:
     """Return an error for each name that resembles a setting without which a broken cluster would be called healthy.
 
-    own: variables with their templates. A variable that one of our settings uses is the operator's own.
+    own: variables with their templates. A variable that one of our settings uses is the operator's own. So is one that
+    is neither text nor a list, such as a registered result.
     """
-    meant = _meant(str(name) for variables in own for name in variables)
+    meant = _meant(str(name) for variables in own for name, value in variables.items() if isinstance(value, str | list))
     suspects = [name for name in meant if VARIABLES[meant[name]] in ("workloads", "urls", "checks")]
     ours = (value for variables in own for name, value in variables.items() if is_setting(str(name)))
     texts = (str(value) for value in ours if isinstance(value, str | list))  # an encrypted value stays closed

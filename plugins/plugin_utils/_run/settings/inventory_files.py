@@ -10,7 +10,7 @@ from typing import Any, Literal
 from ansible.inventory.manager import IGNORED
 from ansible.utils.path import unfrackpath
 
-__all__ = ["files_of", "language_of", "paths_of", "text_of"]
+__all__ = ["files_of", "is_dynamic", "language_of", "paths_of", "text_of"]
 
 _BEGINS_AS_YAML = re.compile(r"\ufeff?(?:\s*#.*\n)*\s*(?:---|\{|[^\s=]+:\s)")
 
@@ -37,6 +37,11 @@ def files_of(path: str) -> Iterator[str]:
 def text_of(loader: Any, path: str) -> str:
     """Return a file's text, decrypted if it is a vault. A pipe has given its text to Ansible."""
     return str(loader._get_file_contents(path)[0].decode(errors="replace")) if os.path.isfile(path) else ""
+
+
+def is_dynamic(path: str, text: str) -> bool:
+    """Tell whether a file that Ansible has parsed is a program, or the configuration of a plugin."""
+    return text.startswith("#!") or "\0" in text or re.search(r"""(?m)^[{\s]*["']?plugin["']?:""", text) is not None
 
 
 def language_of(path: str, text: str, is_parsed: bool) -> Literal["ini", "yaml", "other"]:

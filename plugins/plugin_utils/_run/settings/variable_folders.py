@@ -16,7 +16,7 @@ from ..._typed.values import nearest
 from .inventory_files import files_of, paths_of, text_of
 from .written import Owner, hosts_in
 
-__all__ = ["Folder", "VariablesFile", "files_in", "folders_of", "mentions_settings"]
+__all__ = ["Folder", "VariablesFile", "files_in", "folders_of", "mentions_settings", "of_other_inventories"]
 
 _PREFIX = re.compile("kuberevive_|scheduled_renewal_")
 # group_vars and host_vars, also if misspelt
@@ -70,20 +70,24 @@ def folders_of(given: Iterable[str], playbook_directory: str) -> Iterator[Folder
                 yield Folder(path, kind, is_shared=directory not in (*of_sources, *of_files), is_read=is_read)
 
 
-def files_in(folder: Folder, loader: Any, inventory: Any) -> Iterator[VariablesFile]:
+def files_in(folder: Folder, loader: Any, inventory: Any, of_nodes: Collection[Owner]) -> Iterator[VariablesFile]:
     """Yield the files that mention a setting and may be meant for this inventory.
 
-    Raise OSError for a directory that cannot be read, or a broken link. Ansible skips both without a word.
+    of_nodes: the cluster's nodes and their groups. Raise OSError if one of these has a directory that cannot be read,
+    or a broken link. Ansible skips both without a word.
     """
     known = {*inventory.groups} if folder.kind == "group" else {*inventory.hosts, "localhost"}
     for entry in sorted(folder.path.iterdir()):
         owner = Owner(folder.kind, entry.name if entry.name in known else _EXTENSIONS.sub("", entry.name))
-        if owner.name in known:
+        if owner in of_nodes:
             yield from _of_known_owner(entry, owner, folder, loader)
+        elif owner.name in known:
+            with suppress(OSError):  # it is not for a node anyway
+                yield from _of_known_owner(entry, owner, folder, loader)
         elif not folder.is_shared:
             with suppress(OSError):  # it is not for this inventory anyway
                 texts = dict(_mentioning(loader, _files_below(entry), ()))
-                if texts and owner.name not in _of_other_inventories(inventory, folder.path.parent):
+                if texts and owner.name not in of_other_inventories(inventory, folder.path.parent):
                     why = _why_unknown(entry, owner, known)
                     yield from (VariablesFile(path, text, owner, why) for path, text in texts.items())
 
@@ -144,7 +148,7 @@ def _why_unloaded(entry: Path, owner: Owner, folder: Folder, loaded: Collection[
     return "Ansible skips a file of this name: let the name end with .yml, and use no other dot in it or its folders"
 
 
-def _of_other_inventories(inventory: Any, directory: Path) -> set[str]:
+def of_other_inventories(inventory: Any, directory: Path) -> set[str]:
     """Return the words that may be groups and hosts of other inventories, which share this directory's variables."""
     own = set(map(os.path.realpath, inventory._inventory.processed_sources))
     found: set[str] = set()

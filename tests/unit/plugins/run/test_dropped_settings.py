@@ -8,6 +8,7 @@ import pytest
 from ansible.inventory.manager import InventoryManager
 from ansible.parsing.dataloader import DataLoader
 from ansible.parsing.vault import VaultLib, VaultSecret
+from ansible.utils.display import Display
 
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._run.settings.dropped import dropped_settings
 
@@ -20,10 +21,17 @@ SECRETS = [("default", VaultSecret(b"open"))]
 
 
 @pytest.fixture
+def warnings(monkeypatch):
+    said = []
+    monkeypatch.setattr(Display(), "warning", lambda text, **__: said.append(text))
+    return said
+
+
+@pytest.fixture
 def errors(tmp_path):
     """Write the files into prod/, let Ansible parse the sources, and return the errors with short paths."""
 
-    def parse(files, *sources, in_effect=()):
+    def parse(files, *sources, in_effect=(), extra=()):
         files = files if "hosts.yml" in files else {"hosts.ini": INI, **files}
         for name, text in files.items():
             path = tmp_path / "prod" / name
@@ -32,6 +40,7 @@ def errors(tmp_path):
                 path.symlink_to(text)
             else:
                 path.write_bytes(text.encode() if isinstance(text, str) else text)
+                path.chmod(0o700 if path.suffix == ".sh" else 0o600)
         loader = DataLoader()
         loader.set_vault_secrets(SECRETS)
         loader.set_basedir(str(tmp_path))
@@ -39,7 +48,7 @@ def errors(tmp_path):
         inventory = InventoryManager(loader, [str(tmp_path / "prod" / name) for name in sources])
         hostvars = SimpleNamespace(raw_get=lambda host: in_effect)
         variables = {"groups": inventory.get_groups_dict(), "hostvars": hostvars, "inventory_hostname": "m1"}
-        found = dropped_settings(loader, inventory, variables)
+        found = dropped_settings(loader, inventory, variables, extra)
         return [error.replace(f"{tmp_path}/prod/", "").replace(f"{tmp_path}/", "../") for error in found]
 
     return parse
@@ -167,3 +176,59 @@ def test_a_site_whose_settings_are_all_accounted_for_is_not_stopped(errors, file
 
 def test_a_file_that_another_plugin_loads(errors):
     assert errors({"group_vars/all.sops.yml": WEB}, in_effect=[NAME]) == []
+
+
+SOCKET, CHECK = "kuberevive_runtime_socket: /run/a.sock\n", "kuberevive_checks_gpu: [{name: a}]\n"
+SCRIPT = """#!/bin/sh\necho '{"masters": ["m1"], "_meta": {"hostvars": {}}}'\n"""
+# Sites that use Ansible as it is meant, with the sources of their run. Each loses no requirement of its cluster.
+SOUND = {
+    "a dead node is commented out": ({"hosts.ini": f"{INI}#w2\n", "host_vars/w2.yml": SOCKET + CHECK}, ()),
+    "a dead node is in another group": ({"hosts.ini": f"{INI}[retired]\nw2\n", "host_vars/w2.yml": CHECK}, ()),
+    "a script lists no host of a group": ({"hosts.sh": SCRIPT, "group_vars/gpu.yml": CHECK + WEB}, ("hosts.sh",)),
+    "linked group_vars": ({"../common/staging.yml": WEB, "group_vars": Path("../common")}, ()),
+    "an empty group of another inventory": (
+        {"hosts.ini": f"{INI}[staging]\n", "staging.ini": "[staging]\ns1\n", "group_vars/staging": WEB},
+        (),
+    ),
+    "group_vars override the inventory": (
+        {"hosts.ini": f"{INI}[all:vars]\nkuberevive_time_factor=2\n", OURS: "kuberevive_time_factor: 3"},
+        (),
+    ),
+    "an inventory overrides a common one": (
+        {"../common/group_vars/all": "kuberevive_backup: a", "../common/hosts": INI, OURS: "kuberevive_backup: b"},
+        ("../common", "hosts.ini"),
+    ),
+}
+
+
+@pytest.mark.parametrize("site", SOUND)
+def test_a_sound_site_is_only_warned(errors, warnings, site):
+    files, sources = SOUND[site]
+    assert errors(files, *sources) == []
+    assert warnings
+
+
+@pytest.mark.parametrize(
+    "files",
+    [
+        {"hosts.ini": f"{INI}[switches]\ns1 ansible_host=a\n[routers]\ns1 ansible_host=b\n"},
+        {"hosts.ini": f"{INI}[db]\ndb1\n", "host_vars/db1/vault.yml": Path("/nowhere/vault.yml")},
+        {"hosts.ini": f"{INI}[control]\nc1\n", "group_vars/control": WEB, OURS: WEB},
+    ],
+)
+def test_other_hosts_of_the_inventory_stop_no_run(errors, files):
+    assert errors(files) == []
+
+
+def test_an_extra_variable_overrides_each_place(errors):
+    assert errors({OURS: WEB, "group_vars/all/z.yml": DB, "group_vars/all.yml": DB}, extra=[NAME]) == []
+
+
+def test_a_compiled_inventory_program_is_not_read_as_text(tmp_path):
+    program = tmp_path / "terraform-inventory"
+    program.write_bytes(b"\x7fELF\0\0'\n")
+    inventory = InventoryManager(DataLoader(), [str(program)], parse=False)
+    inventory._inventory.processed_sources.append(str(program))
+    loader = DataLoader()
+    loader.set_basedir(str(tmp_path))
+    assert dropped_settings(loader, inventory, {}, ()) == []

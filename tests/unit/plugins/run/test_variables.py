@@ -162,3 +162,8 @@ def test_the_filter_says_what_is_wrong() -> None:
     assert typed_filter("a,b") == ["a", "b"]
     with pytest.raises(AnsibleFilterError, match="true or false"):
         typed_filter("maybe", "bool")
+
+
+@pytest.mark.parametrize("own", [{"kuberevive_check": {"changed": False}}, {"kuberevive_required": True}])
+def test_a_registered_result_or_a_switch_is_no_misspelt_requirement(own):
+    assert misspelt_requirements([own]) == []
