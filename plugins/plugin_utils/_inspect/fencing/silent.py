@@ -8,6 +8,8 @@ from dataclasses import dataclass, field
 from typing import NamedTuple
 from urllib.parse import parse_qs, parse_qsl
 
+from ..addons.addon_facts import ApiObject
+from ..applications.objects import is_pinned_to
 from ..lists import Listed, read_lists, why_unread
 from .power import Power
 from .running import Running
@@ -126,7 +128,7 @@ def parse(text: str, names: Sequence[str], others: frozenset[str]) -> dict[str, 
         }
         held = [_volume(row, own, foreign, attached.values()) for row in volumes]
         by_claim = {volume.claim: volume for volume in held}
-        pods = (_pod(line.partition(" ")[2], by_claim, recreating, own, foreign) for line in pod_list.lines)
+        pods = (_pod(line.partition(" ")[2], by_claim, recreating, name, own) for line in pod_list.lines)
         found[name] = SilentNode(
             boot=_one(node, "boot"),
             system_uuid=_one(node, "uuid"),
@@ -168,15 +170,15 @@ def _volume(row: _Row, own_names: set[str], other_nodes: frozenset[str], attache
     is_local = bool(places & own_names and not places & other_nodes) or bool("local" in row and len(places) == 1)
     claim = f"{_one(row, 'space')}/{_one(row, 'claim')}"
     name, modes = _one(row, "name"), set(row.get("mode", ()))
-    is_for_many = bool(modes & {"ReadWriteMany", "ReadOnlyMany"})
+    is_for_many = "ReadWriteMany" in modes or modes == {"ReadOnlyMany"}
     # ReadWriteOnce is enforced by the attachment. NFS, and a CSI driver such as that of NFS, attach nothing.
-    needs_no_attachment = ("driver" in row or "nfs" in row) and name not in attached and modes == {"ReadWriteOnce"}
+    needs_no_attachment = ("driver" in row or "nfs" in row) and name not in attached and "ReadWriteOnce" in modes
     is_shared = (is_for_many or needs_no_attachment) and not is_local and "path" not in row
     return HeldVolume(name, claim, is_local, not is_local and "path" in row, is_shared)
 
 
 def _pod(
-    query: str, by_claim: dict[str, HeldVolume], recreating: set[str], own_names: set[str], other_nodes: frozenset[str]
+    query: str, by_claim: dict[str, HeldVolume], recreating: set[str], node: str, own_names: set[str]
 ) -> HeldPod | None:
     row = parse_qs(query)
     if _one(row, "phase") in ("Succeeded", "Failed") or _one(row, "owner") == "Node" or "mirror" in row:
@@ -196,19 +198,32 @@ def _pod(
         is_tolerant=any(map(_tolerates, _tolerations(query))),
         is_awaited=owner == "ReplicaSet" and f"{space}/{_one(row, 'parent').rpartition('-')[0]}" in recreating,
         shares_storage=shares_claims and storage <= {"persistentVolumeClaim", *_FILE_SHARES},
-        is_pinned=_is_pinned(row, own_names, other_nodes),
+        is_pinned=is_pinned_to(_placement(query, node), own_names),
     )
 
 
-def _is_pinned(row: _Row, own_names: set[str], other_nodes: frozenset[str]) -> bool:
-    """Tell whether the pod's author has chosen its node: by nodeName, by a selector, or by a required affinity."""
-    # A scheduler sets nodeName through a binding, and so owns no field.
-    if "f:nodeName" in row.get("written", ()) or _one(row, "selected") in own_names:
-        return True
-    # Terms are alternatives, and the fields do not tell to which term a rule belongs. So only a single term counts.
-    names = set(row.get("among", ()))
-    has_one_rule = len(row.get("term", ())) == 1 and row.get("rule") == ["In"]
-    return has_one_rule and bool(names & own_names) and not names & other_nodes
+def _placement(query: str, node: str) -> ApiObject:
+    """Put the fields that say where a pod may run back into the shape of a pod."""
+    row = parse_qs(query)
+    terms: list[list[ApiObject]] = []
+    for name, value in parse_qsl(query):  # in the order of the API
+        if name == "term":  # a term with both kinds of rule counts as two, which pins less
+            terms.append([])
+        elif name == "subject":
+            terms[-1].append({"key": value, "operator": "", "values": []})
+        elif name == "rule":
+            terms[-1][-1]["operator"] = value
+        elif name == "among":
+            terms[-1][-1]["values"].append(value)
+    required = {"nodeSelectorTerms": [{"matchExpressions": rules} for rules in terms]}
+    return {
+        "metadata": {"managedFields": [{"fieldsV1": {"f:spec": row.get("written", [])}}]},
+        "spec": {
+            "nodeName": node,
+            "nodeSelector": {"kubernetes.io/hostname": _one(row, "selected")},
+            "affinity": {"nodeAffinity": {"requiredDuringSchedulingIgnoredDuringExecution": required}},
+        },
+    }
 
 
 def _tolerations(query: str) -> list[dict[str, str]]:

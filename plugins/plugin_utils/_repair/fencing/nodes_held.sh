@@ -33,7 +33,7 @@ for kr_node in $KR_ARG_NODES; do
     key=spec.tolerations.*.key operator=spec.tolerations.*.operator effect=spec.tolerations.*.effect
     seconds=spec.tolerations.*.tolerationSeconds phase=status.phase
     written=metadata.managedFields.*.fieldsV1.f:spec.@ selected=spec.nodeSelector.kubernetes.io/hostname'"
-    term=$kr_terms.@ rule=$kr_terms.matchExpressions.*.operator?key=kubernetes.io/hostname
-    rule=$kr_terms.matchFields.*.operator?key=metadata.name
+    term=$kr_terms.@ subject=$kr_terms.matchExpressions.*.key subject=$kr_terms.matchFields.*.key
+    rule=$kr_terms.matchExpressions.*.operator rule=$kr_terms.matchFields.*.operator
     among=$kr_terms.matchExpressions.*.values among=$kr_terms.matchFields.*.values"
 done

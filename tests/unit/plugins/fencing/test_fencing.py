@@ -349,3 +349,22 @@ def test_a_pod_whose_successor_waits_is_stranded_also_on_a_node_that_is_off_on_p
 def test_the_question_does_not_promise_to_move_a_pinned_pod(machine):
     refusal = refusal_of(silent(read(machine, pods=[pod("db-0", claim="data-db-0"), MANAGER])))
     assert "delete shop/instance-manager-1: the next one can only run on w1" in refusal.diff
+
+
+@pytest.mark.parametrize(
+    ("terms", "is_pinned"),
+    [
+        ([("In", "w1", "label-of-w2")], False),  # the label of a node need not be its name
+        ([("In", "w1"), ("In", "label-of-w2")], False),
+        ([("In", "w1"), ("In", "w1")], True),
+    ],
+)
+def test_a_pod_is_only_pinned_if_each_term_allows_no_other_node(machine, terms, is_pinned):
+    item = with_spec(DATABASE, affinity=affinity(*terms))
+    assert [held.is_pinned for held in held_by(machine, item, "ReadWriteOnce", True).pods] == [is_pinned]
+
+
+def test_an_attached_disk_that_many_may_only_read_is_not_shared_with_its_writer(machine):
+    disk = volume("pv-1", "files", csi={"driver": "disks"}, accessModes=["ReadWriteOnce", "ReadOnlyMany"])
+    facts = read(machine, pods=[WEB], persistentvolumes=[disk], volumeattachments=[attachment("pv-1")])
+    assert [held.shares_storage for held in facts.pods] == [False]
