@@ -68,7 +68,7 @@ _MORE = {
     "kubelet": ("churn",),
     "etcd": ("etcd_files", "etcd_content", "etcd_unseen"),
     "controllers": ("fields",),
-    "next_kubelet": ("boot", "boot_units", "boot_starts"),
+    "next_kubelet": ("boot", "boot_units", "boot_packages", "boot_starts"),
     "boot": (
         "packets",
         "boot_units",

@@ -235,12 +235,14 @@ kr_boot_images() {
 }
 
 # kr_boot_read_once PROGRAM PATH…: report when the running program started, and the files that it only read then.
+# Leave out a file that an update has brought: it has worked elsewhere.
 kr_boot_read_once() {
   kr_since "$1" || return 0
   kr_reader="$1 $KR_SINCE"
   shift
   for kr_f in "$@"; do
     [ -e "$kr_f" ] || continue
+    if kr_boot_is_new "$kr_f" && kr_boot_is_packaged "$kr_f"; then continue; fi
     kr_val read_once "$kr_reader $kr_f"
     KR_DATED=$KR_DATED$NL$kr_f
   done

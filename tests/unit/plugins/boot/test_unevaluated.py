@@ -171,3 +171,46 @@ def test_a_manifest_is_evaluated_once_the_kubelet_has_had_time_for_it(age, is_na
     path = "/etc/kubernetes/manifests/etcd.yaml"
     facts = {"lists": {"manifest": (f"etcd {NOW - 9000} {path}",)}, "stamps": {path: (NOW - age, 9)}, "read_at": NOW}
     assert ("may not have applied it" in unknown(with_boot(lab(), "m1", **facts))) == is_named
+
+
+USUAL_OF_KUBESPRAY = """podPidsLimit: -1
+kubeletCgroups: /system.slice/kubelet.service
+eventRecordQPS: 50
+maxParallelImagePulls: 1
+kubeReserved:
+  cpu: "100m"
+  ephemeral-storage: "500Mi"
+  pid: "1000"
+systemReserved:
+  cpu: "500m"
+  ephemeral-storage: "500Mi"
+"""
+
+
+@pytest.mark.parametrize(
+    ("old", "new"),
+    [
+        ("", USUAL_OF_KUBESPRAY),
+        ("nodeStatusUpdateFrequency: 0s", 'nodeStatusUpdateFrequency: "10s"'),
+        ("streamingConnectionIdleTimeout: 0s", "streamingConnectionIdleTimeout: 5m"),
+        ("", "serverTLSBootstrap: false\nmakeIPTablesUtilChains: true\npodPidsLimit: 4096"),
+    ],
+)
+def test_the_usual_settings_of_installers_pass(old, new):
+    cluster = with_text(lab(), CONFIG, old, new)
+    assert answer(cluster) == []
+    assert doubts(cluster) == ""
+
+
+def test_ciphers_without_the_one_that_http2_needs_do_not_pass():
+    strong = "tlsCipherSuites: [TLS_ECDHE_RSA_WITH_AES_256_GCM_SHA384"
+    assert "tlsCipherSuites" in doubts(with_text(lab(), CONFIG, "", f"{strong}]"))
+    assert doubts(with_text(lab(), CONFIG, "", f"{strong}, TLS_ECDHE_RSA_WITH_AES_128_GCM_SHA256]")) == ""
+
+
+@pytest.mark.parametrize(("is_packaged", "expected"), [("true", False), ("false", True)])
+def test_a_file_that_an_update_has_brought_passes(tmp_path, is_packaged, expected):
+    (tmp_path / "storage.conf").write_text("[storage]\n")
+    calls = f"kr_since() {{ KR_SINCE={NOW - 3600}; }}; kr_boot_is_new() {{ :; }}; "
+    calls += f"kr_boot_is_packaged() {{ {is_packaged}; }}; kr_boot_read_once crio {tmp_path}/storage.conf"
+    assert ("storage.conf" in unknown(probed(tmp_path, calls))) == expected
