@@ -141,6 +141,7 @@ def _role(role: str) -> str:
         for path in sorted((_ROOT / "roles" / role / "tasks").glob("*.yml"))
         for task in yaml.safe_load(path.read_text(encoding="utf-8"))
         for phase in task.get("vars", {}).get("survey_phases", ())
+        if phase in PHASES
     }
     rows = [
         (f"`{entry_points[phase]}`", _title(kind), _UNDO[undone_when(kind)])

@@ -13,7 +13,7 @@ from typing import Any
 from ansible import context
 from ansible.plugins.action import ActionBase
 
-from ..plugin_utils._actions.awaiting import await_applications
+from ..plugin_utils._actions.awaiting import await_api, await_applications
 from ..plugin_utils._actions.comparing.keeping import keep
 from ..plugin_utils._actions.evaluate import evaluate
 from ..plugin_utils._actions.judge_result import result_of
@@ -25,6 +25,7 @@ from ..plugin_utils._actions.reads.read import Scope
 from ..plugin_utils._actions.reporting import Published, Report, completed
 from ..plugin_utils._actions.screen import say
 from ..plugin_utils._actions.step_base import StepBase
+from ..plugin_utils._repair.kubelet.gate.put_off import PUT_OFF, put_off_hosts
 from ..plugin_utils._repair.plan import rank
 from ..plugin_utils._repair.step_report import Wait
 from ..plugin_utils._report.own_kubeconfig import expired_kubeconfigs
@@ -69,6 +70,10 @@ class ActionModule(StepBase):
             self.leave()
         if phases:
             self.store.put_note(_PHASES, {*(self.store.note(_PHASES) or ()), *phases})
+        put_off = set(self.store.note(PUT_OFF) or ())
+        if "kubelet" in phases:
+            put_off |= put_off_hosts(judgement) & set(scope.inside)
+            self.store.put_note(PUT_OFF, put_off)
         published = Published()
         if args.get("report_dir"):
             published = report.publish(Path(str(args["report_dir"])).expanduser(), self.store.spare_reports)
@@ -78,13 +83,15 @@ class ActionModule(StepBase):
         elif phases and self.store.note(_TOLD) is None:  # a role in a site's own playbook
             say_found(self.store, judgement, cluster, phases, self.batch)
         files = {"report": saved, "not_written": published.error}
-        return {**result, "changed": False, **result_of(judgement, report, phases), **files}
+        return {**result, "changed": False, **result_of(judgement, report, phases, put_off), **files}
 
     def _settled(self, scope: Scope) -> tuple[Judgement, Cluster]:
         """Evaluate, and with the option `wait` evaluate again while a failed health test may still pass."""
         began, start, awaited = datetime.now(timezone.utc), time.monotonic(), ""
-        judgement, cluster = evaluate(self, scope)
         seconds = 0 if scope.check_mode or self._task.delegate_to else int(self._task.args.get("wait") or 0)
+        if PUT_OFF in scope.phases:
+            return await_api(self, scope, scaled(seconds))
+        judgement, cluster = evaluate(self, scope)
         while seconds and time.monotonic() - start < (limit := scaled(proving.patience(judgement, cluster, seconds))):
             failures = proving.awaited(judgement.findings)
             if (symptom := failures[0].summary if failures else "an add-on is not ready yet") != awaited:

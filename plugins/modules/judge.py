@@ -17,6 +17,7 @@ options:
     description:
       - Return only the steps of these phases of a run; all by default.
       - V(functions) stands for the steps that repair a failed function of the cluster.
+      - V(put_off) stands for the repairs of kubelets that have waited for an API server. O(wait) then waits for one.
       - With V(causes), only those steps of the phases are returned that repair the cause of a failed step.
     type: list
     elements: str
@@ -197,6 +198,11 @@ may_change:
   type: bool
   returned: always
   version_added: 1.1.0
+has_put_off:
+  description: Whether the repair of a kubelet waits for an API server, which shows whether it would keep its pods.
+  type: bool
+  returned: always
+  version_added: 2.1.0
 awaits_api:
   description: Whether the repairs so far may still bring API servers or kubelets back.
   type: bool

@@ -1,4 +1,4 @@
-"""Wait at the end of a run while applications are coming back."""
+"""Wait while an API server or applications are coming back."""
 
 from __future__ import annotations
 
@@ -7,15 +7,31 @@ from datetime import datetime, timezone
 
 from .._repair.step_report import Wait
 from .._run.applications_wait import ApplicationsWait
+from .._run.settling import may_get_api
 from ..model import Cluster, Judgement
 from .evaluate import evaluate
 from .reads.read import Scope
 from .reads.workloads.applications_read import READ_AT
 from .step_base import StepBase
 
-__all__ = ["await_applications"]
+__all__ = ["await_api", "await_applications"]
 
 _PAUSE = 3  # seconds between two reads
+
+
+def await_api(work: StepBase, scope: Scope, seconds: int) -> tuple[Judgement, Cluster]:
+    """Inspect the control plane again until an API server works or none can be expected. Return the last evaluation."""
+    began, deadline = datetime.now(timezone.utc), time.monotonic() + seconds
+    judgement, cluster = evaluate(work, scope)
+    if not seconds or not may_get_api(judgement, cluster):
+        return judgement, cluster
+    work.say("wait", f"waiting up to {seconds} s for an API server, to test the pods before their kubelets restart")
+    while may_get_api(judgement, cluster) and time.monotonic() < deadline:
+        time.sleep(_PAUSE)
+        work.look_again(())
+        judgement, cluster = evaluate(work, scope)
+    work.store.add_wait(Wait(work.host, began, datetime.now(timezone.utc), "waited for an API server"))
+    return judgement, cluster
 
 
 def await_applications(

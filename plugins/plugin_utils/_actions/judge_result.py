@@ -8,6 +8,7 @@ from typing import Any
 
 from .._diagnose.views.leases import leaders
 from .._repair import registry
+from .._repair.kubelet.gate.put_off import put_off_hosts
 from .._repair.plan import rounds
 from .._repair.step_report import StepReport
 from .._repair.visits import order
@@ -22,12 +23,15 @@ __all__ = ["result_of"]
 _OTHERS = 20  # workers whose logs are kept: hundreds fail for the same reason
 
 
-def result_of(judgement: Judgement, shown: Report, phases: Sequence[str]) -> dict[str, Any]:
-    """Return the task's result. What is run comes from `judgement`, never from the forecast in `shown`."""
+def result_of(judgement: Judgement, shown: Report, phases: Sequence[str], put_off: Collection[str]) -> dict[str, Any]:
+    """Return the task's result. What is run comes from `judgement`, never from the forecast in `shown`.
+
+    put_off: the hosts whose kubelets were left for later, because no API server answered in their phase.
+    """
     cluster, (state, ending) = shown.cluster, shown.end
     findings = shown.judgement.findings
     return {
-        **_plan(judgement, cluster, phases, shown.inside),
+        **_plan(judgement, cluster, phases, shown.inside, put_off),
         **_waiting(judgement, cluster, shown.done, phases),
         "findings": [{"code": f.code, "host": f.host, "severity": f.severity} for f in findings],
         "critical": len(shown.judgement.critical),
@@ -48,9 +52,11 @@ def result_of(judgement: Judgement, shown: Report, phases: Sequence[str]) -> dic
     }
 
 
-def _plan(judgement: Judgement, cluster: Cluster, phases: Sequence[str], inside: Collection[str]) -> dict[str, Any]:
+def _plan(
+    judgement: Judgement, cluster: Cluster, phases: Sequence[str], inside: Collection[str], put_off: Collection[str]
+) -> dict[str, Any]:
     """Return the result fields that tell the playbooks which steps to run, and on which hosts."""
-    steps = [step for step in proving.steps_of(judgement, cluster, phases) if step.host in inside]
+    steps = [step for step in proving.steps_of(judgement, cluster, phases, put_off) if step.host in inside]
     per_host: dict[str, list[dict[str, Any]]] = {}
     for step in steps:
         alone = registry.KINDS[step.kind].is_alone(step.args)
@@ -60,6 +66,7 @@ def _plan(judgement: Judgement, cluster: Cluster, phases: Sequence[str], inside:
         "kinds": list(dict.fromkeys(step.kind for step in steps)),
         "rounds": rounds(steps),
         "order": order(judgement, leaders(cluster), {n.name for n in cluster.workers if not cluster.is_etcd_host(n)}),
+        "has_put_off": bool(put_off or put_off_hosts(judgement)),
         "refused": [to_plain(r) for r in judgement.refusals],
     }
 

@@ -14,6 +14,7 @@ from .._diagnose.starting import has_stalled
 from .._diagnose.views.leases import heartbeats
 from .._diagnose.workloads.addons import unserved
 from .._diagnose.workloads.answers import failed_questions
+from .._repair.kubelet.gate.put_off import PUT_OFF, second_turn
 from .._repair.phases import PHASE
 from .._repair.registry import KINDS
 from ..model import Cluster, Finding, Judgement, Step
@@ -67,8 +68,12 @@ def failing_hosts(cluster: Cluster, findings: Collection[Finding] = ()) -> list[
     return list(dict.fromkeys((*closed_hosts(cluster), *hosts)))
 
 
-def steps_of(judgement: Judgement, cluster: Cluster, phases: Collection[str]) -> list[Step]:
-    """Return the steps that the option `phases` of judge asks for."""
+def steps_of(
+    judgement: Judgement, cluster: Cluster, phases: Collection[str], put_off: Collection[str] = ()
+) -> list[Step]:
+    """Return the steps that the option `phases` of judge asks for. put_off: the hosts that get a second turn."""
+    if PUT_OFF in phases:
+        return second_turn(judgement, cluster, put_off)
     late = late_steps(judgement, cluster) if LAST_PHASE in phases else []
     steps = _with_starts(_cause_steps(judgement, cluster), judgement) if _CAUSES in phases else judgement.steps
     if cluster.asks_next_boot and phases:  # these repairs are made in several passes

@@ -21,6 +21,7 @@ from .._diagnose.starting import (
     repeats,
 )
 from .._diagnose.views.leases import names_of, unelected
+from .._diagnose.views.working_apiservers import serving
 from .._diagnose.workloads.addons import awaited, unserved
 from .._diagnose.workloads.roles import role_of, workload_of
 from .._inspect.apiserver.apiserver import ApiserverFacts
@@ -38,6 +39,7 @@ __all__ = [
     "has_repaired",
     "is_still",
     "is_unproven_yet",
+    "may_get_api",
     "others_may_settle",
     "repaired",
     "starts_addon",
@@ -148,6 +150,18 @@ def awaits_api(judgement: Judgement, cluster: Cluster) -> bool:
     ):
         return False
     return any(each.settling for each in expected(judgement.findings, cluster))
+
+
+def may_get_api(judgement: Judgement, cluster: Cluster) -> bool:
+    """Tell whether no API server works, but one may come after this run's repairs, at the end of its back-off."""
+    if serving(cluster) or awaits_restore(judgement):
+        return False
+    changed = {host for (__, host), state in cluster.attempts.items() if state == "done"}
+    critical = {finding.id for finding in judgement.critical}
+    final = (no for no in judgement.refusals if not no.later)
+    blocked = {no.host for no in final if any(f"{code}@{no.host}" in critical for code in no.codes)}
+    has_candidate = any(node.reachable and node.name not in blocked for node in cluster.masters)
+    return has_candidate and any(node.name in changed for node in cluster.control_plane)
 
 
 def stuck(findings: tuple[Finding, ...], done: Collection[tuple[str, str]] = (), phases: Collection[str] = ()) -> str:

@@ -7,6 +7,7 @@ from dataclasses import replace
 from ..._inspect.etcd.etcd import EtcdFacts
 from ..._inspect.etcd.etcd_log import Blocked
 from ...model import Cluster, Finding, Node, facts_of
+from ..kubelet.gate.gate import is_harmless
 from ..kubelet.kubelet_start_plan import plan_own_start
 from ..registry import Conditions, Planned, Restarts, StepKind, Undoing
 from .etcd_start import unheld_of_etcd
@@ -23,7 +24,7 @@ def _plan(node: Node, cluster: Cluster, findings: tuple[Finding, ...]) -> Planne
     sh = {"data_dir": facts.data_dir, "wal_dir": facts.wal_dir, "user": facts.blocked.user, "unit": facts.unit}
     unheld = unheld_of_etcd(node, cluster)  # also without a restart: etcd is tried again and again
     kubelet = node.kubelet
-    restart = not facts.unit and kubelet is not None and kubelet.healthy
+    restart = not facts.unit and kubelet is not None and kubelet.healthy and is_harmless(node, cluster)
     if restart:
         plan_own_start(node, cluster, ())
     sh["healthz"] = kubelet.healthz_at if restart and kubelet is not None else ""

@@ -5,6 +5,7 @@ from __future__ import annotations
 import json
 from dataclasses import replace
 from datetime import timedelta
+from unittest.mock import Mock
 
 import pytest
 from builders.admitting import NOTEBOOK, RELABELLED, UNTESTED, admission_of, with_admission
@@ -12,6 +13,7 @@ from builders.captured import captured, changed
 from builders.next_boot import lab, with_text
 from builders.work import Work
 
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._actions import awaiting
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._actions.evaluate import READS, Known, Scope
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._inspect.kubelet.admission import Admission, LocalPod
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._repair import registry
@@ -19,10 +21,18 @@ from ansible_collections.kuberevive.cluster.plugins.plugin_utils._repair.apiserv
     kubelet_reset_args,
 )
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._repair.kubelet.gate.gate import check_kubelets
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._repair.kubelet.gate.put_off import (
+    PUT_OFF,
+    put_off_hosts,
+)
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._repair.predict import predict
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._repair.undo import run_undo
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._repair.undo.undo import Undo
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._repair.visits import order
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._repair.work import StepRefused
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._run.judgement import judged, with_consents
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._run.proving import steps_of
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._run.settling import may_get_api
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils.codec import from_untrusted, to_plain
 
 registry.load()
@@ -204,6 +214,69 @@ def test_with_expired_certificates_the_question_waits_for_the_renewal():
     with pytest.raises(registry.Refuse, match="may end research/notebook") as refused:
         gate("kubelet_credential", replace(cluster, attempts={("certs_renew", "m1"): "done"}))
     assert refused.value.consent == "node.restart_kubelet"
+
+
+def expired_under_running_pods():
+    """All certificates have expired, but no machine has rebooted."""
+    cluster = captured("current", "power-loss")
+    for node in cluster.nodes:
+        cluster = changed(cluster, node.name, "kubelet", running=True, healthz="ok", active="active", enabled="enabled")
+    return with_admission(cluster, UNTESTED, "m1", "m2", "m3", "w1")
+
+
+def just_renewed():
+    """The same when the kubelets have their turn: no API server is back yet."""
+    cluster = expired_under_running_pods()
+    cluster = predict(cluster, [step for step in judged(cluster).steps if step.phase in ("host", "pki")])
+    return replace(cluster, predicted=frozenset(), attempts=dict.fromkeys(cluster.predicted, "done"))
+
+
+def test_expired_kubelets_with_running_pods_are_put_off_until_the_controllers_have_their_turn():
+    first = judged(expired_under_running_pods())
+    assert not any(refusal.consent for refusal in first.refusals)
+    assert {"m1", "w1"} <= put_off_hosts(judged(just_renewed())) <= set(order(first)["controllers"])
+
+
+@pytest.mark.parametrize(
+    ("admission", "hosts", "attempts", "kinds"),
+    [
+        (FITTING, ["w1"], {}, ["kubelet_credential", "kubelet_start"]),
+        (FITTING, ["w1"], {("kubelet_start", "w1"): "done"}, ["kubelet_credential", "kubelet_start"]),
+        (FITTING, ["w1"], {("kubelet_credential", "w1"): "failed", ("kubelet_start", "w1"): "done"}, []),
+        (FITTING, [], {}, []),
+        (RELABELLED, ["w1"], {}, []),
+    ],
+)
+def test_the_second_turn_makes_the_harmless_repairs_that_were_put_off(admission, hosts, attempts, kinds):
+    cluster = replace(with_admission(expiring("client"), admission), attempts=attempts)
+    assert [step.kind for step in steps_of(judged(cluster), cluster, [PUT_OFF], hosts)] == kinds
+
+
+def test_the_second_turn_waits_until_an_api_server_works(monkeypatch):
+    clusters = [just_renewed(), just_renewed(), replace(healthy(), attempts={("certs_renew", "m1"): "done"})]
+    answers = iter([(judged(cluster), cluster) for cluster in clusters])
+    monkeypatch.setattr(awaiting, "evaluate", lambda work, scope: next(answers))
+    monkeypatch.setattr(awaiting, "_PAUSE", 0)
+    work = Mock()
+    assert awaiting.await_api(work, Scope("nothing", {}, {}), 360)[1] is clusters[-1]
+    assert work.look_again.call_count == 2
+
+
+def test_no_api_server_is_awaited_unless_the_control_plane_was_repaired():
+    cluster = replace(just_renewed(), attempts={("service_start", "w1"): "done"})
+    assert not may_get_api(judged(cluster), cluster)
+
+
+def test_a_restore_cannot_wait_for_an_api_so_its_question_names_the_pods_at_once():
+    with pytest.raises(registry.Refuse, match="may end research/notebook") as refused:
+        gate("etcd_quorum_restore", with_admission(healthy(), UNTESTED, "m1"), "m1", others={}, rivals={})
+    assert not refused.value.later
+
+
+@pytest.mark.parametrize(("admission", "restarts"), [(FITTING, True), (UNTESTED, False)])
+def test_etcd_gets_its_data_back_without_a_restart_that_would_need_a_question(admission, restarts):
+    cluster = with_admission(healthy(), admission, "m1")
+    assert registry.KINDS["etcd_data_owner"].plan(cluster.node("m1"), cluster, ()).args["restart"] is restarts
 
 
 def edited(line):

@@ -29,6 +29,8 @@ _REWRITING = ("kubelet_config", "kubelet_flags", "kubelet_flags_file", "kubelet_
 _RESTORING = ("named_file", "kubelet_resolver")
 # After these, the kubelet admits its pods as soon as an API server answers, whether it is restarted again or not.
 _STARTING = ("kubelet_start", "etcd_hold")
+# The phases whose steps can wait for an API server (put_off.py). Other steps ask all their questions at once.
+_WAITING = ("kubelet", "apiserver", "controllers", "kubelet_serving")
 
 
 class Passed(NamedTuple):
@@ -51,6 +53,8 @@ class _Start(NamedTuple):
     doubts: Doubts
     # The step goes ahead if the pods cannot be tested, because to wait would do more harm.
     is_urgent: bool = False
+    # The run may bring an API server back without this step, and test the pods then.
+    can_wait: bool = False
 
 
 def check_kubelets(kind: StepKind, node: Node, cluster: Cluster, args: Mapping[str, Any]) -> Passed:
@@ -85,7 +89,7 @@ def _start_by(kind: StepKind, node: Node, cluster: Cluster, args: Mapping[str, A
     is_rewritten = kind.kind in _REWRITING or any(cluster.would(name, node.name) for name in _REWRITING)
     is_restored = kind.kind in _RESTORING or any(cluster.would(name, node.name) for name in _RESTORING)
     doubts = Doubts() if only_starts or is_rewritten else _doubts(node, cluster, restores_files=is_restored)
-    return _Start(node, is_running(node, "kubelet"), doubts, is_urgent=kind.holds)
+    return _Start(node, is_running(node, "kubelet"), doubts, is_urgent=kind.holds, can_wait=kind.phase in _WAITING)
 
 
 def _doubts(node: Node, cluster: Cluster, *, restores_files: bool = False) -> Doubts:
@@ -115,7 +119,7 @@ def _decide(host: str, cluster: Cluster, starts: Iterable[_Start], questions: li
         if untested and CONSENT not in cluster.allow and awaits_renewal(cluster):
             reason = f"the running pods of {node.name} cannot be tested before the control plane has new certificates"
             raise Refuse(f"{reason}: renew these first, or allow {CONSENT}", later=True)
-        is_provisional |= bool(untested)
+        is_provisional |= bool(untested) and start.can_wait
         for reason, lost in _harms(start, cluster, admission, untested):
             reasons.append(reason)
             losses += lost

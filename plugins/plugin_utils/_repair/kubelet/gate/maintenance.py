@@ -13,11 +13,11 @@ from ....model import Cluster, Node, once
 from ...binding import bind
 from ...registry import KINDS, Refuse
 
-__all__ = ["GATE", "maintenance_questions", "was_restored"]
+__all__ = ["END_MAINTENANCE", "GATE", "maintenance_questions", "was_restored"]
 
 # Takes the place of the kind of step in a bound consent, so that one yes covers all steps that start this kubelet.
 GATE = "kubelet"
-_END_MAINTENANCE, _REGISTER = "node.end_maintenance", "node.register"
+END_MAINTENANCE, _REGISTER = "node.end_maintenance", "node.register"
 
 
 def maintenance_questions(node: Node, cluster: Cluster) -> Iterator[Refuse]:
@@ -31,7 +31,7 @@ def maintenance_questions(node: Node, cluster: Cluster) -> Iterator[Refuse]:
     if there is not None:
         if there.is_cordoned and stopped:
             reason = f"{node.name} is cordoned and has {names} stopped, so somebody may be working on it"
-            yield _question(reason, _END_MAINTENANCE, node)
+            yield _question(reason, END_MAINTENANCE, node)
     elif beats is not None and beats.listed:
         if not was_restored(cluster) and not wrong_cluster(cluster):
             reason = (
@@ -44,7 +44,7 @@ def maintenance_questions(node: Node, cluster: Cluster) -> Iterator[Refuse]:
             f"{node.name} has {names} stopped, and no pod of an application, so somebody may have drained it. No API"
             " server tells yet whether it is cordoned"
         )
-        yield _question(reason, _END_MAINTENANCE, node, later=True)
+        yield _question(reason, END_MAINTENANCE, node, later=True)
 
 
 @once

@@ -1,0 +1,32 @@
+"""Give a second turn to the repairs of kubelets that the gate puts off until an API server answers. Pure.
+
+Kubelets are repaired before API servers. So the pods of a running kubelet often cannot be tested in its own phase,
+although the same run brings an API server back afterwards.
+"""
+
+from __future__ import annotations
+
+from collections.abc import Collection
+
+from ....model import Cluster, Judgement, Step
+from ...registry import KINDS
+from .gate import CONSENT
+from .maintenance import END_MAINTENANCE
+
+__all__ = ["PUT_OFF", "put_off_hosts", "second_turn"]
+
+# What the option `phases` of judge calls that turn.
+PUT_OFF = "put_off"
+
+
+def put_off_hosts(judgement: Judgement) -> set[str]:
+    """Return the hosts with a question that the answer of an API server may make needless."""
+    return {no.host for no in judgement.refusals if no.later and no.consent in (CONSENT, END_MAINTENANCE)}
+
+
+def second_turn(judgement: Judgement, cluster: Cluster, hosts: Collection[str]) -> list[Step]:
+    """Return the untried steps of the kubelets' phase on these hosts, and the starts that must follow them."""
+    own = [step for step in judgement.steps if step.phase == "kubelet" and step.host in hosts]
+    untried = [step for step in own if (step.kind, step.host) not in cluster.attempts]
+    following = {(KINDS[step.kind].then, step.host) for step in untried}
+    return [step for step in own if step in untried or (step.kind, step.host) in following]
