@@ -1,10 +1,10 @@
-says: All machines have other addresses, so etcd has no quorum. One consent moves them, and each member keeps its ID and its data.
+says: All machines have other addresses, so etcd has no quorum. With consent they are moved, and each member keeps its ID and its data.
 profile: current
 breaks:
   - {fault: host.network_renumbered}
 moved: [m1, m2, m3, w1]
 settle: 40
-allow: [host.addresses_move]
+allow: [host.addresses_move, node.restart_kubelet] # applications run, and no API server answers
 finds:
   host.address_changed: [m1, m2, m3, w1]
 follows: ["apiserver.*", "controllers.*", "node.*", "*.crash_loop_backoff", etcd.member_unreachable, kubelet.endpoint_unreachable]

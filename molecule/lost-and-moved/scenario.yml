@@ -7,7 +7,7 @@ breaks:
   - {fault: host.reinstalled}
   - {fault: host.network_renumbered, at: [m1, w1]}
 moved: [m1, w1]
-allow: ["backup.restore={backup}", host.addresses_move]
+allow: ["backup.restore={backup}", host.addresses_move, node.restart_kubelet] # applications run, and no API server answers
 finds:
   kubelet.node_reset: [m1]
   host.address_changed: [w1]

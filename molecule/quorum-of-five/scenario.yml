@@ -3,7 +3,7 @@ profile: current
 topology: 5+0
 breaks:
   - {fault: etcd.quorum_lost, at: [m1, m3, m4]}
-allow: [etcd.quorum_restore=m2]
+allow: [etcd.quorum_restore=m2, node.restart_kubelet] # applications run, and no API server answers
 finds:
   etcd.member_data_lost: [m1, m3, m4]
 follows: ["apiserver.*", "controllers.*", "node.*", etcd.quorum_lost, etcd.start_unsafe, etcd.member_unreachable]

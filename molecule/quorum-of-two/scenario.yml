@@ -8,7 +8,7 @@ breaks:
   - {fault: etcd.leader_moved, at: [m1]}
   - {fault: etcd.quorum_lost, at: [m2]}
   - {fault: host.backup_disk_small}
-allow: [etcd.quorum_restore=m1]
+allow: [etcd.quorum_restore=m1, node.restart_kubelet] # applications run, and no API server answers
 finds:
   etcd.member_data_lost: [m2]
 follows: ["apiserver.*", "controllers.*", "node.*", etcd.quorum_lost, etcd.start_unsafe, etcd.member_unreachable]

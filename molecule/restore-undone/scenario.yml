@@ -5,7 +5,7 @@ profile: current
 topology: 2+0
 breaks:
   - {fault: etcd.quorum_lost, at: [m2]}
-allow: [etcd.quorum_restore=m1]
+allow: [etcd.quorum_restore=m1, node.restart_kubelet] # applications run, and no API server answers
 settings: {kuberevive_undo: [etcd_quorum_restore]}
 finds:
   etcd.member_data_lost: [m2]

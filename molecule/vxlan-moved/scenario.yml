@@ -5,7 +5,7 @@ layout: vxlan
 topology: 1+1
 user: ops
 moved: [m1, w1]
-allow: [host.addresses_move, network.open_path]
+allow: [host.addresses_move, network.open_path, node.restart_kubelet] # applications run, and no API server answers
 finds:
   host.address_changed: [m1, w1]
 steps:
