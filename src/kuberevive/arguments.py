@@ -6,7 +6,7 @@ import argparse
 import os
 from collections.abc import Iterator, Mapping, Sequence
 from dataclasses import dataclass
-from typing import Any, NoReturn
+from typing import Any
 
 from ansible import constants
 from ansible.cli.playbook import PlaybookCLI
@@ -15,19 +15,10 @@ from ansible_collections.kuberevive.cluster.plugins.plugin_utils._run.rerun impo
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._run.variables import consents_in
 from kuberevive.addresses import login
 from kuberevive.commands import Command, UsageError, named
+from kuberevive.own_options import parser_of, refuse
 from kuberevive_run.directory import inventory_of
 
 __all__ = ["Request", "has_default_inventory", "read"]
-
-_COMMON = """\
-the most useful options of ansible-playbook (all others work, too):
-  -i INVENTORY        an inventory file, or a directory from make-inventory
-  --check             show what would be done, and change nothing
-  -l HOSTS            change only these hosts
-  -u USER, -b, -K     log in as this user; use sudo; ask for its password
-  --private-key FILE  the SSH key
-  -e NAME=VALUE       set a variable, such as kuberevive_time_factor=3
-  -v                  print every task, and the report in full"""
 
 
 @dataclass(frozen=True)
@@ -54,12 +45,12 @@ class Request:
 
 def read(command: Command, words: Sequence[str]) -> Request:
     """Parse a subcommand's arguments, or raise UsageError. With --help, print the help and exit."""
-    ours = _parser(command)
+    ours = parser_of(command)
     own, rest = ours.parse_known_args(words)
     command = named("repair-reboot") if own.repair else command
     cli = PlaybookCLI(["ansible-playbook"])
     cli.init_parser()
-    cli.parser.error = _refuse
+    cli.parser.error = refuse
     flags = {}
     for action in cli.parser._actions:
         action.default = None  # so that only what was given is passed on
@@ -92,44 +83,6 @@ def _check_deadline(within: str, addresses: Sequence[str]) -> None:
             "--within needs an inventory (-i), because the search for the nodes may take all the time: "
             "kuberevive make-inventory writes one"
         )
-
-
-def _refuse(message: str) -> NoReturn:
-    raise UsageError(f"{message} (see --help)")
-
-
-def _parser(command: Command) -> argparse.ArgumentParser:
-    parser = argparse.ArgumentParser(
-        f"kuberevive {command.name}",
-        "%(prog)s [[USER@]ADDRESS[:PORT] ... | -i INVENTORY] [OPTION ...]",
-        f"{command.summary[0].upper()}{command.summary[1:]}.",
-        _COMMON,
-        formatter_class=argparse.RawDescriptionHelpFormatter,
-        allow_abbrev=False,
-    )
-    parser.error = _refuse  # type: ignore[method-assign]  # its own prints the usage, and exits
-    parser.set_defaults(run=None, output=None, repair=False, evidence=None, save_evidence=False)
-    add = parser.add_argument
-    add("--allow", action="append", default=[], metavar="NAME", help="consent to a repair that the report names")
-    yes = "switch the cluster off without asking" if command.name == "shutdown" else "never ask; this gives no consent"
-    add("--yes", "-y", action="store_true", help=yes)
-    add("--json", action="store_true", help="print the result as JSON, and all else to stderr")
-    add("--accept-host-keys", action="store_true", help="trust SSH host keys that are not known yet")
-    if command.name == "diagnose":
-        add("--save-evidence", action="store_true", help="also save facts and logs as evidence-RUN.tar.gz")
-        add("--evidence", metavar="FILE", help="diagnose such an archive instead of a cluster")
-    if command.name == "rollback":
-        add("--run", metavar="ID", help="the run to undo, as kuberevive runs lists it")
-    if command.name == "check-reboot":
-        add("--repair", action="store_true", help="make what works now last; restarts nothing")
-    if command.name == "shutdown":
-        add("--within", metavar="TIME", help="be off by then, such as 120s; checks nothing, and needs --yes")
-        add("--back-on", metavar="DAY", help="check the certificates for this day: 2027-03-01, or 14d")
-        add("--force", action="store_true", help="skip the checks and the backup, and stop despite warnings")
-    if command.output:
-        what = ", or DIRECTORY/ to get the cluster's settings, too" if command.name == "make-inventory" else ""
-        add("--output", "-o", metavar="FILE", help=f"the file to write{what}")
-    return parser
 
 
 def _consents(allowed: Sequence[str], extra_vars: Sequence[str]) -> list[str]:

@@ -18,6 +18,7 @@ from ansible.release import __version__ as core_version
 
 from kuberevive import process
 from kuberevive.commands import COLLECTION, Command, UsageError, named, overview
+from kuberevive.own_options import parser_of
 
 __all__ = ["main"]
 
@@ -68,6 +69,7 @@ def main(argv: Sequence[str] | None = None) -> int:
 def _run(command: Command, words: Sequence[str]) -> dict[str, Any]:
     """Run a subcommand, and return the outcome that --json prints."""
     began = time.time()
+    parser_of(command).parse_known_args(words)  # --help ends here, before the slow imports
     from ansible.errors import AnsibleError  # noqa: PLC0415
 
     try:  # not earlier, because importing Ansible checks the locale and reads its configuration

@@ -29,9 +29,10 @@ def test_each_playbook_has_a_command_and_those_that_repair_ask() -> None:
     assert {each.playbook for each in COMMANDS.values() if each.repairs} == repairing
 
 
-def test_the_help_loads_no_checks_and_no_facts() -> None:
+@pytest.mark.parametrize("words", [["--help"], ["recover", "--help"]])
+def test_the_help_loads_no_checks_and_no_facts(words: list[str]) -> None:
     env = {**os.environ, "PYTHONPATH": f"{ROOT}/src:{ROOT}/collections"}
-    argv = [sys.executable, "-X", "importtime", "-m", "kuberevive", "--help"]
+    argv = [sys.executable, "-X", "importtime", "-m", "kuberevive", *words]
     imports = subprocess.run(argv, env=env, capture_output=True, text=True, check=True).stderr
     assert "kuberevive.commands" in imports
     assert "._diagnose" not in imports
