@@ -7,7 +7,6 @@ import re
 import shutil
 import signal
 import sys
-import tempfile
 import time
 from collections.abc import Callable
 from configparser import ConfigParser
@@ -22,7 +21,7 @@ import ansible_runner
 from ansible.config.manager import find_ini_config_file
 
 from kuberevive_run import inputs, reports
-from kuberevive_run.artifacts import create, prune
+from kuberevive_run.artifacts import create, prune, scratch
 from kuberevive_run.jobs import Job, Settings
 from kuberevive_run.lock import Held, hold
 from kuberevive_run.outcome import Result, State
@@ -154,7 +153,7 @@ def _preflight(task: Task) -> str:
 def _dry(task: Task, **changes: Any) -> str:
     """Start Ansible with these changes to a run's arguments, and keep no artifacts. Return why it failed, if it did."""
     watch = _Watch(time.monotonic() + task.job.time_limit, str, task.job.time_limit)
-    with tempfile.TemporaryDirectory(prefix=".check-", dir=task.settings.state_dir) as directory:
+    with scratch(task.settings.state_dir) as directory:
         artifacts = Path(directory, "artifacts", "check")
         runner = ansible_runner.run(**{**_arguments(task, artifacts, watch), **changes})
         why = watch.why or watch.failed.removeprefix("localhost: ").removeprefix("Nothing was done: ")

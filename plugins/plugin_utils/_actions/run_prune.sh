@@ -16,9 +16,11 @@ kr_moved_by() {
 # kr_is_run_file NAME: succeed if runs give that name to an entry of their directory.
 kr_is_run_file() {
   case $1 in
-    .byte | files | files.part | format | journal | objects | sha256 | written | *.json) ;;
+    .byte | files | files.part | format | journal | objects | sha256 | written) ;;
+    addon-*.json | etcd-record-*.json | extension-apiserver-authentication.json | kubeadm-config.json) ;;
+    node-*.json | pod-*.json | secret-*.json | volumeattachment-*.json) ;;
     etcd-copy | etcd-member.sha256 | etcd-owners | etcd-snapshot.db | etcd-snapshot.db.part*) ;;
-    firewall-close* | image-*.tar | unfinished-* | work | work.[0-9]*) ;;
+    firewall-close* | image-*.tar | unfinished-* | work | work.*[0-9]) ;;
     *) return 1 ;;
   esac
 }
@@ -136,7 +138,7 @@ kr_remove_workplaces() {
   kr_private /var/lib/kuberevive || return 0
   for kr_left in /var/lib/kuberevive/.restore-????????T??????Z-???????? \
     /var/lib/kuberevive/.images-????????T??????Z-????????; do
-    [ -d "$kr_left" ] || continue
+    [ -d "$kr_left" ] && [ "${kr_left%"$KR_RUN"}" = "$kr_left" ] || continue
     rm -rf "$kr_left" && kr_note "removed $kr_left, which an interrupted run had left"
   done
 }

@@ -353,10 +353,11 @@ kr_put_via() {
   kr_unstage
 }
 
-# kr_remove_orphans PATH…: remove the temporary files whose name ends with the id of a process that is gone.
+# kr_remove_orphans PATH…: remove the temporary files NAME.PID whose process is gone. NAME may begin with a dot.
 kr_remove_orphans() {
   for kr_orphan in "$@"; do
     case ${kr_orphan##*.} in '' | *[!0-9]*) continue ;; esac
+    case ${kr_orphan##*/} in ?*.*.*) continue ;; esac
     kill -0 "${kr_orphan##*.}" 2>/dev/null || rm -rf "$kr_orphan"
   done
 }

@@ -230,3 +230,11 @@ def test_a_write_removes_what_a_killed_step_had_staged(shell: list[str], tmp_pat
         (folder / name).touch()
     run(shell, tmp_path / "vault", f"echo new | kr_put {folder}/key 600 {os.getuid()}")
     assert set(os.listdir(folder)) == {*of_others, "key"}
+
+
+def test_put_removes_only_the_temporary_files_of_killed_steps(shell: list[str], tmp_path: Path) -> None:
+    others = {".kuberevive.conf.20270109", ".kuberevive.notes"}
+    for name in (*others, ".kuberevive.99999999"):
+        (tmp_path / name).touch()
+    run(shell, tmp_path / "vault", f"printf new | kr_put {tmp_path}/key 600 $(id -u):$(id -g)")
+    assert {path.name for path in tmp_path.glob(".kuberevive.*")} == others

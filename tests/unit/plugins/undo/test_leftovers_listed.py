@@ -21,7 +21,7 @@ CANDIDATE = r"/kuberevive|systemd-run|workplace\(|place_for\(|KR_BACKUP|kr_v/|kr
 # How the code writes the name of a run. The functions of run_prune.sh take that name as $1.
 RUN = r"\$KR_RUN|\$\{KR_RUN:\?\}|\{[\w.]*run_id\}|\?{8}T\?{6}Z-\?{8}|^\*$|^\$1$"
 # The names of these files come from an argument. Their callers give each a name that ends with .json.
-NAMED_BY_CALLER = {"$KR_ARG_SAVED_AS", "$kr_name", "$1", "$2", "$kr_list"}
+NAMED_BY_CALLER = {"$KR_ARG_SAVED_AS", "$kr_name", "$kr_name.json", "$1", "$2", "$kr_list"}
 
 
 @cache

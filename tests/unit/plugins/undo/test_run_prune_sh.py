@@ -167,7 +167,9 @@ def test_runs_that_are_newer_than_the_clock_do_not_push_out_the_last_run(shell: 
     assert sorted(os.listdir(tmp_path / "vault")) == [RUNS[0], RUNS[1], RUNS[-1]]
 
 
-@pytest.mark.parametrize("name", ["notes.txt", "etcd-snapshot.db.bak", ".keep", "my copy"])
+@pytest.mark.parametrize(
+    "name", ["notes.txt", "etcd-snapshot.db.bak", ".keep", "my copy", "all-pods.json", "work.1.txt"]
+)
 def test_a_run_directory_with_the_file_of_an_operator_stays_whole(shell: list[str], tmp_path: Path, name: str) -> None:
     annotated = tmp_path / "vault" / RUNS[0]
     (annotated / "files").mkdir(parents=True)
@@ -182,9 +184,9 @@ def test_the_temporary_directories_of_killed_repairs_are_removed(shell: list[str
     vault = tmp_path / "vault"
     left = [f".restore-{RUNS[0]}", f".images-{RUNS[0]}"]
     # A backup may run beside a repair.
-    others = [f".backup-{RUNS[0]}", ".restore-notes"]
+    others = [f".backup-{RUNS[0]}", ".restore-notes", f".restore-{RUNS[1]}"]
     for name in (*left, *others):
         (vault / name).mkdir(parents=True)
     answer = step(shell, tmp_path, "run_prune.sh", run=RUNS[1], keep="10", mib="2048")
-    assert sorted(os.listdir(vault)) == others
+    assert set(os.listdir(vault)) == set(others)
     assert len(answer.lines) == len(left)
