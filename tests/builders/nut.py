@@ -30,6 +30,7 @@ def stubbed(folder: Path, kuberevive: str | None, nodes: str = "") -> dict[str, 
 
     `kuberevive` then runs that sh; None: only the caller's PATH has it. `nodes` is the list for the fallback. The stub
     of ssh runs its command here: the node "begun" is taking its steps, "own" is this machine, and "dead" is off.
+    "planned" has steps without a deadline. "killed" and "unstarted" have the steps' files, but no unit that runs.
     """
     (folder / "calls").write_text("")
     (folder / "nodes").write_text(nodes)
@@ -41,7 +42,10 @@ def stubbed(folder: Path, kuberevive: str | None, nodes: str = "") -> dict[str, 
     tool(folder / "places", "poweroff", f'echo "poweroff $NODE" >>{folder}/calls')
     tool(folder / "places", "sudo", 'shift; exec "$@"')
     tool(folder / "places", "ssh", _SSH)
-    (folder / "begun").mkdir(exist_ok=True)
+    tool(folder / "places", "systemctl", "case $NODE in begun | planned) echo active ;; killed) echo failed ;; esac")
+    for node, has_deadline in {"begun": "true", "planned": "''", "killed": "true", "unstarted": "true"}.items():
+        (folder / node / "run1").mkdir(parents=True, exist_ok=True)
+        (folder / node / "run1/steps").write_text(f"KR_ARG_HARD={has_deadline}\n")
     places = {"/run/systemd/system": str(folder), "/run/kuberevive/shutdown": f"{folder}/\\$NODE"}
     for name in ("kuberevive-ups", "doshutdown"):
         text = re.sub("^PLACES=.*", f"PLACES={folder}/places:/usr/bin:/bin", (_HOOKS / name).read_text(), flags=re.M)

@@ -57,6 +57,24 @@ def test_after_a_failure_the_other_nodes_get_a_plain_poweroff_and_this_machine_h
     assert "plain poweroff" in done.logged
 
 
+def test_only_running_steps_with_a_deadline_spare_a_node_the_plain_poweroff(tmp_path):
+    done = run(tmp_path, "kuberevive-ups", "3s", kuberevive="exit 2", nodes="begun\nplanned\nkilled\nunstarted\n")
+    assert {call.split()[1] for call in done.calls if call.startswith("poweroff")} == {"planned", "killed", "unstarted"}
+
+
+@pytest.mark.parametrize(
+    "word", ["-Cv", "-DC", "-vCD", "-check", "--Check", "\N{EN DASH}check", "--dry-run", "--version"]
+)
+def test_a_check_in_another_spelling_powers_nothing_off_although_it_fails(tmp_path, word):
+    calls = run(tmp_path, "kuberevive-ups", "1s", "-i", "hosts", word, kuberevive="exit 2").calls
+    assert calls == [f"kuberevive shutdown --within 1s -i hosts {word}"]
+
+
+@pytest.mark.parametrize("words", [["-i", "/check"], ["-vi/etc/Cluster"], ["-u", "check"], ["--user=check"]])
+def test_a_value_is_not_taken_for_a_check(tmp_path, words):
+    assert run(tmp_path, "kuberevive-ups", "2m", *words).calls[-1] == "shutdown -h now"
+
+
 @pytest.mark.parametrize(
     ("site", "logged"),
     [
