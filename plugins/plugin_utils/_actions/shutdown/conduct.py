@@ -21,7 +21,7 @@ from ..._run.rerun import mention
 from ..._transport.waiting import scaled
 from ...codec import to_plain
 from .crew import Crew, Host
-from .order import Step, ends, lacking, step_of, steps_for
+from .order import Step, ends, lacking, last_round, step_of, steps_for
 from .roll import PodFacts, Roll
 from .survey import Container, Survey
 from .turns import Turn, sidecar_places, turns, virtual_machines
@@ -30,6 +30,7 @@ __all__ = ["Conductor", "Wish"]
 
 _PATIENCE = 60  # seconds for the surveys, without a deadline
 _ALONE = 240  # seconds for which a node waits for a lost controller, and the controller for a lost node
+_LINGERING = 240  # seconds for which planned work waits for a host that has begun to power off
 _PAUSE, _OWN_PAUSE = 1, 4  # seconds between the release of the power-off and its beginning
 _MACHINE_ID = Path("/etc/machine-id")
 
@@ -117,7 +118,8 @@ class Conductor:
         """Map the UID of each pod that is known by now to its turn."""
         surveys, known = self.surveys, self._turns_by_surveys
         if len(surveys) not in known:
-            known[len(surveys)] = turns(surveys, self._facts, self._wish.storage, self._wish.central)
+            last = last_round(self._steps) if self._steps else None
+            known[len(surveys)] = turns(surveys, self._facts, self._wish.storage, self._wish.central, last)
         return known[len(surveys)]
 
     def _by_step(self, surveys: Iterable[Survey]) -> dict[str, list[Container]]:
@@ -256,7 +258,10 @@ class Conductor:
             return all(host.is_silent or host.why or host.has_left for host in others if host.survey)
 
         # At the end of the step before, the own machine goes down by itself.
-        self._crew.wait(self._ends["etcd" if own else "off"], is_over)
+        until = self._ends["etcd" if own else "off"]
+        if not self._wish.within:  # the earlier steps may have left days
+            until = min(until, time.monotonic() + scaled(_LINGERING))
+        self._crew.wait(until, is_over)
         is_over()
         for host in own:
             self._crew.send(host.name, _OWN_PAUSE)

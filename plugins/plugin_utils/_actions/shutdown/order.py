@@ -12,7 +12,7 @@ from .roll import Member
 from .survey import Survey
 from .turns import Turn
 
-__all__ = ["LEAST", "STEPS", "Step", "ends", "lacking", "step_of", "steps_for"]
+__all__ = ["LEAST", "STEPS", "Step", "ends", "lacking", "last_round", "step_of", "steps_for"]
 
 LEAST = 40  # seconds: the shortest deadline
 
@@ -61,6 +61,11 @@ def steps_for(turns: Iterable[Turn]) -> tuple[Step, ...]:
             unmount = unmount._replace(name=f"volumes_{number}")
         rounds += [stop._replace(until=until - share * for_unmounts), unmount._replace(until=until)]
     return (controllers, *rounds, *later)
+
+
+def last_round(steps: Iterable[Step]) -> int:
+    """Return the number of the last round that these steps have."""
+    return sum(step.name.startswith("servers_") for step in steps)
 
 
 def step_of(turn: Turn, steps: Sequence[Step]) -> str:

@@ -67,9 +67,16 @@ class _Pod:
 
 
 def turns(
-    surveys: Collection[Survey], facts: PodFacts, named: Collection[str], central: Collection[str]
+    surveys: Collection[Survey],
+    facts: PodFacts,
+    named: Collection[str],
+    central: Collection[str],
+    last_round: int | None = None,
 ) -> dict[str, Turn]:
-    """Map the UID of each pod to its turn. `named` are the operator's namespaces with storage servers."""
+    """Map the UID of each pod to its turn. `named` are the operator's namespaces with storage servers.
+
+    `last_round` is given once the steps are fixed, for a host that joins late.
+    """
     pods = _pods(surveys)
     mounts = [mount for survey in surveys for mount in survey.mounts if mount.kind != "local" and _is_served(mount)]
     users = _users(mounts, pods, facts)
@@ -86,6 +93,8 @@ def turns(
     if on_fuse:
         dependent = on_fuse | _dependents(on_fuse, users)
         after = 1 + max(rounds[uid] for uid in on_fuse)
+        if last_round is not None:  # this guess must not let applications stop together with their storage
+            after = min(after, last_round)
         rounds = _rounds({uid: turn if uid in dependent else max(turn, after) for uid, turn in rounds.items()}, users)
     return {**found, **rounds}
 

@@ -14,7 +14,11 @@ from ansible.errors import AnsibleConnectionFailure
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._actions.shutdown import conduct, crew, lock
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._actions.shutdown.order import STEPS
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._actions.shutdown.roll import PodFacts, Roll
-from ansible_collections.kuberevive.cluster.plugins.plugin_utils._actions.shutdown.survey import Container, Survey
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._actions.shutdown.survey import (
+    Container,
+    Mount,
+    Survey,
+)
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._inspect.shutdown import Ran, Record
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._transport.answer import Answer
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils.codec import from_plain
@@ -116,6 +120,17 @@ def test_a_host_that_answers_late_is_waited_for(play):
     assert (steps_of(run.calls), run.problems) == ([step.name for step in STEPS for _ in _HOSTS], [])
 
 
+def test_a_fuse_volume_on_a_late_host_does_not_let_its_database_stop_with_the_storage():
+    hosts = {"w1": crew.Host("w1")}
+    wish = conduct.Wish("run1", time.monotonic(), 120, None, {"w1": ""}, (), ())
+    conductor = conduct.Conductor(SimpleNamespace(hosts=hosts, wait=lambda *_: None), wish, print)
+    conductor.survey()
+    containers = tuple(Container("shop", name, f"0-{name}", name) for name in ("app", "db"))
+    mounts = (Mount("remote", "0-app", "fuse.juicefs"), Mount("remote", "0-db", "/dev/longhorn/pvc-1"))
+    hosts["w1"].survey = Survey("w1", containers=containers, mounts=mounts)
+    assert "2 pods in shop" in next(line for line in conductor.plan() if "stop the applications" in line)
+
+
 @pytest.mark.parametrize("trouble", ["dead", 600])
 def test_a_host_that_is_lost_midway_keeps_the_others_to_the_clock(play, trouble):
     run = play({("w2", "applications"): trouble}, 4)
@@ -158,6 +173,13 @@ def test_planned_work_waits_only_minutes_for_a_lost_host(play, monkeypatch):
     run = play({("w2", "applications"): "dead"})
     assert {"off m1", "off w1"} <= set(run.calls)
     assert 1 <= run.took < 60
+
+
+def test_planned_work_waits_only_minutes_for_a_host_that_stays_on(play, monkeypatch):
+    monkeypatch.setattr(conduct, "_LINGERING", 4)
+    run = play({("w2", "answer"): 0.01})
+    assert run.problems == ["w2 still answers, although it has begun to power off"]
+    assert run.took < 60
 
 
 def test_planned_work_is_called_off_everywhere_when_a_host_has_left(play):
