@@ -38,7 +38,7 @@ HOUR, DAY = 3600, 86400
 NOW = int(captured("current", "healthy").now.timestamp())
 _LONG_AGO = 90 * DAY
 _VERSIONS = {"Job": "batch/v1", **dict.fromkeys(("Deployment", "ReplicaSet", "StatefulSet", "DaemonSet"), "apps/v1")}
-_PATH = re.compile(r"/(?:api|apis/[^/]+)/v1(?:/namespaces/([^/]+))?/([^/]+)(?:/(.+))?")
+_PATH = re.compile(r"/(?:api|apis/[^/]+)/v1\w*(?:/namespaces/([^/]+))?/([^/]+)(?:/(.+))?")
 
 
 def _at(ago):

@@ -25,6 +25,8 @@ class Ran:
     name: str
     ready: int
     wanted: int
+    # Only of a controller that is counted by its pods.
+    api_version: str = ""
 
 
 @dataclass(frozen=True)
@@ -51,3 +53,5 @@ class Record:
     # Each of `pods` -> its controller in the same namespace, as "ReplicaSet/web-5d9c" or "VirtualMachineInstance/vm1";
     # "" if the pod has none. A pod is missing if its controller is not known, as when no API server answered in time.
     controllers: dict[str, str] = field(default_factory=dict)
+    # Each of `pods` that has a known controller -> the apiVersion of that controller.
+    api_versions: dict[str, str] = field(default_factory=dict)

@@ -219,7 +219,7 @@ class Conductor:
         """Return the arguments of a host's steps. A host that joins late shares out the time that is left."""
         schedule = self._schedule()
         pods = {f"{one.namespace}/{one.pod}": one.uid for one in survey.containers if not one.is_static}
-        known = self._facts.controllers
+        known, versions = self._facts.controllers, self._facts.api_versions
         record = Record(
             self._wish.run,
             self._began,
@@ -232,6 +232,7 @@ class Conductor:
             pods=tuple(sorted(pods)),
             workloads=self.roll.workloads if self.roll and survey.host in self._wish.masters else None,
             controllers={pod: known[uid] for pod, uid in sorted(pods.items()) if uid in known},
+            api_versions={pod: versions[uid] for pod, uid in sorted(pods.items()) if uid in versions},
         )
         steps = {one.uid: step for step, same in self._by_step([survey]).items() for one in same}
         return {

@@ -40,6 +40,8 @@ class PodFacts:
     sidecars: dict[str, tuple[str, ...]] = field(default_factory=dict)
     # The address of a pod or a Service -> the UIDs of the pods that answer there.
     behind: dict[str, tuple[str, ...]] = field(default_factory=dict)
+    # UID -> the apiVersion of the controller.
+    api_versions: dict[str, str] = field(default_factory=dict)
 
 
 @dataclass(frozen=True)
@@ -81,6 +83,8 @@ def pod_facts_in(text: str) -> PodFacts | None:
     for pod in _rows(pods):
         uid = pod["uid"][0]
         facts.controllers[uid] = "/".join((*pod.get("kind", ()), *pod.get("controller", ())))
+        if "api_version" in pod:
+            facts.api_versions[uid] = pod["api_version"][0]
         if "sidecar" in pod:
             facts.sidecars[uid] = tuple(pod["sidecar"])
         if "host_network" not in pod:

@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from collections import Counter
 
-from ..._inspect.applications.tables import BUILT_IN
+from ..._inspect.applications.tables import BUILT_IN, Owner
 from ..._inspect.shutdown import Ran
 from ...model import Cluster, once
 from ..views.last_shutdown import last_shutdown, ran_before
@@ -32,15 +32,21 @@ def recorded_owners(cluster: Cluster) -> list[Ran]:
         return []
     records = (node.host.shutdown.record for node in cluster.hosts if node.host and node.host.shutdown)
     controllers: dict[str, str] = {}
+    versions: dict[str, str] = {}
     for record in (record for record in records if record.began == stop.began):
         controllers |= record.controllers
-    counts: Counter[tuple[str, str]] = Counter()
+        versions |= record.api_versions
+    counts: Counter[tuple[str, Owner]] = Counter()
     for pod, controller in controllers.items():
         space, __, own_name = pod.partition("/")
         kind, __, name = (controller or f"Pod/{own_name}").partition("/")
-        if kind not in _KNOWN_OTHERWISE:
-            counts[kind, f"{space}/{name}"] += 1
-    return [Ran(kind, name, count, count) for (kind, name), count in counts.items()]
+        owner = Owner(versions.get(pod, ""), kind, name)
+        if kind not in _KNOWN_OTHERWISE and not owner.runs_tasks:
+            counts[space, owner] += 1
+    return [
+        Ran(owner.kind, f"{space}/{owner.name}", count, count, owner.api_version)
+        for (space, owner), count in counts.items()
+    ]
 
 
 def last_boot(cluster: Cluster) -> float:

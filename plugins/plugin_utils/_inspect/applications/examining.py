@@ -10,7 +10,7 @@ from ..addons.addon_facts import ApiObject
 from . import objects, tables
 from .applications import Container, Pod, Workload
 from .asking import EXAMINED, Api, Objects, Question
-from .owners import created_by_hand
+from .owners import created_by_hand, without_replaced
 from .tables import Row
 
 __all__ = ["counted", "examined", "is_ready", "pod_facts"]
@@ -154,6 +154,8 @@ def _detailed(workload: Workload, row: Row, chosen: Sequence[Row], wholes: Objec
         for read in wholes[tables.path_of(pod)]
     ]
     is_deployment = row.is_built_in and row.kind == "Deployment"
+    if any(pod.owner.startswith("ReplicaSet/") for pod in pods):
+        pods = _not_replaced(pods, row)
     is_stateful = row.is_built_in and row.kind == "StatefulSet"
     held_back = objects.held_back(whole, {pod.name for pod in row.members}) if is_stateful else ()
     return replace(
@@ -167,6 +169,14 @@ def _detailed(workload: Workload, row: Row, chosen: Sequence[Row], wholes: Objec
         held_back=held_back,
         held_back_claims=objects.claims_of_pod(whole, held_back[0]) if held_back else (),
     )
+
+
+def _not_replaced(pods: Sequence[Pod], row: Row) -> list[Pod]:
+    """Leave out the ended pods that have a successor. A ReplicaSet keeps them for months."""
+    read = {pod.uid: pod for pod in pods if pod.phase in ("Failed", "Succeeded") and not pod.deleted}
+    compared = [pod for pod in row.members if pod.uid in read or not pod.has_ended]
+    kept = {pod.uid for pod in without_replaced(compared, (), read)}
+    return [pod for pod in pods if pod.uid not in read or pod.uid in kept]
 
 
 def _changed(whole: ApiObject, revisions: Iterable[Row]) -> int:

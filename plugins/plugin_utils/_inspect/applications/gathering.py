@@ -79,8 +79,8 @@ def _on_probation(api: Api, question: Question) -> list[Row]:
 
 
 def _is_application(row: Row) -> bool:
-    """Rule out a canary, a pod of a Job, and the mirror of a static pod, which the checks of its node judge."""
-    if row.owner is not None and (row.owner.api_version, row.owner.kind) == ("batch/v1", "Job"):
+    """Rule out a canary, a task, and the mirror of a static pod, which the checks of its node judge."""
+    if row.owner is not None and row.owner.runs_tasks:
         return False
     is_mirror = bool(row.node) and row.name.endswith(f"-{row.node}") and (row.owner is None or row.owner.kind == "Node")
     return not is_mirror and not row.name.startswith(CANARY.partition("/")[2])

@@ -12,9 +12,10 @@ from .applications import Pod
 from .asking import EXAMINED, Api, Question
 from .tables import Owner, Row
 
-__all__ = ["created_by_hand", "other_workloads", "unexplained"]
+__all__ = ["created_by_hand", "other_workloads", "unexplained", "without_replaced"]
 
 _HASH = re.compile("[^aeiouy]{1,10}")  # of a Deployment's template: Kubernetes leaves out the vowels
+_PREFIX, _SUFFIX = 58, 5  # the most characters of a generated name before its random end, and those of that end
 _CHAIN = 3  # controllers above a pod that are followed
 _OWN_EXITS = ("Error", "OOMKilled")  # the status of a pod whose program has ended by itself
 _CLOCKS = 10  # seconds by which the clocks of a node and of the API server may differ
@@ -27,9 +28,15 @@ def unexplained(pods: Sequence[Row], built_in: Sequence[Row]) -> set[str]:
     """
     every = {(row.kind == "Deployment", row.name) for row in built_in}
     short = {(row.kind == "Deployment", row.name) for row in built_in if row.ready < row.wanted}
+    for names in (every, short):
+        names |= {(is_deployment, name[:_PREFIX]) for is_deployment, name in names}
 
     def is_explained(pod: Row) -> bool:
         known = every if pod.ready or pod.has_ended else short
+        if len(pod.name) == _PREFIX + _SUFFIX:  # the cut is within the workload's name, or within the hash
+            cut = pod.name[:_PREFIX]
+            if not known.isdisjoint(((False, cut), (True, cut), (True, cut.rpartition("-")[0]))):
+                return True
         prefix = pod.name.rpartition("-")[0]
         deployment, __, template = prefix.rpartition("-")
         return (False, prefix) in known or ((True, deployment) in known and bool(_HASH.fullmatch(template)))
@@ -80,15 +87,13 @@ def _of_replica_sets(sets: Sequence[Row], by_owner: Mapping[tuple[str, Owner], l
 
 
 def _recorded(api: Api, known: Collection[tuple[str, Owner]], ran: Collection[Ran]) -> dict[tuple[str, Owner], int]:
-    """Map each controller that ran until the shutdown to its number of pods then, unless it is known to be deleted.
-
-    The record lacks the API group of a controller. A pod that has a controller of the same kind gives it.
-    """
-    versions = {owner.kind: owner.api_version for __, owner in known}
+    """Map each controller that ran until the shutdown to its number of pods then, unless it is known to be deleted."""
+    versions = {(space, owner.kind, owner.name): owner.api_version for space, owner in known}  # may be newer
     recorded = {}
     for one in (one for one in ran if one.kind != "Pod"):
         space, __, name = one.name.partition("/")
-        recorded[space, Owner(versions.get(one.kind, ""), one.kind, name)] = one.ready
+        version = versions.get((space, one.kind, name), one.api_version)
+        recorded[space, Owner(version, one.kind, name)] = one.ready
     found = _look_up(api, [key for key in recorded if key not in known and key[1].api_version])
     return {key: count for key, count in recorded.items() if found.get(key) != []}
 
@@ -113,8 +118,8 @@ def _of_owners(
     surplus = {pod.uid for pod in ended[EXAMINED:] if pod.status in _OWN_EXITS}  # a pile of failed tasks
     for key, pods in by_owner.items():
         space, owner = key
-        done = [pod for pod in completed if (pod.space, pod.owner) == key]
-        members = _without_replaced([pod for pod in pods if pod.uid not in surplus], done, read)
+        done = completed.get(key, [])
+        members = without_replaced([pod for pod in pods if pod.uid not in surplus], done, read)
         if key in recorded and not members and done:  # the checks tell whether the shutdown has ended this task
             members = [max(done, key=lambda pod: pod.created)]
         has_tasks = bool(done) or any(read[pod.uid].restart_policy != "Always" for pod in pods if pod.uid in read)
@@ -127,12 +132,16 @@ def _is_over(pod: Row) -> bool:
     return pod.has_ended or pod.status == "Terminating"
 
 
-def _completed(api: Api, spaces: Collection[str]) -> list[Row]:
-    """Return the tasks in these namespaces that have succeeded."""
-    return [pod for rows in api.rows([("Pod", tables.completed_in(space)) for space in sorted(spaces)]) for pod in rows]
+def _completed(api: Api, spaces: Collection[str]) -> dict[tuple[str, Owner | None], list[Row]]:
+    """Map each controller in these namespaces to its tasks that have succeeded."""
+    by_owner: dict[tuple[str, Owner | None], list[Row]] = {}
+    for rows in api.rows([("Pod", tables.completed_in(space)) for space in sorted(spaces)]):
+        for pod in rows:
+            by_owner.setdefault((pod.space, pod.owner), []).append(pod)
+    return by_owner
 
 
-def _without_replaced(pods: Sequence[Row], done: Sequence[Row], read: Mapping[str, Pod]) -> list[Row]:
+def without_replaced(pods: Sequence[Row], done: Sequence[Row], read: Mapping[str, Pod]) -> list[Row]:
     """Leave out the pods of one controller that are over and have a successor.
 
     A server needs a successor of its own, made after its end: a newer pod may be just another instance.

@@ -58,6 +58,13 @@ OVERVIEW = (
     ("Pod", f"{_pods(_REVISION, _NOT_SUCCEEDED)}&includeObject=None"),
     ("Pod", f"{_pods(f'{_HASH},!{_REVISION}', _NOT_SUCCEEDED)}&includeObject=None"),
 )
+# The API groups and kinds of controllers whose pods are meant to end. Any other may own a virtual machine.
+_OF_TASKS = (
+    ("batch", "Job"),
+    ("argoproj.io", "Workflow"),
+    ("tekton.dev", "TaskRun"),
+    ("actions.github.com", "EphemeralRunner"),
+)
 _SINGLY = 40  # names or nodes that are asked for one by one; for more, the whole table is cheaper
 
 
@@ -68,6 +75,11 @@ class Owner:
     api_version: str
     kind: str
     name: str
+
+    @property
+    def runs_tasks(self) -> bool:
+        """Tell whether its pods are known to be tasks, which serve nobody."""
+        return (self.api_version.partition("/")[0], self.kind) in _OF_TASKS
 
 
 @dataclass(frozen=True)

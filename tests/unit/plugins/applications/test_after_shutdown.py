@@ -15,11 +15,12 @@ BOOTED = 5 * HOUR  # ago
 WEB = Ran("Deployment", "shop/web", 1, 1)
 
 
-def findings(site, *ran, controllers=(), booted=BOOTED):
-    """controllers: the pods that ran on w1, each with its controller."""
+def findings(site, *ran, controllers=(), booted=BOOTED, version=""):
+    """controllers: the pods that ran on w1, each with its controller. version: the apiVersion of those."""
     began = datetime.fromtimestamp(NOW - 9 * HOUR, timezone.utc)
     record = Record("run", began, None, None, "m1", "boot", ("m1", "w1"), (), (), ran)
     of_worker = replace(record, host="w1", workloads=None, pods=tuple(controllers), controllers=dict(controllers))
+    of_worker = replace(of_worker, api_versions=dict.fromkeys(controllers, version))
     cluster = quiet_cluster()
     for node in cluster.nodes:
         stop = LastShutdown(record if node.is_master else of_worker)
@@ -89,8 +90,7 @@ def test_a_task_that_was_done_again_after_the_start_is_no_finding():
 
 
 def test_a_controller_that_is_deleted_is_only_a_warning():
-    site = Site().pod("ci/new", owner="Runner/new").controller("runners", "ci/new")
-    assert findings(site, controllers={"ci/old": "Runner/old"}) == [
+    assert findings(Site(), controllers={"ci/old": "Runner/old"}, version="example.org/v1") == [
         ("warning", "Runner ci/old ran before the shutdown, and is now gone or scaled to zero")
     ]
 
@@ -103,3 +103,19 @@ def test_a_recorded_bare_pod_is_compared_by_its_name():
 
 def test_an_old_record_does_not_say_how_many_pods_an_operator_wants():
     assert findings(Site().pod("db/pg-1", owner="Cluster/pg"), controllers=INSTANCES, booted=2 * DAY) == []
+
+
+def test_a_controller_that_still_exists_without_a_pod_is_down():
+    site = Site().controller("clusters", "db/pg")
+    assert [severity for severity, __ in findings(site, controllers=INSTANCES, version="example.org/v1")] == [
+        "critical"
+    ]
+
+
+def test_a_controller_is_the_same_in_a_newer_version_of_its_api():
+    site = Site().controller("clusters", "db/pg").pod("db/pg-1", owner="Cluster/pg").pod("db/pg-2", owner="Cluster/pg")
+    assert findings(site, controllers=INSTANCES, version="example.org/v1beta1") == []
+
+
+def test_a_pipeline_that_ran_until_the_shutdown_is_not_missed():
+    assert findings(Site(), controllers={"ci/step": "Workflow/build"}, version="argoproj.io/v1alpha1") == []

@@ -223,3 +223,33 @@ def test_nor_is_the_successor_of_a_pinned_pod_that_gets_no_node():
     successor = BY_SELECTOR | {"node": "", "status": "Pending", "phase": "Pending", "unready": 3300, "created": 3300}
     cluster = without_w1(Site().workload("Deployment", "shop/printer", evicted, successor, wanted=1))
     assert counted(cluster).not_ready == ()
+
+
+DISTURBED = {
+    "cut off": CUT_OFF,
+    "ended by the shutdown of its node": ended(HOUR + 70, "Error", 143) | {"state": {"reason": "Terminated"}},
+    "evicted": ended(600, "ContainerStatusUnknown", 137, began=900) | {"state": {"reason": "Evicted"}},
+    "queued": {"node": "", "status": "Pending", "phase": "Pending", "unready": 600, "created": 600, "policy": "Never"},
+}
+
+
+@pytest.mark.parametrize("pod", DISTURBED.values(), ids=DISTURBED)
+def test_a_step_of_a_pipeline_is_left_out_like_a_job(pod):
+    site = rebooted().pod("ci/argo", owner="argoproj.io/v1alpha1/Workflow/build", **pod)
+    site.pod("ci/tekton", owner="tekton.dev/v1/TaskRun/build", **pod)
+    assert down(site.pod("vm/launcher", owner="Machine/erp", **pod).read()) == ["machine/vm/erp"]
+
+
+@pytest.mark.parametrize(("created", "expected"), [(HOUR - 60, []), (DAY, ["deployment/shop/web"])])
+def test_the_ended_pod_of_a_deployment_only_counts_until_it_is_replaced(created, expected):
+    site = rebooted().workload("Deployment", "shop/web", SHUT_DOWN, {"created": created}, wanted=2)
+    assert down(site.read()) == expected
+
+
+@pytest.mark.parametrize(("kind", "length"), [("Deployment", 50), ("Deployment", 60), ("DaemonSet", 60)])
+def test_pods_whose_names_were_shortened_cost_no_further_table(kind, length):
+    name = "monitoring-".ljust(length, "x")
+    label, prefix = ("pod-template-hash", "-5d4f7c9b8d-") if kind == "Deployment" else ("controller-revision-hash", "-")
+    site = Site().workload(kind, f"shop/{name}", wanted=1, ready=1)
+    site.pod(f"shop/{(name + prefix)[:58]}b2c4d", about={"labels": {label: "5d4"}}).read()
+    assert len(site.asked) == 8

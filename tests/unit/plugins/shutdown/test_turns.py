@@ -141,6 +141,7 @@ def test_virtual_machines_are_named_with_and_without_an_api():
 
 def test_the_facts_of_the_api_are_picked_on_the_node(shell):
     owners = [{"kind": "ConfigMap", "name": "other"}, {"kind": "Cluster", "name": "pg", "controller": True}]
+    owners[1]["apiVersion"] = "postgresql.cnpg.io/v1"
     starters = [{"name": "migrate"}, {"name": "proxy", "restartPolicy": "Always", "env": [{"value": "hunter2"}]}]
     named = {"metadata": {"namespace": "shop", "name": "nfs"}}
     lists = {
@@ -164,6 +165,9 @@ def test_the_facts_of_the_api_are_picked_on_the_node(shell):
     said = subprocess.run([*shell, "-s"], input=text, capture_output=True, text=True, check=True).stdout
     assert "hunter2" not in said
     assert pod_facts_in(said) == PodFacts(
-        {"0-a": "Cluster/pg", "0-b": ""}, {"0-a": ("proxy",)}, {"10.244.0.5": ("0-a",), "10.96.0.9": ("0-b",)}
+        {"0-a": "Cluster/pg", "0-b": ""},
+        {"0-a": ("proxy",)},
+        {"10.244.0.5": ("0-a",), "10.96.0.9": ("0-b",)},
+        {"0-a": "postgresql.cnpg.io/v1"},
     )
     assert pod_facts_in("row uid=0-a\n@code=000") is None
