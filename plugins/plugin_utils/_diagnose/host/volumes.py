@@ -178,7 +178,8 @@ def misplaced(cluster: Cluster, host: str) -> tuple[Misplaced, ...]:
         waiting = (volume for volume in located if not volume.is_running and volume not in named)
         found += [Misplaced(volume, (point,), "seen") for volume in waiting if is_below(volume.path, point)]
     # A worker starts nothing without an API server, so it loses nothing if it waits for one that tells the path.
-    if heartbeats(cluster) is None and _can_wait(node, cluster):
+    is_untold = heartbeats(cluster) is None or (not is_kubelet_on(node) and _are_paths_unread(cluster))
+    if is_untold and _can_wait(node, cluster):
         found += unlocated(cluster, host)
     return tuple(found)
 
@@ -272,6 +273,11 @@ def _stored(cluster: Cluster) -> Placed:
     return next((answer for answer in answers if answer is not None and not answer.unread), Placed())
 
 
+def _are_paths_unread(cluster: Cluster) -> bool:
+    """Tell whether the API server was asked for the paths of volumes, and neither it nor etcd has told them."""
+    return "api" in cluster.volume_paths and all(answer.unread for answer in cluster.volume_paths.values())
+
+
 def _with_stored_paths(facts: VolumeFacts, stored: Placed) -> Iterator[Use]:
     """Yield the node's uses of volumes. Where the node has lost a pod's hostPath, yield those of the stored pod."""
     for use in facts.uses:
@@ -336,7 +342,7 @@ def _seen_earlier(node: Node, cluster: Cluster) -> list[str]:
     """Return the mount points that the last healthy run has seen on the node, and that are not mounted now.
 
     A node that reports has started its pods, so a mount that it lacks was given up. A FUSE mount is often made by a
-    pod, which a stopped kubelet would never start.
+    pod, which a stopped kubelet would never start. An automount is only made when a pod uses it.
     """
     traits = cluster.last_healthy.traits.get(node.name) if cluster.last_healthy else None
     if traits is None or node.host is None or not node.host.volumes.places or is_reporting(node, cluster):
@@ -345,7 +351,9 @@ def _seen_earlier(node: Node, cluster: Cluster) -> list[str]:
     mounted = {place.point for place in facts.places}
     kinds = traits.views.get("mount", {})
     points = (unescaped(point) for point, kind in kinds.items() if kind.partition(".")[0] != "fuse")
-    return [point for point in points if _real(facts, point) not in mounted]
+    automatic = [place.point for place in facts.places if place.fstype == "autofs"]
+    absent = (point for point in points if _real(facts, point) not in mounted)
+    return [point for point in absent if not _is_in_any(_real(facts, point), automatic)]
 
 
 def _is_covered(facts: VolumeFacts, directory: Directory, path: str) -> bool:

@@ -146,3 +146,18 @@ def test_a_missing_disk_is_still_held(tmp_path):
     site = Site(tmp_path).pod(path="/mnt/pgdata")
     site.fstab = LOST_DISK
     assert steps(site.on(expired())) == {"kubelet_hold@w1"}
+
+
+@pytest.mark.parametrize("automount", ["/net", "/net/files"])
+def test_an_automount_that_an_earlier_run_has_seen_is_not_missing(tmp_path, automount):
+    site = Site(tmp_path).mount(automount, "0:50", fstype="autofs").pod(path="/net/files/shop/orders")
+    cluster = after_a_run_that_saw(site.on(expired()), {"/net/files/shop": "nfs4"})
+    assert steps(cluster) == steps(expired())
+
+
+def test_a_list_that_was_not_read_does_not_end_the_hold(pathless):
+    unread = {"api": Placed("timed out"), "etcd": Placed("no host has data of etcd")}
+    held = replace(pathless.on(kubelet_off(today())), volume_paths=unread)
+    assert steps(held) == set()
+    assert steps(replace(held, volume_paths={**unread, "api": Placed()})) == {"kubelet_start@w1"}
+    assert steps(replace(pathless.on(today()), volume_paths=unread)) == set()
