@@ -21,16 +21,16 @@ from ..._inspect.rbac.rbac_defaults import minor_of
 from ..._inspect.text.scalars import NUMBER, YAML_BOOLEANS, number
 from ..._inspect.text.yaml_text import first_nodes
 from ...model import Node, facts_of
+from ..common.sizes import bytes_of
 from .devices import changed_loader_files
 from .differences import STATES, Difference, Mend, comment_out
 from .machine import Machine
 from .programs import REJECTED, flag_back, flags
 
-__all__ = ["KubeletSettings", "amount", "containerd_socket", "kubelet_settings", "setting_of"]
+__all__ = ["KubeletSettings", "containerd_socket", "kubelet_settings", "setting_of"]
 
 _DURATION = r"0|-?(\d+(\.\d+)?(ns|us|ms|s|m|h))+"
 _QUANTITY = re.compile(r"(\d+(?:\.\d+)?)(m|[kMGTPE]|[KMGTPE]i|e\d+)?")
-_FACTORS = {"m": 0.001, "k": 1e3, "M": 1e6, "G": 1e9, "T": 1e12, "Ki": 2**10, "Mi": 2**20, "Gi": 2**30, "Ti": 2**40}
 _SIGNALS = r"(memory|allocatableMemory|pid)\.available|(node|image|container)fs\.(available|inodesFree)"
 _GATE = re.compile(r"unrecognized feature gate: (\w+)|cannot set feature gate (\w+) to")
 _RESOURCES = ("cpu", "memory", "ephemeral-storage", "pid")
@@ -292,24 +292,16 @@ def _seconds(duration: str) -> float:
     return sum(float(count) * {"h": 3600, "m": 60, "s": 1}[unit] for count, unit in parts)
 
 
-def amount(text: str, whole: int) -> float:
-    """Return a quantity, or a share of the whole; 0 if the text is neither."""
-    if share := re.fullmatch(r"(\d\d?(?:\.\d+)?)%", text):  # 100% turns a threshold off
-        return float(share[1]) * whole / 100
-    found = _QUANTITY.fullmatch(text)
-    return float(found[1]) * _FACTORS.get(found[2], 1) if found else 0
-
-
 def _too_tight(settings: KubeletSettings) -> Iterator[tuple[str, str, str]]:
     """Yield the valid settings that leave pods no room on this machine."""
     machine = settings.machine
     kubelet, memory = facts_of(machine.node, KubeletFacts), machine.host.kernel.memory
     for key in ("kubeReserved.memory", "systemReserved.memory", "evictionHard.memory.available"):
-        if memory and amount(settings.value(key), memory) >= memory * 0.95:
+        if memory and bytes_of(settings.value(key), memory) >= memory * 0.95:
             yield key, "leaves pods no memory", ""
     for disk in (disk for disk in machine.host.disks if kubelet.root in disk.holds):
         for key in ("evictionHard.nodefs.available", "evictionHard.imagefs.available"):
-            if amount(settings.value(key), disk.size) > disk.free and machine.host.images in disk.holds:
+            if bytes_of(settings.value(key), disk.size) > disk.free and machine.host.images in disk.holds:
                 yield key, f"is more than {disk.mount} has free, so all pods are evicted", ""
     if settings.value("maxPods") in ("1", "2"):
         yield "maxPods", "leaves no room for the node's pods", ""

@@ -12,9 +12,9 @@ from collections.abc import Iterator, Sequence
 
 from ..._inspect.kubelet.kubelet import settings_in
 from ..common.setting_lines import Line, parse_lines
-from ..common.sizes import grouped
+from ..common.sizes import bytes_of, grouped
 from .differences import Difference, untested
-from .kubelet_settings import KubeletSettings, amount, containerd_socket, setting_of
+from .kubelet_settings import KubeletSettings, containerd_socket, setting_of
 from .machine import Machine
 from .programs import REJECTED, changed_flags, flags
 from .runtime import OF_CRI
@@ -159,7 +159,7 @@ def _value_passes(settings: KubeletSettings, key: str) -> bool:
         return value in ("true", "false") and _has_tested_gates(settings)
     if key in _OF_MEMORY:
         memory = machine.host.kernel.memory
-        return 0 < amount(value, memory) <= memory / 5
+        return 0 < bytes_of(value, memory) <= memory / 5
     if key == "containerRuntimeEndpoint":
         serves = containerd_socket(machine) or (machine.node.runtime.socket if machine.node.runtime else "")
         socket = value.removeprefix("unix://") or "/run/containerd/containerd.sock"
