@@ -24,6 +24,8 @@ _CONSENT = "host.delete_files"
 _TARGET_SHARE = 0.15
 _TARGET_BYTES = 2 * 1024**3
 _ETCD_LOG = 512 * 1024**2  # bytes, as in etcd_member.sh
+# Bytes that a freed node may write before its etcd member is replaced, which must not cross the kubelet's threshold.
+_MEANWHILE = 128 * 1024**2
 _BACKUPS = "/var/lib/kuberevive"
 _INODES_SHARE = 0.10
 _NAMED = 4  # files, or series of files, in a title
@@ -145,7 +147,9 @@ def _can_free(finding: Finding, node: Node, cluster: Cluster) -> bool:
 def _target(disk: Disk, for_etcd: int) -> int:
     """Return how many bytes should be free on the disk after the repair."""
     usual = int(min(max(disk.size * _TARGET_SHARE, _TARGET_BYTES), disk.size * 0.5))
-    return max(usual, int(disk.size * _TARGET_SHARE) + for_etcd)
+    if not for_etcd:
+        return usual
+    return max(usual, int(disk.size * _TARGET_SHARE) + for_etcd + _MEANWHILE)
 
 
 def _bytes_for_etcd(node: Node, cluster: Cluster, disk: Disk) -> int:

@@ -24,8 +24,13 @@ def wanted(situation, host, size):
 
 @pytest.mark.parametrize(
     ("situation", "host", "gib"),
-    [("power-loss", "m2", 23.5), ("power-loss", "m1", 39), ("power-loss", "w1", 15), ("healthy", "m1", 15)],
+    [("power-loss", "m2", 23.625), ("power-loss", "m1", 39.125), ("power-loss", "w1", 15), ("healthy", "m1", 15)],
     ids=["the lost member", "its peer", "a worker", "no member is lost"],
 )
 def test_the_target_has_room_for_a_database_of_8_gib(situation, host, gib):
     assert wanted(situation, host, 8 * GIB) == gib * GIB
+
+
+def test_the_new_member_still_fits_above_the_kubelets_threshold_after_the_node_has_written_logs():
+    written_meanwhile, new_member, threshold = GIB // 10, GIB + GIB // 2, 15 * GIB
+    assert wanted("power-loss", "m2", GIB) - written_meanwhile - new_member >= threshold
