@@ -217,6 +217,8 @@ def _of_pod(pod: Pod, workload: Workload, facts: Applications, cluster: Cluster)
         lacks_peer=waiting_for_peer(pod, workload, facts) if has_started(pod) else "",
         is_deadlocked=is_deadlocked(pod, workload, failure, facts, int(cluster.now.timestamp())),
     )
+    if failure.since == pod.unready_since < pod.noticed:  # unready for want of a report, which proves no older failure
+        failure = replace(failure, since=pod.noticed)
     return _judged(account, failure, cluster)
 
 

@@ -8,7 +8,7 @@ from __future__ import annotations
 from dataclasses import dataclass
 
 from ...model import Cluster
-from .outages import DAY, Outage, outages
+from .outages import DAY, Outage, api_back_at, outages
 
 __all__ = ["HOUR", "Failure", "excuse_for", "outage_during", "outage_not_ruled_out"]
 
@@ -52,7 +52,8 @@ def outage_during(failure: Failure, cluster: Cluster) -> str:
 def outage_not_ruled_out(failure: Failure, cluster: Cluster, *, of_the_last_day: bool) -> str:
     """Return the name of an outage that may have caused the failure, or "".
 
-    An outage in the hour before the failure always counts. of_the_last_day: so does any outage of the last day.
+    An outage in the hour before the failure always counts. of_the_last_day: so does any outage of the last day,
+    and the day before a start of all API servers, which does not show how long they were away.
     """
     for outage in _possible(failure, cluster):
         if 0 < failure.since < outage.began:
@@ -60,6 +61,10 @@ def outage_not_ruled_out(failure: Failure, cluster: Cluster, *, of_the_last_day:
         is_recent = of_the_last_day and outage.ended > cluster.now.timestamp() - DAY
         if is_recent or 0 < failure.since <= outage.ended + HOUR:
             return outage.name
+    back = api_back_at(cluster)
+    may_be_of_api = back > cluster.now.timestamp() - DAY and back - DAY < failure.since < back
+    if of_the_last_day and may_be_of_api and not excuse_for(failure, cluster):
+        return "an outage before the start of the API servers"
     return ""
 
 

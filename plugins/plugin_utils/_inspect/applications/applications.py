@@ -230,5 +230,5 @@ class Applications:
     nodes: dict[str, NodeRuns] = field(default_factory=dict)
     # Workload.object -> since when it has been down, if an earlier read of this run has put that down to an outage.
     down_before: dict[str, int] = field(default_factory=dict)
-    # From when until when no API server worked, if this run has seen that and could tell when it began.
+    # When the API servers failed, if this run has seen that and could date it, and since when it has seen one work.
     api_away: tuple[int, int] = (0, 0)

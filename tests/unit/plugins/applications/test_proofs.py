@@ -2,16 +2,21 @@
 
 from __future__ import annotations
 
+from dataclasses import replace
+
 import pytest
 from builders.applications import (
     DAY,
     HOUR,
+    NOW,
     Site,
     booted,
     crash_loop,
     crashing,
+    quiet_cluster,
     waiting,
 )
+from builders.captured import changed
 
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._diagnose.applications.census import census
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._report.report import end, verdict
@@ -131,6 +136,44 @@ def test_an_overdue_rollout_is_no_proof_that_the_old_pod_did_not_serve(condition
         "Deployment", "shop/web", stuck, replaced(HOUR - 40), changed=WEEK, **{"wanted": 1} | conditions
     )
     assert down(site.read()) == ["deployment/shop/web"]
+
+
+def api_started(ago, masters=None):
+    cluster = quiet_cluster()
+    for master in cluster.masters[:masters]:
+        cluster = changed(cluster, master.name, "apiserver", started=NOW - ago)
+    return cluster
+
+
+FOR_HOURS = crashing([WEEK, *crash_loop(3 * HOUR)])
+
+
+@pytest.mark.parametrize("pod", [FOR_HOURS, {"unready": 20 * HOUR}, waiting("ContainerCreating", HOUR)])
+def test_a_failure_before_the_start_of_the_api_servers_may_have_begun_while_they_were_away(pod):
+    (finding,) = judged(Site().workload("StatefulSet", "store/db", pod).read(api_started(600))).critical
+    assert "an outage before the start of the API servers is not ruled out" in finding.summary
+
+
+@pytest.mark.parametrize(
+    ("pods", "written", "started"),
+    [
+        ([FOR_HOURS], {}, {"ago": 600, "masters": 1}),
+        ([FOR_HOURS, {}], {}, {"ago": 600}),
+        ([{"unready": 3 * DAY}], {}, {"ago": 600}),
+        ([{"unready": 2 * DAY + HOUR}], {}, {"ago": 2 * DAY}),
+        ([replaced(3 * HOUR)], {"changed": 3 * HOUR + 2}, {"ago": 600}),
+    ],
+    ids=["another server ran on", "it serves", "an old failure", "an old start", "a new template"],
+)
+def test_other_failures_before_the_start_of_an_api_server_are_no_finding(pods, written, started):
+    assert down(Site().workload("StatefulSet", "store/db", *pods, **written).read(api_started(**started))) == []
+
+
+@pytest.mark.parametrize(("seen_working", "expected"), [(700, []), (500, ["statefulset/store/db"])])
+def test_a_renewal_knows_that_the_api_servers_worked_until_it_restarted_them(seen_working, expected):
+    cluster = Site().workload("StatefulSet", "store/db", FOR_HOURS).read(api_started(600))
+    facts = replace(cluster.applications, api_away=(0, NOW - seen_working))
+    assert down(replace(cluster, applications=facts)) == expected
 
 
 BUSY = {

@@ -262,7 +262,7 @@ def test_a_start_of_the_kubelet_is_an_outage_of_its_own_pods_only():
         (crashing([WEEK, *crash_loop(590)]) | {"unready": HOUR, "seen": 595}, "unknown"),
         (waiting("CreateContainerError", HOUR, starts=[WEEK]) | {"seen": 595}, "unknown"),
         ({"unready": HOUR}, "listed"),
-        ({"unready": HOUR, "seen": 100}, "listed"),
+        ({"unready": HOUR, "seen": 100}, "unknown"),
     ],
 )
 def test_a_pod_that_failed_while_its_kubelet_was_stopped_is_down_since_that_outage(pod, fault):

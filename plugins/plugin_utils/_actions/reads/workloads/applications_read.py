@@ -104,11 +104,11 @@ def _runs(work: Reader, store: RunStore, cluster: Cluster, uids: dict[str, list[
 
 
 def _api_away(store: RunStore, cluster: Cluster) -> tuple[int, int]:
-    """Remember when the API servers failed, which their repair hides, and when they were first seen to work again."""
+    """Remember when the API servers failed, which their repair hides, and when they were first seen to work (again)."""
     lost, back = store.note(_AWAY) or (0, 0)
     if heartbeats(cluster) is None:
         lost, back = lost or api_lost_at(cluster), 0
-    elif lost:
+    else:
         back = back or int(cluster.now.timestamp())
     store.put_note(_AWAY, (lost, back))
     return lost, back
