@@ -120,6 +120,11 @@ def _has_ended_by_itself(pod: Pod) -> bool:
     return not any(container.ending and container.ending.reason in _CUT_OFF for container in pod.containers)
 
 
+def _may_be_made_again(pod: Pod, workload: Workload) -> bool:
+    """Tell whether a failed pod may be an attempt to start something older, such as a virtual machine."""
+    return pod.phase == "Failed" and not pod.reason and 0 < workload.created < pod.created
+
+
 def _with_shutdown(account: Account, cluster: Cluster) -> Account:
     """Blame the last shutdown for a workload that had more ready pods then, unless it has changed or failed later."""
     workload, pod, stop = account.workload, account.pod, last_shutdown(cluster)
@@ -169,13 +174,15 @@ def _needs_no_proof(account: Account, failure: Failure, cluster: Cluster) -> boo
         return False
     is_task = pod.restart_policy != "Always"
     is_running = any(container.running_since for container in pod.containers)
-    if pod.deleted > now - _CLEAN_UP or _has_ended_by_itself(pod) or (is_task and is_running):
+    is_soon = bool(outage_not_ruled_out(failure, cluster, of_the_last_day=False))
+    if pod.deleted > now - _CLEAN_UP or (is_task and is_running):
         return True
+    if _has_ended_by_itself(pod):
+        return not (is_soon and _may_be_made_again(pod, account.workload))
     has_failed = any(container.restarts for container in pod.containers) or (account.error.text and not is_running)
     if has_failed or pod.phase in ("Failed", "Succeeded") or pod.created < now - _STARTING:
         return False
     # Soon after an outage, the only pod of a server has to become ready: it may replace one that the outage broke.
-    is_soon = bool(outage_not_ruled_out(failure, cluster, of_the_last_day=False))
     return is_task or account.workload.ready > 0 or not is_soon
 
 
@@ -224,7 +231,8 @@ def _of_pod(pod: Pod, workload: Workload, facts: Applications, cluster: Cluster)
 
 def _failure(pod: Pod, since: int, workload: Workload, facts: Applications) -> Failure:
     """Return the times of the pod's failure. A task that has come to its own end was new work when it was created."""
-    created = pod.created if _has_ended_by_itself(pod) else workload.created
+    is_new_work = _has_ended_by_itself(pod) and not _may_be_made_again(pod, workload)
+    created = pod.created if is_new_work else workload.created
     data_since = min((claim.created for claim in map(facts.claims.get, pod.claims) if claim), default=0)
     return Failure(since, pod.node, pod.created, created, pod.changed, data_since)
 

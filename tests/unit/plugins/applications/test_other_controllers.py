@@ -8,6 +8,7 @@ import pytest
 from builders.applications import (
     DAY,
     HOUR,
+    NOW,
     Site,
     booted,
     crash_loop,
@@ -17,6 +18,7 @@ from builders.applications import (
     silenced,
     waiting,
 )
+from builders.captured import changed
 
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._diagnose.applications.census import census
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._run.judgement import judged
@@ -75,6 +77,7 @@ def test_a_virtual_machine_that_the_cut_has_ended_is_named_with_its_pod():
 
 MADE_AGAIN = {
     "its volume fails": waiting("ContainerCreating", 1800) | {"events": [("FailedMount", "no such device", 30)]},
+    "its program fails": ended(1790, "Error", 1, began=1795),
     "no node has its device": {"node": "", "status": "Pending", "phase": "Pending", "unready": 1800},
     "its node turns it away": ended(1800) | {"state": {"reason": "UnexpectedAdmissionError"}, "starts": []},
 }
@@ -253,3 +256,14 @@ def test_pods_whose_names_were_shortened_cost_no_further_table(kind, length):
     site = Site().workload(kind, f"shop/{name}", wanted=1, ready=1)
     site.pod(f"shop/{(name + prefix)[:58]}b2c4d", about={"labels": {label: "5d4"}}).read()
     assert len(site.asked) == 8
+
+
+def test_a_failed_task_of_an_old_controller_is_no_finding_hours_after_an_outage():
+    site = rebooted(5 * HOUR).controller("schedules", "ci/nightly")
+    assert down(site.pod("ci/run", owner="Schedule/nightly", **ended(600, "Error", 1, began=900)).read()) == []
+
+
+def test_a_run_waits_for_a_pod_that_is_added_while_it_restarts_an_api_server():
+    site = Site().workload("Deployment", "shop/web", {}, waiting("ContainerCreating", 20) | {"created": 20})
+    cluster = site.read(changed(quiet_cluster(), "m1", "apiserver", started=NOW - 60))
+    assert [finding.settling for finding in judged(cluster).critical] == [True]
