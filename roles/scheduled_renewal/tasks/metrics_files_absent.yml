@@ -5,6 +5,7 @@
     paths: "{{ __scheduled_renewal_old_metrics_dir }}"
     patterns: ["kuberevive-({{ __scheduled_renewal_metrics_names }})(@.+)?[.]prom$"]
     use_regex: true
+    contains: "# HELP kuberevive_(job_last_|run_exit_code)" # a site's own script may write a file of such a name
   register: scheduled_renewal_metrics_found
 
 - name: Remove metrics files

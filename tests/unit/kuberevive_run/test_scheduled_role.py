@@ -306,11 +306,13 @@ def test_the_directory_of_metrics_stays_whose_it_is(tmp_path: Path) -> None:
     (tmp_path / "asked").unlink()
     output = tasks(tmp_path, "metrics", "root", directory, **pretended)  # may write there already
     assert "setfacl" not in output.partition("asked")[2], output
-    (directory / "kuberevive-renew.prom").touch()
+    (directory / "kuberevive-renew.prom").write_text("# HELP kuberevive_run_exit_code Exit code\n")
+    (directory / "kuberevive-renew@prod.prom").write_text("# HELP kuberevive_job_last_end_timestamp_seconds When\n")
+    (directory / "kuberevive-ups.prom").write_text("ups_charge 1\n")
     (directory / "other.prom").touch()
     output = tasks(tmp_path, "metrics_absent", "daemon", directory, **pretended)
     assert f"setfacl --remove user:daemon {directory}" in output, output
-    assert [each.name for each in directory.iterdir()] == ["other.prom"]
+    assert {each.name for each in directory.iterdir()} == {"other.prom", "kuberevive-ups.prom"}
     after = directory.stat()
     assert (after.st_mode, after.st_uid, after.st_gid) == (before.st_mode, before.st_uid, before.st_gid)
 
