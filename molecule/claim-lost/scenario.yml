@@ -4,6 +4,7 @@ says: >-
 like: owner-lost
 encryption: aescbc
 debug: true
+leaves: {etcd.volumes_retained: [m1]}
 breaks:
   - {fault: apiserver.everything_encrypted}
   - {fault: etcd.value_garbled}

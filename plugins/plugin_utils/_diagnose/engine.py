@@ -51,7 +51,7 @@ _ORDER = """
     runtime.layers pods.failed_pods pods.stuck_volumes pki.stored_tokens
     scheduling.scheduling host.kernel host.trial paths.paths runtime.churn boot.boot cold.cold cold.lasting
     applications.applications
-    comparing.stale
+    comparing.stale etcd.retained
 """
 _MODULES = [f"{__package__}.{name}_checks" for name in _ORDER.split()]
 

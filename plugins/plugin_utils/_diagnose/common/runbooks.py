@@ -34,7 +34,7 @@ RUNBOOKS = {
         "addon.dns_broken addon.failing addon.network_broken addon.proxy_broken addon.storage_broken addon.missing"
     ),
     "etc-kubernetes-was-deleted": "host.directory_lost",
-    "etcd-database-is-damaged": "etcd.quorum_lost",
+    "etcd-database-is-damaged": "etcd.quorum_lost etcd.volumes_retained",
     "etcd-lost-its-quorum": "etcd.cluster_empty etcd.quorum_lost etcd.members_disagree",
     "etcdserver-corrupt-cluster": "etcd.data_corrupt etcd.data_inconsistent",
     "exec-format-error": "runtime.layer_damaged",

@@ -119,10 +119,12 @@ class RbacFacts:
     # another control plane node was to read them
     skipped: bool = False
     # Why a list is unread although the roles were read: auth_config, aggregated, webhooks, services (theirs), blocked,
-    # pending, doomed.
+    # pending, doomed, retained.
     unread: dict[str, str] = field(default_factory=dict)
     # the service account of the Deployment coredns; only read if its role or binding is absent
     dns_account: str = ""
+    # the PersistentVolumes that still have the label of a salvage
+    retained: tuple[str, ...] = ()
 
     @property
     def enforced(self) -> bool:
@@ -191,8 +193,9 @@ def _by_api(section: Section) -> dict[str, Any]:
     workloads = _lists(section, "workloads", 2) if failures else []
     unbound, deleted = (_lists(section, name, int(name in section.outputs)) for name in ("unbound", "doomed"))
     unread = {
-        "pending": why_unread((*lists[15:], *unbound)),
+        "pending": why_unread((*lists[15:16], *unbound)),
         "doomed": why_unread((spaces, *deleted)),
+        "retained": why_unread(lists[16:]),
         "auth_config": auth.why if auth.code != 404 else "",
         "aggregated": apis.why,
         "webhooks": why_unread(configurations),
@@ -208,6 +211,7 @@ def _by_api(section: Section) -> dict[str, Any]:
         "terminating": tuple(row[0] for row in _rows(spaces) if row[1] == "Terminating"),
         "pending": pending(line for each in unbound for line in each.lines),
         "doomed": doomed(line for each in deleted for line in each.lines),
+        "retained": tuple(row[0] for each in lists[16:] for row in _rows(each)),
         "objects": objects,
         "grants": tuple(grants),
         "config_maps": tuple(names),

@@ -53,12 +53,14 @@ kr_rbac_objects() {
     "/apis/admissionregistration.k8s.io/v1/validatingwebhookconfigurations?$kr_all" \
     "/apis/admissionregistration.k8s.io/v1/mutatingwebhookconfigurations?$kr_all" \
     "$kr_space?includeObject=None" "$kr_space/kube-system/events?$kr_all&fieldSelector=reason%3DFailedCreate" \
-    "/api/v1/pods?includeObject=None&$KR_UNBOUND" |
+    "/api/v1/pods?includeObject=None&$KR_UNBOUND" "/api/v1/persistentvolumes?includeObject=None&$KR_RETAINED" |
     awk "$KR_RBAC_TOLD" | kr_blob objects
 }
 
 # Selects the pods without a node in the API server's cache; etcd would scan all pods.
 KR_UNBOUND='resourceVersion=0&fieldSelector=spec.nodeName%3D,status.phase%3DPending'
+# Selects the volumes to which a salvage has given the policy Retain.
+KR_RETAINED='resourceVersion=0&labelSelector=kuberevive-reclaim-policy'
 
 # An awk filter that passes all lines on, and prints on stderr what this script needs next: the status of the first
 # list, the Services of admission webhooks (at most sixty), "@failed" if a pod could not be created, "@doomed" if a

@@ -99,6 +99,10 @@ _ADVICE = {
     "kubelet.endpoint_": Advice("bring the address of the API server back: its load balancer, or its name", "ip route"),
     "kubelet.serving_csr_": Advice("approve or deny the request that the problem names", "kubectl get csr"),
     "etcd.": Advice(_LOG),
+    "etcd.volumes_retained": Advice(
+        "check the claim of each volume, set its policy back, and remove its label",
+        "kubectl get pv -l kuberevive-reclaim-policy -L kuberevive-reclaim-policy",
+    ),
     "etcd.disk_slow": _SLOW,
     "etcd.leader_unstable": _SLOW,
     "apiserver.": Advice(_LOG),

@@ -169,6 +169,7 @@ HEADLINES = {
     "etcd.member_stale_entry": "etcd has a member that belongs to no node",
     "etcd.learner_stuck": "a new etcd member has not got its vote",
     "etcd.host_reset": "a machine of etcd has lost its settings and its data",
+    "etcd.volumes_retained": "volumes still have the policy Retain from a salvage of etcd",
     "etcd.hosts_unlisted": "the inventory lacks the machines of etcd",
     "apiserver.manifest_broken": "the manifest of the API server is missing or damaged",
     "apiserver.flag_rejected": "the API server rejects one of its flags",

@@ -145,3 +145,19 @@ def test_leases_do_not_age_while_other_lists_are_read() -> None:
         return {each for each in found(Cluster((slow, worker), later)) if each[0] == "node.not_ready"}
 
     assert (silent(90), len(silent(0))) == (set(), 2)
+
+
+@pytest.mark.needs("curl")
+@pytest.mark.parametrize(
+    ("code", "rows", "state"), [(200, [], "ok"), (200, [{"cells": ["spare"]}], "found"), (403, [], "could_not_tell")]
+)
+def test_volumes_with_the_label_of_a_salvage_are_found(server: Lister, code: int, rows: list[Any], state: str) -> None:
+    def volumes(key: str, reply: Reply) -> Reply:
+        body = json.dumps({"kind": "Table", "metadata": {}, "rows": rows}, separators=(",", ":"))
+        return Reply(code, body.encode()) if key.startswith("/api/v1/persistentvolumes") else reply
+
+    cluster, __ = replayed("healthy", "rbac", next(iter(SHELLS.values())), server, volumes)
+    findings, outcomes = judge(cluster)
+    assert [each.state for each in outcomes if each.code == "etcd.volumes_retained"] == [state]
+    assert [each.code for each in findings if "spare" in each.summary] == ["etcd.volumes_retained"] * len(rows)
+    assert not steps(cluster) - steps(inspected("healthy"))
