@@ -14,7 +14,7 @@ from pathlib import Path
 __all__ = ["BareMachine"]
 
 _CLONE_NEWNS = 0x20000
-_DIRECTORIES = ("usr/local/sbin", "usr/local/bin", "usr/sbin", "usr/bin")
+_DIRECTORIES = ("/usr/local/sbin", "/usr/local/bin", "/usr/sbin", "/usr/bin")
 _SCRATCH = Path("/media")  # any directory that no test uses: only this process sees what is mounted there
 # Whoever has cloned the repository and typed `make unit` has these, too.
 _OF_A_DEVELOPER = ("git", "make", "python3-minimal", "python3.11-minimal")
@@ -42,28 +42,42 @@ class BareMachine:
 
     def __init__(self) -> None:
         usual = _usual_programs()
+        # Follow the links now: iptables, for example, leads through /etc/alternatives to a program of another name.
+        programs = (program for directory in _DIRECTORIES for program in Path(directory).iterdir())
+        self._targets = {program: _below_scratch(program.resolve()) for program in programs}
+        self._shown: list[Path] = []
         if ctypes.CDLL(None, use_errno=True).unshare(_CLONE_NEWNS):
             raise OSError(ctypes.get_errno(), "cannot make a mount namespace")
         _output("mount", "--make-rprivate", "/")
         _output("mount", "-t", "tmpfs", "-o", "mode=755", "programs", _SCRATCH)
-        self._shown: list[Path] = []
         (_SCRATCH / "usr").mkdir()
         _output("mount", "--bind", "-o", "ro", "/usr", _SCRATCH / "usr")
         for directory in _DIRECTORIES:
-            bare = _SCRATCH / "bare" / directory
-            bare.mkdir(parents=True)
-            for name in usual & set(os.listdir(_SCRATCH / directory)):
-                (bare / name).symlink_to(_SCRATCH / directory / name)
-            _output("mount", "--bind", bare, f"/{directory}")
-        os.environ["PATH"] = ":".join(f"/{directory}" for directory in _DIRECTORIES)
+            _stand_in(Path(directory)).mkdir(parents=True)
+        self._link(usual)
+        for directory in _DIRECTORIES:
+            _output("mount", "--bind", _stand_in(Path(directory)), directory)
+        os.environ["PATH"] = ":".join(_DIRECTORIES)
 
     def show_only(self, names: Iterable[str]) -> None:
         """Make these programs appear beside the usual ones, and hide those of the last call."""
-        while self._shown:
-            self._shown.pop().unlink()
-        for name in names:
-            for directory in _DIRECTORIES:
-                real, link = _SCRATCH / directory / name, _SCRATCH / "bare" / directory / name
-                if os.path.lexists(real) and not os.path.lexists(link):
-                    link.symlink_to(real)
-                    self._shown.append(link)
+        for link in self._shown:
+            link.unlink()
+        self._shown = self._link(names)
+
+    def _link(self, names: Iterable[str]) -> list[Path]:
+        """Link the installed programs of these names that are still hidden, and return the new links."""
+        links = []
+        for program in (Path(directory, name) for name in names for directory in _DIRECTORIES):
+            if program in self._targets and not _stand_in(program).is_symlink():
+                _stand_in(program).symlink_to(self._targets[program])
+                links.append(_stand_in(program))
+        return links
+
+
+def _stand_in(path: Path) -> Path:
+    return _SCRATCH / "bare" / path.relative_to("/")
+
+
+def _below_scratch(path: Path) -> Path:
+    return _SCRATCH / path.relative_to("/") if path.is_relative_to("/usr") else path

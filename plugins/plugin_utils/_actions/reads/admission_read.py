@@ -47,7 +47,7 @@ def _local(work: Reader, node: Node) -> Admission:
     socket = node.runtime.socket if node.runtime is not None else ""
     args = {"root": (node.kubelet or KubeletFacts()).root, "socket": socket, "precheck": True}
     try:
-        answer = work.pipe("admission_node.sh", args, _LIMIT, at=node.name)
+        answer = work.pipe("pods_running.sh admission_node.sh", args, _LIMIT, at=node.name)
     except AnsibleError as error:
         return Admission(pods_unread=str(error))
     return parse_node(answer.rest) if answer.done else Admission(pods_unread=answer.why)

@@ -128,7 +128,7 @@ class Admission:
 
 
 def parse_node(lines: Iterable[str]) -> Admission:
-    """Parse the output of admission_node.sh."""
+    """Parse the output of pods_running.sh and admission_node.sh."""
     lines = list(lines)
 
     def words_after(kind: str) -> list[str]:

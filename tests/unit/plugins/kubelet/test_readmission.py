@@ -136,6 +136,6 @@ def test_the_node_tells_its_empty_dirs_and_the_units_that_restart_its_kubelet(tm
     (tmp_path / "pods/2-b/volumes").mkdir(parents=True)
     machine = Machine(tmp_path, shell)
     machine.program("systemctl", "printf 'Requires=containerd.service system.slice\\nPartOf=\\n'")
-    admission = parse_node(machine.run("admission_node.sh", root=tmp_path, socket="").rest)
+    admission = parse_node(machine.run("pods_running.sh admission_node.sh", root=tmp_path, socket="").rest)
     assert {local.uid for local in admission.pods if local.has_empty_dir} == {"1-a"}
     assert "containerd" in admission.stops_with

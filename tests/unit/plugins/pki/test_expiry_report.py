@@ -122,7 +122,7 @@ def test_a_control_character_becomes_a_question_mark(made: Calendar) -> None:
 
 def test_files_are_written_whole_and_over_older_ones(tmp_path: Path, made: Calendar) -> None:
     folder = tmp_path / "new" / "folder"
-    for text in ("old", calendar_text.as_csv(made)):
+    for text in (calendar_text.as_csv(made).splitlines(keepends=True)[0], calendar_text.as_csv(made)):
         path = report.put(folder, "certificates.csv", text)
     assert Path(path).read_bytes().decode() == calendar_text.as_csv(made)
     assert [each.name for each in folder.iterdir()] == ["certificates.csv"]

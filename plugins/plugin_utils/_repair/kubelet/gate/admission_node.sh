@@ -1,7 +1,7 @@
 # shellcheck shell=sh
-# Prints what pods_running.sh does, the pods with an emptyDir, those of DaemonSets, and the units that take the kubelet
+# Follows pods_running.sh. Prints the pods with an emptyDir, those of DaemonSets, and the units that take the kubelet
 # with them when they stop. Only reads.
-# Needs: pods_running.sh
+# Needs: crictl.sh
 # Requires: root socket
 for kr_volume in "$KR_ARG_ROOT"/pods/*-*/volumes/kubernetes.io~empty-dir/*; do
   [ -d "$kr_volume" ] || continue
@@ -10,7 +10,7 @@ for kr_volume in "$KR_ARG_ROOT"/pods/*-*/volumes/kubernetes.io~empty-dir/*; do
 done
 # crictl prints the labels of a pod in the order of their names, one on each line.
 if [ -S "$KR_ARG_SOCKET" ] && kr_have crictl; then
-  kr_limit 10 crictl --runtime-endpoint "unix://$KR_ARG_SOCKET" pods -o json </dev/null 2>/dev/null | awk -F '"' '
+  kr_cri pods -o json 2>/dev/null | awk -F '"' '
     $2 == "labels" { uid = "" }
     $2 == "io.kubernetes.pod.uid" { uid = $4 }
     $2 == "pod-template-generation" && uid != "" { print "daemon", uid }'

@@ -3,6 +3,7 @@
 # cache of this node's API server, which also answers for a while without etcd. Only reads.
 # Needs: admin.sh list.sh fields.sh
 # Requires: node
+# Optional: admin_conf conf_dir
 KR_TERMS='spec.affinity.nodeAffinity.requiredDuringSchedulingIgnoredDuringExecution.nodeSelectorTerms.*'
 KR_OF_NODE='label=metadata.labels.@ label_value=metadata.labels resource=status.allocatable.@ amount=status.allocatable
   taint_key=spec.taints.*.key taint_value=spec.taints.*.value taint_effect=spec.taints.*.effect'
