@@ -117,7 +117,7 @@ def left_on_nodes(story: Story, keys: Iterable[str]) -> dict[str, list[str]]:
 
 def written_texts(folder: Path) -> Iterator[tuple[str, str]]:
     """The name and the text of each file that the runs have written below the folder, also inside their evidence."""
-    runs = (report.parent for report in folder.glob("*/report.json"))
+    runs = (output.parent for output in folder.glob("*/output.txt"))
     for path in (path for run in runs for path in run.rglob("*") if path.is_file()):
         if not path.name.endswith(".tar.gz"):
             yield str(path), path.read_text(encoding="utf-8", errors="replace")

@@ -7,13 +7,14 @@ import json
 import pytest
 
 from scenarios.leaks import PRINTED_BY_APPLICATIONS, written_texts
-from scenarios.runs import report_of
+from scenarios.runs import play, report_of
 from scenarios.story import Story
 
 pytestmark = pytest.mark.only.with_args(lambda story: {"fault": "workload.logs_passwords"} in story.breaks)
 
 
 def test_no_report_page_or_evidence_has_a_password_or_the_line_of_another_team(story: Story) -> None:
+    play(story, "evidence", "evidence")  # the logs of all nodes; a kubelet repeats the output of probes and hooks
     texts = dict(written_texts(story.out))
     for ending in ("report.json", "report.md", "report.html", "output.txt", "w1/facts.json", "w1/kubelet.log"):
         assert any(name.endswith(ending) for name in texts), ending

@@ -3,8 +3,8 @@
 from __future__ import annotations
 
 import ast
+import importlib
 import re
-import sys
 import time
 from pathlib import Path
 
@@ -21,9 +21,9 @@ def patterns():
     """Yield the place and the pattern of each search in the code that judges and reports facts."""
     yield from ((f"the row {row.name}", re.compile(row.pattern)) for row in table().values() if row.pattern)
     for folder in ("_diagnose", "_report"):
-        for path in sorted((TOP / folder).rglob("*.py")):
+        for path in sorted((TOP / folder).rglob("[a-z]*.py")):
             module = ".".join((offline.__package__.rpartition(".")[0], *path.relative_to(TOP).with_suffix("").parts))
-            yield from _searches(path, vars(sys.modules[module]) if module in sys.modules else {})
+            yield from _searches(path, vars(importlib.import_module(module)))
 
 
 def _searches(path, constants):
@@ -39,6 +39,8 @@ def _searches(path, constants):
 
 def seconds(pattern, run, length):
     text = run * (length // len(run))
+    if isinstance(pattern.pattern, bytes):
+        text = text.encode()
     began = time.process_time()
     pattern.findall(text)
     return time.process_time() - began

@@ -24,10 +24,10 @@ kr_pod_values() (
   kr_pod_name=${1##*/}
   kr_pod_uid=${kr_pod_name##*_} kr_pod_space=${kr_pod_name%%_*}
   kr_pod_name=${kr_pod_name#*_} kr_pod_name=${kr_pod_name%_*}
-  for kr_link in /var/log/containers/"${kr_pod_name}_$kr_pod_space"_*.log; do
-    [ -L "$kr_link" ] || continue
-    kr_link=${kr_link%.log}
-    kr_record=$(kr_container_record "${kr_link##*-}" | tr -d '\n')
+  for kr_pod_link in /var/log/containers/"${kr_pod_name}_$kr_pod_space"_*.log; do
+    [ -L "$kr_pod_link" ] || continue
+    kr_pod_link=${kr_pod_link%.log}
+    kr_record=$(kr_container_record "${kr_pod_link##*-}" | tr -d '\n')
     for kr_path in Spec.process.env info.runtimeSpec.process.env Config.Env; do
       kr_field "$kr_path" "$kr_record"
     done | sed 's/^/env /'

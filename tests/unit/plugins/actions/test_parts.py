@@ -196,6 +196,7 @@ class Encrypted:
         return etcd(script)
 
 
+@pytest.mark.needs("openssl")
 def test_records_come_under_one_key_while_every_master_can_read_all_of_them() -> None:
     cluster = Encrypted()
     masters = [{"host": host, "file": PATH, "components": ["kube-apiserver"], "runtime": ""} for host in KEYS]
@@ -227,6 +228,7 @@ def test_a_record_that_is_rewritten_in_etcd_keeps_its_lease(lease):
     assert bodies[-1]["success"][0]["request_put"]["lease"] == lease.get("lease", "0")
 
 
+@pytest.mark.needs("openssl")
 def test_a_key_that_cannot_be_fetched_leaves_every_master_as_it_is() -> None:
     cluster = Encrypted()
 

@@ -34,6 +34,7 @@ def client(*texts: str) -> tuple[EncryptionClient, list[str]]:
 
 
 @pytest.mark.parametrize("texts", [(WHOLE,), ("lost", WHOLE), ("", WHOLE)], ids=["at once", "lost", "empty"])
+@pytest.mark.needs("openssl")
 def test_what_did_not_come_whole_is_asked_for_once_more(texts: tuple[str, ...]) -> None:
     made, _ = client(*texts)
     made.fetch("m1", PATH)
@@ -44,6 +45,7 @@ def test_what_did_not_come_whole_is_asked_for_once_more(texts: tuple[str, ...]) 
     ("texts", "why"),
     [(("", ""), f"neither {PATH} nor another file of its kind"), (("", "lost"), "the answer was incomplete")],
 )
+@pytest.mark.needs("openssl")
 def test_the_second_failure_is_reported(texts: tuple[str, ...], why: str) -> None:
     with pytest.raises(KeyringError, match=why):
         client(*texts)[0].fetch("m1", PATH)
@@ -56,6 +58,7 @@ def test_a_refusal_is_not_asked_again() -> None:
     assert left == [WHOLE]
 
 
+@pytest.mark.needs("openssl")
 def test_an_envelope_that_is_cut_off_anywhere_is_refused():
     keyring = Keyring()
     whole = base64.b64decode(sealed(WHOLE, keyring.certificate()))

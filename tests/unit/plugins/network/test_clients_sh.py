@@ -5,6 +5,7 @@ from __future__ import annotations
 import socket
 import threading
 
+import pytest
 from builders.probe_functions import probe_section, second_look
 
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._diagnose.network.balancers import backends_of
@@ -55,6 +56,7 @@ def test_only_pods_that_search_the_cluster_are_listed(shell, tmp_path):
     assert read(shell, tmp_path, script).pods == (PodResolver("shop/a", "10.0.0.53", "c.local"),)
 
 
+@pytest.mark.needs("curl")
 def test_a_trial_tells_a_closed_port_from_a_proxy_that_hangs_up(shell, tmp_path):
     with socket.create_server(("127.0.0.1", 0)) as proxy, socket.socket() as closed:
         closed.bind(("127.0.0.1", 0))

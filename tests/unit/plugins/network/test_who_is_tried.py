@@ -118,6 +118,7 @@ def test_a_member_that_waits_for_a_quorum_knows_who_joined_after_it(
     assert ids == (["9270875485894235611"] if at_peer_url == _AT_PEER_URL else [])
 
 
+@pytest.mark.needs("curl")
 def test_pods_are_listed_if_the_kubelet_uses_another_address_of_its_server(shell: list[str]) -> None:
     script = """kr_limit() { echo "Connected to 10.0.0.9"; }
     KR_FAR=' ' kr_pid=7 kr_said='{"server": "https://10.0.0.9:6443", "x": "y"}'

@@ -103,6 +103,7 @@ def test_what_old_versions_of_kubeadm_know_of_it_is_removed() -> None:
 
 
 @pytest.mark.parametrize("known", [True, False])
+@pytest.mark.needs("openssl")
 def test_kubeadm_forgets_it_after_its_node_object_was_deleted(known: bool) -> None:
     class Work:
         outcome = StepBase.outcome

@@ -87,6 +87,7 @@ def test_a_preview_shows_the_marks_after_the_start_that_registers_the_node():
     assert [step.kind for step in judged(started).steps] == ["node_mark"]
 
 
+@pytest.mark.needs("curl")
 def test_the_probe_tells_a_node_that_kubeadm_has_written_to(shell, tmp_path):
     record = recorded("runc")
     for number, manager in enumerate(("kubeadm", "kubelet")):

@@ -31,6 +31,7 @@ def test_a_ready_node_that_starts_no_pod_is_critical_with_the_reason(
     assert advice in finding.evidence[0]
 
 
+@pytest.mark.needs("curl")
 def test_what_applications_do_wrong_is_no_finding(shell: list[str], tmp_path: Path) -> None:
     record = recorded("applications")
     pods, _ = probed(shell, tmp_path, record)
@@ -55,6 +56,7 @@ def test_deleted_layers_get_a_new_store_without_consent(shell: list[str], tmp_pa
     assert judge(busy)[0][0].repair == "image_copy", "containers still run, so only that image is replaced"
 
 
+@pytest.mark.needs("curl")
 def test_a_healthy_node_asks_twice_for_what_is_its_own_and_reads_no_log(shell: list[str], tmp_path: Path) -> None:
     record = recorded("applications")
     record["pods"]["rows"] = [row for row in record["pods"]["rows"] if row["cells"][1] == "1/1"]
@@ -67,6 +69,7 @@ def test_a_healthy_node_asks_twice_for_what_is_its_own_and_reads_no_log(shell: l
     assert not (tmp_path / "read").exists()
 
 
+@pytest.mark.needs("curl")
 def test_conditions_are_read(shell: list[str], tmp_path: Path) -> None:
     record = recorded("applications")
     conditions = record["node"]["rows"][0]["object"]["status"]["conditions"]
@@ -76,6 +79,7 @@ def test_conditions_are_read(shell: list[str], tmp_path: Path) -> None:
     assert finding.summary.endswith("PIDPressure: kubelet has insufficient PID available")
 
 
+@pytest.mark.needs("curl")
 def test_without_the_list_the_log_still_tells_and_the_rest_is_unknown(shell: list[str], tmp_path: Path) -> None:
     findings, outcomes = judge(with_pods(probed(shell, tmp_path, {**recorded("runc"), "code": 403})[0]))
     assert [f.id for f in findings] == ["kubelet.pods_stuck@w1"]

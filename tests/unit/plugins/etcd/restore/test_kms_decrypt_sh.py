@@ -21,6 +21,7 @@ resources: [{resources: ["*.*"], providers: [{kms: {name: vault, endpoint: "unix
 
 
 @pytest.mark.parametrize("is_abstract", [False, True])
+@pytest.mark.needs("curl", "openssl")
 def test_data_keys_leave_the_node_sealed(tmp_path, shell, is_abstract):
     (tmp_path / "conf").write_text(CONFIGURATION % (f"/@{tmp_path}/s" if is_abstract else f"{tmp_path}/inner/s"))
     spec = {
@@ -35,6 +36,7 @@ def test_data_keys_leave_the_node_sealed(tmp_path, shell, is_abstract):
 
 
 @pytest.mark.parametrize(("has_run", "words"), [(False, "start the KMS plugin"), (True, "does not decrypt")])
+@pytest.mark.needs("curl", "openssl")
 def test_a_plugin_that_is_down_is_named(tmp_path, shell, has_run, words):
     (tmp_path / "conf").write_text(CONFIGURATION % f"{tmp_path}/s")
     with kms_plugin(tmp_path / ("s" if has_run else "other")):
