@@ -20,7 +20,7 @@ class BackupNode:
     """before: sh that precedes each script. edits: texts to replace in them. The node's places lie below root/vault."""
 
     def __init__(self, root, before="", run="run1", shell=("sh",), edits=None):
-        self.root, self.shell, self.store = root, shell, SimpleNamespace(run_id=run)
+        self.root, self.shell, self.store = root, shell, SimpleNamespace(run_id=run, node=lambda name: None)
         self.edits = {"kr_step() {": f"kr_step() {{\n{before}", **(edits or {})}
 
     def here(self, path):

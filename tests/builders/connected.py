@@ -21,7 +21,7 @@ class Connected(StepBase):
 
     def __init__(self, host: str, others: tuple[str, ...], variables: Mapping[str, str], run: str = "run1") -> None:
         self.host, self._vars = host, {}
-        self.store = SimpleNamespace(run_id=run)  # type: ignore[assignment]  # only the id is read
+        self.store = SimpleNamespace(run_id=run, node=lambda name: None)  # type: ignore[assignment]  # a test double
         self._connection = connection_loader.get("ssh", PlayContext(), new_stdin=None)
         self._connection.set_options(var_options={**variables, "ansible_host": host})
         self._there = {host: self, **{name: Connected(name, (), variables, run) for name in others}}

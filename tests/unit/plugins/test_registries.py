@@ -27,6 +27,10 @@ from ansible_collections.kuberevive.cluster.plugins.plugin_utils._repair.etcd.re
     OF_DAMAGED,
     UNPROTECTED,
 )
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._repair.kubelet.gate.maintenance import (
+    END_MAINTENANCE,
+    REGISTER,
+)
 from scenarios.story import all_stories
 
 ROOT = Path(__file__).resolve().parents[3]
@@ -127,7 +131,8 @@ def test_a_repair_that_the_catalogue_names_answers_that_finding() -> None:
 def test_every_consent_that_a_repair_asks_for_can_be_given_and_every_one_is_asked_for() -> None:
     asked = {case.consent for kind in registry.KINDS.values() for case in kind.cases} - {""}
     asked |= {name for path in (PLUGINS / "plugin_utils").rglob("*.py") for name in _looked_up(path)}
-    asked |= {REPLACE_PODS, TO_NEW, TO_OLD, OF_DAMAGED, UNPROTECTED}  # constants that other functions ask for
+    # Constants that other functions ask for.
+    asked |= {REPLACE_PODS, TO_NEW, TO_OLD, OF_DAMAGED, UNPROTECTED, END_MAINTENANCE, REGISTER}
     assert asked ^ set(CONSENTS) == set()
 
 

@@ -13,11 +13,11 @@ from ....model import Cluster, Node, once
 from ...binding import bind
 from ...registry import KINDS, Refuse
 
-__all__ = ["END_MAINTENANCE", "GATE", "maintenance_questions", "was_restored"]
+__all__ = ["END_MAINTENANCE", "GATE", "REGISTER", "maintenance_questions", "was_restored"]
 
 # Takes the place of the kind of step in a bound consent, so that one yes covers all steps that start this kubelet.
 GATE = "kubelet"
-END_MAINTENANCE, _REGISTER = "node.end_maintenance", "node.register"
+END_MAINTENANCE, REGISTER = "node.end_maintenance", "node.register"
 
 
 def maintenance_questions(node: Node, cluster: Cluster) -> Iterator[Refuse]:
@@ -38,7 +38,7 @@ def maintenance_questions(node: Node, cluster: Cluster) -> Iterator[Refuse]:
                 f"the Node object of {node.name} was deleted, perhaps to retire the machine, and a kubelet that starts"
                 " registers it again"
             )
-            yield _question(reason, _REGISTER, node)
+            yield _question(reason, REGISTER, node)
     elif any(unit.enabled == "disabled" for unit in stopped) and _looks_drained(node):
         reason = (
             f"{node.name} has {names} stopped, and no pod of an application, so somebody may have drained it. No API"
