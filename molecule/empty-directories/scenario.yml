@@ -6,7 +6,6 @@ topology: 1+1
 breaks:
   - {fault: incident.empty_directories}
 finds:
-  kubelet.start_unsafe: [w1] # a warning, until an API server tells where the local volume lies
   host.mount_missing: [w1]
   pki.cert_expired: [m1]
   pki.kubeconfig_expired: [m1]

@@ -31,6 +31,7 @@ class Run:
         self.steps: list[StepReport] = []
         self.effects: list[Step] = []
         store = SimpleNamespace(
+            node=lambda name: None,
             run_id="run1",
             steps=lambda: iter(self.steps),
             add_step=self.steps.append,

@@ -80,7 +80,8 @@ def test_a_connection_that_never_answers_is_given_up(monkeypatch: pytest.MonkeyP
     monkeypatch.setattr(step_base, "_GRACE", 0)
     monkeypatch.setattr(step_base, "_MARGIN", 0)
     step = Frozen.__new__(Frozen)
-    step.store, step.host = SimpleNamespace(run_id="run1"), "m1"  # type: ignore[assignment]  # a test double
+    step.store = SimpleNamespace(run_id="run1", node=lambda name: None)  # type: ignore[assignment]  # a test double
+    step.host = "m1"
     began = time.monotonic()
     with pytest.raises(AnsibleConnectionFailure, match="no answer within 1 s"):
         step.pipe("swap_off.sh", {})
