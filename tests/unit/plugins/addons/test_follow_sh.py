@@ -68,6 +68,7 @@ def test_a_mark_stays_until_it_is_removed(machine):
     assert (machine.run("mark.sh", finished=mark).done, mark.exists()) == (True, False)
 
 
+@pytest.mark.needs("openssl")
 def test_only_the_public_half_of_a_copy_leaves_the_node(machine):
     key = machine.root / "old/pki/ca.key.bak"
     key.parent.mkdir(parents=True)

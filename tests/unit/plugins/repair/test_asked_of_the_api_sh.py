@@ -80,6 +80,7 @@ def test_without_openssl_what_kubeadm_keeps_stays_on_the_node_and_the_step_goes_
 
 
 @pytest.mark.parametrize(("code", "reported"), [(200, True), (404, False), (403, False)])
+@pytest.mark.needs("openssl")
 def test_what_kubeadm_keeps_is_read_whole_or_its_absence_said(machine: Machine, code: int, reported: bool) -> None:
     body = '{"data":{"ClusterConfiguration":"kind: ClusterConfiguration\\n"}}'
     machine.answers({f"GET {KUBEADM}": [(code, body)]})

@@ -114,6 +114,7 @@ def test_a_record_is_in_no_command_line(machine: Machine) -> None:
     assert "hunter2" not in (machine.root / "bin" / "curl.words").read_text()
 
 
+@pytest.mark.needs("openssl")
 def test_a_value_of_etcd_that_may_be_secret_is_sealed(machine: Machine) -> None:
     machine.program("curl", """cat >/dev/null; echo '{"header":{},"kvs":[{"value":"hunter2"}]}'; printf @http=200""")
 
@@ -139,6 +140,7 @@ def unsealed(machine, part, scripts, args):
     return values
 
 
+@pytest.mark.needs("openssl")
 def test_what_a_master_shows_of_its_cluster(machine: Machine) -> None:
     machine.program("kubeadm", "echo apiVersion: kubeadm.k8s.io/v1beta3; echo apiVersion: other")
     (machine.root / "admin.conf").write_text("clusters: [{name: k, cluster: {server: 'https://api:6443'}}]\n")
@@ -176,6 +178,7 @@ def try_kubeadm(machine: Machine) -> tuple[Path, dict[str, str], tuple[str, str]
 
 
 @pytest.mark.needs("root")
+@pytest.mark.needs("openssl")
 def test_kubeadm_generates_where_kubelet_does_not_see_it(machine: Machine) -> None:
     live, values, refused = try_kubeadm(machine)
     assert (values, refused) == ({"kube-apiserver": base64.b64encode(b"new\n").decode()}, None)
