@@ -9,6 +9,7 @@ import ctypes
 import os
 import subprocess
 from collections.abc import Iterable
+from functools import cache
 from pathlib import Path
 
 __all__ = ["BareMachine"]
@@ -33,8 +34,20 @@ def _usual_programs() -> set[str]:
         priority, __, package = line.partition(" ")
         if priority == "required":
             packages.append(package)
+    return {*_ALTERNATIVES, *_programs_of(packages)}
+
+
+def _programs_of(packages: Iterable[str]) -> set[str]:
     files = map(Path, _output("dpkg-query", "-L", *packages).splitlines())
-    return {*_ALTERNATIVES, *(file.name for file in files if file.parent.name in ("bin", "sbin"))}
+    return {file.name for file in files if file.parent.name in ("bin", "sbin")}
+
+
+@cache
+def _with_its_package(name: str) -> set[str]:
+    """Return the program and those that are installed with it: whoever has kill has pgrep."""
+    found = subprocess.run(["dpkg-query", "-S", f"*bin/{name}"], capture_output=True, text=True, check=False).stdout
+    packages = [line.partition(": ")[0] for line in found.splitlines() if not line.startswith("diversion")]
+    return {name, *(_programs_of(packages) if packages else ())}
 
 
 class BareMachine:
@@ -60,10 +73,10 @@ class BareMachine:
         os.environ["PATH"] = ":".join(_DIRECTORIES)
 
     def show_only(self, names: Iterable[str]) -> None:
-        """Make these programs appear beside the usual ones, and hide those of the last call."""
+        """Make these programs and their packages appear beside the usual ones, and hide those of the last call."""
         for link in self._shown:
             link.unlink()
-        self._shown = self._link(names)
+        self._shown = self._link({program for name in names for program in _with_its_package(name)})
 
     def _link(self, names: Iterable[str]) -> list[Path]:
         """Link the installed programs of these names that are still hidden, and return the new links."""

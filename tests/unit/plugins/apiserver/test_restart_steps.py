@@ -18,7 +18,7 @@ from builders.small_steps import Machine
 
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._transport.answer import Answer
 
-pytestmark = pytest.mark.needs("root")
+pytestmark = pytest.mark.needs("root", "kill")
 
 KUBELET = "while :; do kube-scheduler 600; sleep 1; done"
 CLIENTS = {
@@ -107,7 +107,6 @@ def place(tmp_path: Path) -> Path:
     return tmp_path
 
 
-@pytest.mark.needs("kill")
 @pytest.mark.parametrize(("client", "runtime", "socket", "shell"), CASES, ids=[f"{c[0]}-{c[3][0]}" for c in CASES])
 def test_a_component_is_ended_and_its_successor_waited_for(
     client: str, runtime: str, socket: str, shell: list[str], place: Path
@@ -143,7 +142,6 @@ esac
 """
 
 
-@pytest.mark.needs("kill")
 def test_both_are_ended_before_the_first_is_waited_for(place: Path) -> None:
     program(place, "kubelet", BOTH)
     shutil.copy2("/bin/sleep", place / "kube-controller-manager")
@@ -179,7 +177,6 @@ esac
 """
 
 
-@pytest.mark.needs("kill")
 def test_a_unit_is_restarted_by_systemd_without_kubelet_or_a_runtime(shell: list[str], place: Path) -> None:
     script(place, "systemctl", SYSTEMCTL)
     script(place, "journalctl", "#!/bin/sh\necho fine\n")

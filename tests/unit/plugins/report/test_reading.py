@@ -123,7 +123,7 @@ def test_the_first_lines_say_what_is_broken_what_that_means_and_what_to_run(name
     last = reports(name, kind)[-1]
     lines, now = first_lines(last), (last.observed or (last.judgement,))[0]
     words = [line for line in lines if not line.startswith("     ")]
-    assert re.match(r"(The|After this run's repairs, the) cluster ", lines[0])
+    assert re.match(r"(.+ (is|are) down\. )?(The|After this run's repairs, the) cluster ", lines[0])
     assert ("cluster is healthy" in lines[0]) == (not now.findings and not now.unproven)
     assert {word.strip(".,:()") for line in words for word in line.split()} & CODES == set()
     assert all(any(headline(f) in line for line in words) for f in now.critical if not f.cause)
