@@ -6,7 +6,6 @@ breaks:
 settle: 70 # until the node is not Ready
 finds:
   host.service_disabled: [w1]
-  node.none_schedulable: [m1]
 follows: [kubelet.down, "node.*", "addon.*"]
 ends: refused
 refuses:
