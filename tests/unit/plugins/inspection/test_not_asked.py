@@ -30,6 +30,8 @@ YES_OR_NO = {
     "Receipt.is_damaged": "from the listing of the location, which has the size of each archive",
     "VolumeFacts.has_running_pods": "from the same listing as the volumes, without which no kubelet is held",
     "Pod.has_finalizers": _OF_POD,
+    "BoundPod.is_deleted": _OF_POD,
+    "ArmedShutdown.has_deadline": "from the files of the shutdown, without which there is no such fact",
     "Container.is_init": _OF_POD,
     "Container.is_ready": _OF_POD,
     "Container.is_on_probation": _OF_POD,
