@@ -133,7 +133,7 @@ def test_the_containerd_below_docker_runs_without_its_database(shell: list[str],
     cluster = changed(LEGACY, "m1", "runtime", active="failed", crashes=facts.crashes, roots=facts.roots)
     findings, _ = judge(cluster)
     steps = [(s.kind, s.args.get("daemon")) for s in plan(cluster, findings)[0]]
-    assert steps == [("runtime_start", None) if later else ("runtime_database", "containerd")]
+    assert steps == [("runtime_start", "dockerd") if later else ("runtime_database", "containerd")]
     assert "unknown service" in next(f for f in findings if f.code == "runtime.down").evidence[0]
 
 
