@@ -289,6 +289,7 @@ def test_a_kubelet_that_keeps_the_pod_of_the_earlier_manifest_is_restarted(
         (b"k8s:enc:aescbc:v1:a:", "--encryption-provider-config=/e", False),
     ],
 )
+@pytest.mark.needs("openssl")
 def test_kubeadm_gets_the_stored_configuration_and_must_keep_encryption(
     secret: bytes, flags: str, is_refused: bool
 ) -> None:
@@ -338,6 +339,7 @@ def _etcd(tag: str, address: str = "10.0.0.1", flag: str = "--v") -> str:
         (_etcd("3.6"), "r/etcd:3.6 r/etcd:3.10", ""),
     ],
 )
+@pytest.mark.needs("openssl")
 def test_the_only_etcd_gets_a_backup_of_its_version_and_address(backup: str, images: str, source: str) -> None:
     answers = {
         "kubeadm_config_try": f"@value etcd {coded(_etcd('3.6'))}",

@@ -22,6 +22,7 @@ _UNCHANGED = 'kr_pid=$$; command() { [ "$*" != "-v kubelet" ] || echo /proc/$$/e
         (503, "KR_SET_VERSION=v1.33.0", "v1.33.0"),  # from an earlier inspection of this run
     ],
 )
+@pytest.mark.needs("curl")
 def test_the_version_comes_from_the_node_object_or_else_from_the_program(shell, tmp_path, code, state, version):
     tool(tmp_path / "bin", "kubelet", f"echo {_OF_PROGRAM}")
     record = {**recorded("applications"), "code": code}
