@@ -39,7 +39,8 @@ find -H /var/lib/etcd -maxdepth 2 -printf '%p %i %m %u:%g\n' 2>/dev/null | sort
 find /var/lib/kuberevive -printf '%p %y %s\n' 2>/dev/null | sort
 grep -v Filename /proc/swaps
 find /etc/systemd /run/systemd/system /usr/lib/systemd/system -printf '%p %y %l\n' | sort
-ls -I 'kubelet-detect-safe-umount*' /tmp /var/tmp /dev/shm /root # each start of a kubelet makes that for a moment
+# Each start of a kubelet makes the first for a moment, and each exec probe the second.
+ls -I 'kubelet-detect-safe-umount*' -I 'runc-process*' /tmp /var/tmp /dev/shm /root
 """
 _PEM = re.compile(r"-----BEGIN [A-Z ]*PRIVATE KEY-----.*?-----END [A-Z ]*PRIVATE KEY-----", re.DOTALL)
 _KEYS = r"""
