@@ -68,15 +68,26 @@ class BareMachine:
         for directory in _DIRECTORIES:
             _stand_in(Path(directory)).mkdir(parents=True)
         self._link(usual)
-        for directory in _DIRECTORIES:
-            _output("mount", "--bind", _stand_in(Path(directory)), directory)
-        os.environ["PATH"] = ":".join(_DIRECTORIES)
+        self._whole_path = os.environ["PATH"]
+        self._is_hiding = False
 
     def show_only(self, names: Iterable[str]) -> None:
         """Make these programs and their packages appear beside the usual ones, and hide those of the last call."""
+        if not self._is_hiding:
+            for directory in _DIRECTORIES:
+                _output("mount", "--bind", _stand_in(Path(directory)), directory)
+            os.environ["PATH"] = ":".join(_DIRECTORIES)
+            self._is_hiding = True
         for link in self._shown:
             link.unlink()
         self._shown = self._link({program for name in names for program in _with_its_package(name)})
+
+    def show_all(self) -> None:
+        """Bring back all programs of the machine."""
+        if self._is_hiding:
+            _output("umount", "--lazy", *_DIRECTORIES)
+            os.environ["PATH"] = self._whole_path
+            self._is_hiding = False
 
     def _link(self, names: Iterable[str]) -> list[Path]:
         """Link the installed programs of these names that are still hidden, and return the new links."""

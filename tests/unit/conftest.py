@@ -28,6 +28,8 @@ for _number in (signal.SIGHUP, signal.SIGINT, signal.SIGTERM):
 _OTHER_SHELL = re.compile(r"(?:^|-)(bash|busybox)\b")  # as the names of tests say it
 _ANY_SHELL = re.compile(rf"(?<=[\[-])({'|'.join(SHELLS)})(?=[\]-])")
 
+_HAS_ALL_PROGRAMS = os.environ.get("KUBEREVIVE_PROGRAMS") == "all"
+
 _ansible = tempfile.TemporaryDirectory(prefix="kuberevive-unit-")  # where it is imported Ansible makes its directory
 os.environ["ANSIBLE_LOCAL_TEMP"] = _ansible.name
 
@@ -75,15 +77,24 @@ def pytest_runtest_setup(item: pytest.Item) -> None:
     needed = {name for mark in item.iter_markers("needs") for name in mark.args}
     if hasattr(item, "callspec"):
         needed.update(_OTHER_SHELL.findall(item.callspec.id))
-    has_all = os.environ.get("KUBEREVIVE_PROGRAMS") == "all"
-    if has_all:
+    if _HAS_ALL_PROGRAMS:
         _bare_machine().show_only(needed)
     if _has_uutils(item):
         needed.add(f"{UUTILS}/env")
     missing = sorted(name for name in needed if not (os.geteuid() == 0 if name == "root" else shutil.which(name)))
     if missing:
-        end = pytest.fail if has_all else pytest.skip
+        end = pytest.fail if _HAS_ALL_PROGRAMS else pytest.skip
         end(f"needs {' and '.join(missing)}")
+
+
+@pytest.hookimpl(wrapper=True)
+def pytest_runtest_teardown(nextitem: pytest.Item | None) -> Iterator[None]:
+    """Show all programs again before the same process goes on with a test that is no unit test."""
+    try:
+        yield
+    finally:
+        if _HAS_ALL_PROGRAMS and (nextitem is None or not nextitem.path.is_relative_to(Path(__file__).parent)):
+            _bare_machine().show_all()
 
 
 @pytest.fixture(params=[*SHELLS, "uutils"])
