@@ -110,6 +110,14 @@ def _coreutils(request: pytest.FixtureRequest, monkeypatch: pytest.MonkeyPatch) 
         monkeypatch.setenv("PATH", UUTILS, prepend=":")
 
 
+@pytest.fixture(autouse=True)
+def _usual_umask() -> Iterator[None]:
+    """Start each test with the usual umask, and take back what a command under test has set for its process."""
+    before = os.umask(0o022)
+    yield
+    os.umask(before)
+
+
 @pytest.fixture
 def public_path() -> Iterator[Path]:
     """Yield a temporary directory that every user can reach. tmp_path's parents are private, and shared by tests."""
