@@ -112,7 +112,7 @@ def files() -> dict[Path, str]:
         f"    {kind.kind}: {{redirect: kuberevive.cluster.step}}\n" for kind in kinds
     )
     made |= generated_docs.pages() | generated_plays.plays()
-    made[ROOT / "molecule" / "README.md"] = scenario_index()
+    made[ROOT / "tests/stories/README.md"] = scenario_index()
     for profile, situation in (("current", "power-loss"), ("legacy", "power-loss"), ("current", "units")):
         made |= _report(f"{profile}-{situation}.txt", captured(profile, situation))
         made |= _report(f"{profile}-{situation}.json", captured(profile, situation))
@@ -195,6 +195,3 @@ if __name__ == "__main__":
     for path, text in files().items():
         path.parent.mkdir(exist_ok=True)
         path.write_text(text, encoding="utf-8")
-    for story in (ROOT / "molecule").glob("*/scenario.yml"):  # all are run in the same way
-        if not (link := story.with_name("molecule.yml")).is_symlink():
-            link.symlink_to("../shared/molecule.yml")

@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import io
+import json
 import tarfile
 from pathlib import Path
 
@@ -11,6 +12,7 @@ from ansible_collections.kuberevive.cluster.plugins.plugin_utils._run.evidence_a
 
 __all__ = ["FIXTURES", "FOLDER", "files_of", "findings_in", "keep_facts", "packed"]
 
+_ROOT = Path(__file__).resolve().parents[2]
 FIXTURES = Path(__file__).parents[1] / "fixtures" / "evidence"
 FOLDER = "evidence-20270102T030405Z-0123abcd"
 
@@ -22,13 +24,15 @@ def findings_in(archive: Path) -> str:
 
 
 def keep_facts(archive: Path, kept: Path) -> None:
-    """Copy the facts of an archive, without its logs."""
+    """Copy the facts of an archive, without its logs, and without the place of this checkout."""
     with tarfile.open(archive) as given, tarfile.open(kept, "w:gz") as facts:
         for member in given:
             if member.isreg() and member.name.endswith(".json"):
+                text = json.dumps(json.load(given.extractfile(member)), separators=(",", ":"))
+                content = text.replace(str(_ROOT), "/checkout").encode()
                 bare = tarfile.TarInfo(member.name)  # without the name of its owner
-                bare.size = member.size
-                facts.addfile(bare, given.extractfile(member))
+                bare.size = len(content)
+                facts.addfile(bare, io.BytesIO(content))
 
 
 def files_of(cluster, unread=()):

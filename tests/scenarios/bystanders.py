@@ -45,7 +45,7 @@ def watching(story: Story, playbook: str | Path, name: str) -> Iterator[list[Rep
     ]
     if found:
         listed = "\n  ".join(found)
-        raise SystemExit(f"scenario {story.name}: {name} has harmed bystanders that no consent names:\n  {listed}")
+        raise AssertionError(f"scenario {story.name}: {name} has harmed bystanders that no consent names:\n  {listed}")
 
 
 def _states(story: Story) -> dict[str, SiteState]:

@@ -105,9 +105,9 @@ def keep(story: Story, name: str, counts: list[RequestCount]) -> None:
     few = 0 if story.renews else _FEW  # a renewal ends no API server: each takes its new certificates up by itself
     for count in counts:
         if count.failed or not count.sent:
-            raise SystemExit(f"scenario {story.name}: requests failed: {count}\n" + "\n".join(count.failed[:20]))
+            raise AssertionError(f"scenario {story.name}: requests failed: {count}\n" + "\n".join(count.failed[:20]))
         if not count.keep and count.repeated > few * count.sent:
-            raise SystemExit(f"scenario {story.name}: too many requests were cut off: {count}")
+            raise AssertionError(f"scenario {story.name}: too many requests were cut off: {count}")
 
 
 def _not_ready(body: bytes) -> str:

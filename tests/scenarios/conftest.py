@@ -14,7 +14,7 @@ from scenarios.memory import commit_of
 from scenarios.pool import MOST_LABS, Pool, labs_at_once
 from scenarios.results import record
 from scenarios.shards import selected_shard
-from scenarios.story import Story, all_stories, plays_all
+from scenarios.story import Story, all_stories, only_records, plays_all
 
 _NODES = 4  # for each core, in make test-all. An idle node takes about a tenth of one
 _COMMIT_AT_START = commit_of("tests/chaos") if plays_all() else ""
@@ -59,7 +59,7 @@ def pool(request: pytest.FixtureRequest) -> Iterator[Pool]:
     if request.session.testsfailed:
         pytest.exit("tests before the lab scenarios have failed: no lab was started", returncode=1)
     # Most of a scenario is waiting, but every node takes processor time even then: more of them finish fewer scenarios.
-    if plays_all() and not os.environ.get("KUBEREVIVE_LABS"):
+    if (plays_all() or only_records()) and not os.environ.get("KUBEREVIVE_LABS"):
         made = Pool(selected(request.session.items), MOST_LABS, _NODES * (os.cpu_count() or 1))
     else:
         made = Pool(selected(request.session.items), labs_at_once())

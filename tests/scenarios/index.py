@@ -1,4 +1,4 @@
-"""Writes molecule/README.md: the scenarios by subject."""
+"""Writes tests/stories/README.md: the scenarios by subject."""
 
 from __future__ import annotations
 
@@ -12,8 +12,8 @@ __all__ = ["scenario_index"]
 
 _HEAD = """# Scenarios by subject
 
-Each folder has a `scenario.yml`, whose keys [story.py](../tests/scenarios/story.py) explains.
-[testing.md](../docs/testing.md#scenarios) says how to play one. *In* names the smallest of `make test`,
+Each scenario is one file, whose keys [story.py](../scenarios/story.py) explains.
+[testing.md](../../docs/testing.md#scenarios) says how to play one. *In* names the smallest of `make test`,
 `make test-release` and `make test-all` that plays it. `make generated` writes this page.
 """
 # The first word of a finding's code -> its subject.
@@ -58,7 +58,7 @@ def _row(story: Story) -> str:
     tier = "test" if story.everyday else "release" if story.name in release_tier().played else "all"
     says = re.sub(r"([|<*_])", r"\\\1", re.split(r"(?<=\.) (?=[A-Z])", " ".join(story.says.split()))[0])
     parts = ", ".join(part for part in lab if part not in usual)
-    return f"| [{story.name}]({story.name}/scenario.yml) | {says} | {parts} | {tier} |\n"
+    return f"| [{story.name}]({story.name}.yml) | {says} | {parts} | {tier} |\n"
 
 
 def scenario_index() -> str:

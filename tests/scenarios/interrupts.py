@@ -50,7 +50,7 @@ def interrupt(story: Story, number: int, at: str, when: str) -> None:
     try:
         cut_off(argv, env, output, lambda: succeeds(story, at, when))
     except Missed as missed:
-        raise SystemExit(
+        raise AssertionError(
             f"scenario {story.name}: interrupted-{number}: {missed}; it waited for this on {at}:\n{when}\nsee {output}"
         ) from None
     print(f"interrupted-{number}: killed when this had come true on {at}:\n{when}")
@@ -89,7 +89,7 @@ def _unharmed(story: Story, number: int) -> None:
     deadline = time.monotonic() + _HARM
     while left := [name for name in story.masters if not succeeds(story, name, _HEALTHY)]:
         if time.monotonic() > deadline:
-            raise SystemExit(f"scenario {story.name}: after kill {number} these are not well: {', '.join(left)}")
+            raise AssertionError(f"scenario {story.name}: after kill {number} these are not well: {', '.join(left)}")
         time.sleep(1)
 
 

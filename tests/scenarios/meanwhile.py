@@ -38,7 +38,7 @@ def _happen(story: Story, name: str, event: tuple[str, str, str], over: Event) -
     at, when, script = event
     while not succeeds(story, at, when):
         if over.is_set():
-            raise SystemExit(f"scenario {story.name}: {name}: the run ended before this came true on {at}:\n{when}")
+            raise AssertionError(f"scenario {story.name}: {name}: the run ended before this came true on {at}:\n{when}")
         time.sleep(_PAUSE)
     if script:
         ask(story, at, script)
@@ -47,5 +47,7 @@ def _happen(story: Story, name: str, event: tuple[str, str, str], over: Event) -
     # 2: the first run had not finished when this one ended
     said = " ".join(run.text.split())
     if run.rc not in (0, 2) or run.steps("done") or "another run is repairing this cluster" not in said:
-        raise SystemExit(f"scenario {story.name}: {name} ended with rc {run.rc} and {run.steps('done')}; see {run.log}")
+        raise AssertionError(
+            f"scenario {story.name}: {name} ended with rc {run.rc} and {run.steps('done')}; see {run.log}"
+        )
     return f"{name}: another operator's {story.playbook} changed nothing, because a run was in progress"

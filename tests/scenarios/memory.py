@@ -14,8 +14,8 @@ __all__ = ["commit_of", "git", "passed", "remember"]
 
 # What a scenario is made of; the other scenarios and the unit tests are not.
 _PARTS = (
-    *("ansible.cfg", "collections", "galaxy.yml", "lab", "meta", "molecule/shared", "playbooks", "plugins"),
-    *("requirements.txt", "roles", "tests/scenarios"),
+    *("ansible.cfg", "collections", "galaxy.yml", "lab", "meta", "playbooks", "plugins"),
+    *("requirements.txt", "roles", "tests/play", "tests/scenarios"),
 )
 _CACHE = Path(os.environ.get("KUBEREVIVE_CACHE") or Path.home() / ".cache" / "kuberevive") / "passed"
 
@@ -51,7 +51,7 @@ def git(*arguments: str) -> str:
 
 @cache
 def _made_of(scenario: str) -> str:
-    listed = git("ls-files", "-coz", "--exclude-standard", "--", *_PARTS, f"molecule/{scenario}")
+    listed = git("ls-files", "-coz", "--exclude-standard", "--", *_PARTS, f"tests/stories/{scenario}.yml")
     total = hashlib.sha256()
     for name in sorted(set(listed.split("\0")) - {""}):
         path = ROOT / name

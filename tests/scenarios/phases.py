@@ -1,11 +1,10 @@
-"""Molecule's phases: python -m scenarios.phases create|prepare|converge|destroy, in a scenario's environment."""
+"""The phases of a scenario, which the fixtures in tests/play go through: create, prepare and converge."""
 
 from __future__ import annotations
 
 import json
 import re
 import shutil
-import sys
 import time
 
 from scenarios import unattended
@@ -17,12 +16,11 @@ from scenarios.leaks import disguises, encryption_keys, tokens, watched
 from scenarios.meanwhile import meanwhile
 from scenarios.moved import follow, home
 from scenarios.nodes import ask, ballast, digest, journals, key_material
-from scenarios.roles import apply_roles
 from scenarios.runs import Run, lab, lab_up, play, report_of
-from scenarios.story import Story, of_this_process, plays_all
+from scenarios.story import Story, only_records, plays_all
 from scenarios.undo import undo
 
-__all__ = ["converge", "create", "destroy", "expected_rc", "main", "prepare"]
+__all__ = ["converge", "create", "expected_rc", "prepare"]
 
 # Backups and lock files of earlier runs would count for this run, and a kubelet remembers container failures.
 _AS_NEW = "rm -rf /var/lib/kuberevive /run/kuberevive/*.lock && systemctl restart kubelet"
@@ -52,7 +50,7 @@ def create(story: Story) -> None:
     if story.canary == "repair":
         ask(story, "m1", _NO_CANARIES)
     (story.out / "data.json").write_text(lab("snapshot-data", "--name", story.lab), encoding="utf-8")
-    if story.starts_healthy:
+    if story.starts_healthy and not only_records():
         _is_left_alone(story)
     if story.backup is not None:
         _back_up(story)
@@ -64,7 +62,7 @@ def _back_up(story: Story) -> None:
     make_key(story)
     run = play(story, "backup", "backup", debug=story.debug)
     if run.rc:
-        raise SystemExit(f"scenario {story.name}: no proven backup was made:\n{_tail(run)}")
+        raise AssertionError(f"scenario {story.name}: no proven backup was made:\n{_tail(run)}")
     (story.out / "running.txt").write_text(ask(story, "w1", RUNNING), encoding="utf-8")
 
 
@@ -75,11 +73,11 @@ def _is_left_alone(story: Story) -> None:
     """
     run = play(story, "recover-power-loss", "healthy")
     if run.rc or run.changed or run.findings or run.report["could_not_tell"]:
-        raise SystemExit(f"scenario {story.name}: the healthy cluster was not called so:\n{_tail(run)}")
+        raise AssertionError(f"scenario {story.name}: the healthy cluster was not called so:\n{_tail(run)}")
     if plays_all() or not story.everyday:
         run = play(story, "check-reboot", "healthy-next-boot")
         if run.rc or run.changed or run.report["reboot"]["state"] != "would_come_back":
-            raise SystemExit(f"scenario {story.name}: the healthy cluster would not come back:\n{_tail(run)}")
+            raise AssertionError(f"scenario {story.name}: the healthy cluster would not come back:\n{_tail(run)}")
 
 
 def prepare(story: Story) -> None:
@@ -131,19 +129,20 @@ def converge(story: Story) -> bool:
     if first:
         home(story)
     if seen:
-        raise SystemExit(f"scenario {story.name}: encryption keys were in processes: {sorted(seen)}")
+        raise AssertionError(f"scenario {story.name}: encryption keys were in processes: {sorted(seen)}")
     print(_tail(run))
     if tallies:
         keep(story, CLIENT, tallies)
     if run.rc != expected_rc(story):
         print(journals(story))
-        raise SystemExit(f"scenario {story.name}: {story.playbook} ended with rc {run.rc}, not {expected_rc(story)}")
+        raise AssertionError(
+            f"scenario {story.name}: {story.playbook} ended with rc {run.rc}, not {expected_rc(story)}"
+        )
     return run.changed > 0
 
 
 def _repair(story: Story, debug: bool) -> tuple[Run, list[RequestCount]]:
     """Make the first run, with all that the scenario puts before and after it. Return it, and what a client saw."""
-    apply_roles(story)
     with watching(story, story.playbook, "converge-1") as reports:
         if story.interrupt and not story.half_done:
             _interrupt(story)
@@ -173,7 +172,7 @@ def _answer(story: Story, run: Run) -> Run:
             line for each in run.report["refused"] if each["consent"] == consent for line in each["diff"]
         )
         if lacking := [each for each in patterns if not (re.search(each, listed) and re.search(each, run.text))]:
-            raise SystemExit(f"scenario {story.name}: the question for {consent} lacks {lacking}:\n{_tail(run)}")
+            raise AssertionError(f"scenario {story.name}: the question for {consent} lacks {lacking}:\n{_tail(run)}")
     return play(story, story.playbook, "answered", "-e", json.dumps({"kuberevive_allow": list(story.asks)}))
 
 
@@ -185,31 +184,10 @@ def _try_snapshots(story: Story) -> None:
         run = play(story, story.playbook, f"rejected-{number}", "-e", json.dumps(named))
         said = json.dumps([run.report["done"], run.report["refused"]])
         if run.rc != 2 or reason not in said or ask(story, "m1", _DATA) != before:
-            raise SystemExit(f"scenario {story.name}: {path} was not rejected with {reason!r}; see {run.log}")
-
-
-def destroy(story: Story) -> None:
-    """Nothing stays; what the runs said stays in tests/output."""
-    for name in story.labs:
-        lab("down", "--name", name)
+            raise AssertionError(f"scenario {story.name}: {path} was not rejected with {reason!r}; see {run.log}")
 
 
 def _tail(run: Run) -> str:
     """Debug switches make tens of thousands of lines: the file has them."""
     lines = run.text.splitlines()
     return "\n".join(lines) if len(lines) < 400 else "\n".join([f"… {len(lines)} lines in {run.log}", *lines[-150:]])
-
-
-def main(parts: list[str]) -> None:
-    """One phase of the scenario that Molecule's environment names."""
-    phase = {"create": create, "prepare": prepare, "converge": converge, "destroy": destroy}[parts[0]]
-    try:
-        if phase(of_this_process()):
-            print("THE RUN CHANGED SOMETHING")
-    except SystemExit as end:
-        print(end)  # Ansible shows stdout last: the reason stands at the end of what a reader sees
-        raise
-
-
-if __name__ == "__main__":
-    main(sys.argv[1:])

@@ -7,7 +7,6 @@ import os
 import re
 import subprocess
 import sys
-import tempfile
 import time
 from collections import Counter
 from collections.abc import Sequence
@@ -20,20 +19,19 @@ from kr_lab.golden import vacant_indexes
 from kr_lab.state import Lab
 from scenarios.memory import commit_of, passed, remember
 from scenarios.results import record
-from scenarios.story import INHERITED, NO_UNDO, ROOT, Story, plays_all, plays_release
+from scenarios.story import INHERITED, NO_UNDO, ROOT, Story, only_records, plays_all, plays_release
 from scenarios.tier import release_tier
 
 __all__ = ["MOST_LABS", "Pool", "Result", "labs_at_once", "say"]
 
 MOST_LABS = 5  # at once: each needs a subnet, and one scenario takes three
-# Of Ansible: a failed task; of pytest: the heading above its failures.
-_FAILED = re.compile(r"^(fatal|failed): |^=+ (FAILURES|ERRORS) =+$")
+_FAILED = re.compile(r"^=+ (FAILURES|ERRORS) =+$")
 _LIMIT = 5400  # seconds for one scenario; the first one of a profile on a fresh machine also builds its binaries
 
 
 @dataclass(frozen=True)
 class Result:
-    """How Molecule ended."""
+    """How the play of a scenario ended."""
 
     rc: int
     seconds: float
@@ -44,7 +42,7 @@ class Result:
         return "\n".join(self.log.read_text(encoding="utf-8").splitlines()[-lines:])
 
     def reason(self, lines: int = 80) -> str:
-        """What failed: from the first failed task or test on."""
+        """What failed: from the first failed test on."""
         said = self.log.read_text(encoding="utf-8").splitlines()
         began = next((at for at, line in enumerate(said) if _FAILED.search(line)), max(0, len(said) - lines))
         return "\n".join(said[began:][:lines])
@@ -93,8 +91,8 @@ class Pool:
         while story is not None:
             future, heir = self._futures[story.name], None
             try:
-                result = _molecule(story, lab)
-                heir = self._next(like=story) if result.rc == 0 and story.traceless else None
+                result = _play(story, lab)
+                heir = self._next(like=story) if result.rc == 0 and story.traceless and not only_records() else None
                 if heir is None:
                     _down(lab or story.name, *story.labs[1:])
                 future.set_result(result)
@@ -159,23 +157,23 @@ def _played_before(story: Story) -> Result | None:
     return Result(0, 0, story.out.with_suffix(".log"))
 
 
-def _molecule(story: Story, lab: str) -> Result:
+def _play(story: Story, lab: str) -> Result:
     """lab: that of an earlier scenario, which has passed; empty: a new one. It stays up."""
-    began, commit = time.monotonic(), commit_of(f"molecule/{story.name}")
+    began, commit = time.monotonic(), commit_of(f"tests/stories/{story.name}.yml")
     log = story.out.with_suffix(".log")
     log.parent.mkdir(parents=True, exist_ok=True)
     say(f"scenario {story.name}: started{f' on the lab of {lab}' if lab else ''}; follow it in {log.relative_to(ROOT)}")
-    env = {key: value for key, value in os.environ.items() if not key.startswith(("ANSIBLE_", "MOLECULE_", "PYTEST_"))}
+    env = {key: value for key, value in os.environ.items() if not key.startswith(("ANSIBLE_", "PYTEST_"))}
     env.update(NO_COLOR="1", COLUMNS="160", PATH=f"{ROOT / '.venv/bin'}:{os.environ['PATH']}")
     if plays_release() and story.name not in release_tier().undone:
         env[NO_UNDO] = "yes"
     _down(*story.labs)  # of a run that was killed
-    # Without its destroy, Molecule would remember the lab as created, and skip that the next time.
-    with log.open("w", encoding="utf-8") as output, tempfile.TemporaryDirectory() as state:
+    chosen = ["-m", "recorded"] if only_records() else []
+    with log.open("w", encoding="utf-8") as output:
         done = subprocess.run(
-            ["molecule", "test", "-s", story.name, "--destroy", "never"],
+            [sys.executable, "-m", "pytest", "-vv", "tests/play", f"--story={story.name}", *chosen],
             cwd=ROOT,
-            env={**env, INHERITED: lab, "MOLECULE_EPHEMERAL_DIRECTORY": state},
+            env={**env, INHERITED: lab},
             stdin=subprocess.DEVNULL,
             stdout=output,
             stderr=subprocess.STDOUT,

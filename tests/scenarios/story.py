@@ -1,4 +1,4 @@
-"""Reads molecule/<name>/scenario.yml: what is broken, and what must be found, done and true at the end."""
+"""Reads tests/stories/NAME.yml: what is broken, and what must be found, done and true at the end."""
 
 from __future__ import annotations
 
@@ -7,6 +7,7 @@ from collections import Counter
 from collections.abc import Iterable
 from dataclasses import dataclass, field
 from fnmatch import fnmatchcase
+from functools import cache
 from pathlib import Path
 from typing import Any
 
@@ -17,15 +18,17 @@ __all__ = [
     "INHERITED",
     "NO_UNDO",
     "ROOT",
+    "STORIES",
     "Story",
     "all_stories",
-    "of_this_process",
+    "only_records",
     "plays_all",
     "plays_release",
     "read_story",
 ]
 
 ROOT = Path(__file__).resolve().parents[2]
+STORIES = ROOT / "tests" / "stories"
 INHERITED = "KUBEREVIVE_INHERITED_LAB"
 NO_UNDO = "KUBEREVIVE_NO_UNDO"  # set if another scenario of make test-release undoes the same repairs
 ENDS = ("healthy", "refused", "partly")  # all repaired | nothing changed but by steps | what can be reached is repaired
@@ -58,8 +61,6 @@ class Story:
     # nodes that a fault gave another address: the operator has written it into the inventory
     moved: tuple[str, ...] = ()
     settle: int = 15  # seconds the broken cluster gets before it is looked at
-    # Roles that are applied alone before the playbook: role, fault, at (its node), works (sh that the fault fails).
-    roles: tuple[dict[str, str], ...] = ()
     playbook: str = "recover-power-loss"
     allow: tuple[str, ...] = ()  # {m3} is the address of that node, if it has moved; {backup} the time of the backup
     # Consents that the repair must ask for at its end, each with the patterns of its list. A further run gets them.
@@ -228,7 +229,7 @@ def read_story(path: Path) -> Story:
     raw.setdefault("everyday", False)
     raw.setdefault("each_release", False)
     while like := raw.pop("like", ""):
-        raw = {**_loaded(path.parents[1] / like / path.name), **raw}
+        raw = {**_loaded(path.with_stem(like)), **raw}
     known = set(Story.__dataclass_fields__) - {"name"}
     if unknown := set(raw) - known:
         raise ValueError(f"{path}: unknown {', '.join(sorted(unknown))}; known: {', '.join(sorted(known))}")
@@ -243,7 +244,6 @@ def read_story(path: Path) -> Story:
         "beside",
         "changes",
         "shows",
-        "roles",
         "failing",
         "next_boot",
     ):
@@ -257,7 +257,7 @@ def read_story(path: Path) -> Story:
     raw["prove"] = tuple((str(p["at"]), str(p["sh"])) for p in raw.get("prove", ()))
     raw["interrupt"] = tuple((str(p["at"]), str(p["when"])) for p in raw.get("interrupt", ()))
     raw["meanwhile"] = tuple((str(p["at"]), str(p["when"]), str(p.get("sh", ""))) for p in raw.get("meanwhile", ()))
-    story = Story(name=path.parent.name, **raw)
+    story = Story(name=path.stem, **raw)
     if story.ends not in ENDS:
         raise ValueError(f"{path}: ends is one of {', '.join(ENDS)}, not {story.ends!r}")
     if story.traceless and (not story.is_successful or story.leaves or story.unattended):
@@ -265,14 +265,10 @@ def read_story(path: Path) -> Story:
     return story
 
 
-def all_stories() -> list[Story]:
+@cache
+def all_stories() -> tuple[Story, ...]:
     """Every scenario of the repository."""
-    return [read_story(path) for path in sorted((ROOT / "molecule").glob("*/scenario.yml"))]
-
-
-def of_this_process() -> Story:
-    """The scenario Molecule runs just now."""
-    return read_story(ROOT / "molecule" / os.environ["MOLECULE_SCENARIO_NAME"] / "scenario.yml")
+    return tuple(read_story(path) for path in sorted(STORIES.glob("*.yml"), key=lambda path: path.stem))
 
 
 def plays_all() -> bool:
@@ -283,3 +279,8 @@ def plays_all() -> bool:
 def plays_release() -> bool:
     """Return whether this is make test-release."""
     return os.environ.get("KUBEREVIVE_SCENARIOS") == "release"
+
+
+def only_records() -> bool:
+    """Return whether this is make record, which breaks and diagnoses, and repairs nothing."""
+    return os.environ.get("KUBEREVIVE_SCENARIOS") == "record"

@@ -1,4 +1,4 @@
-"""Every scenario of molecule/, by Molecule: create, break, diagnose, --check, repair, repair again, verify, destroy.
+"""Every scenario of tests/stories: create, break, diagnose, --check, repair, repair again, verify, destroy.
 
 One of them: pytest tests/scenarios -k compound-1-31. What it said: tests/output/<scenario>*.
 """
@@ -8,12 +8,15 @@ from __future__ import annotations
 import pytest
 
 from scenarios.pool import Pool
+from scenarios.recording import is_kept_recorded
 from scenarios.shards import selected_shard
-from scenarios.story import Story, all_stories, plays_all, plays_release
+from scenarios.story import Story, all_stories, only_records, plays_all, plays_release
 from scenarios.tier import release_tier
 
 
 def _is_due(story: Story) -> bool:
+    if only_records():
+        return is_kept_recorded(story)
     return story.name in release_tier().played if plays_release() else story.everyday or plays_all()
 
 
@@ -23,7 +26,7 @@ _TODAY = selected_shard().select(list(filter(_is_due, all_stories())))
 @pytest.mark.parametrize("story", [s for s in _TODAY if not s.must_fail], ids=lambda story: story.name)
 def test_scenario(pool: Pool, story: Story) -> None:
     result = pool.result(story.name)
-    assert result.rc == 0, f"{story.says}\nmolecule test -s {story.name}:\n{result.reason()}"
+    assert result.rc == 0, f"{story.says}\n{result.log}:\n{result.reason()}"
 
 
 @pytest.mark.parametrize("story", [s for s in _TODAY if s.must_fail], ids=lambda story: story.name)

@@ -51,7 +51,7 @@ def undone_by(story: Story) -> frozenset[str]:
 
 def _cost(story: Story) -> float:
     """Estimate the lab time from the scenario alone. Recorded times would change the tier while it is played."""
-    runs = 3 + len(story.steps) / 2 + len(story.interrupt) + story.kills + len(story.roles) + len(story.next_boot)
+    runs = 3 + len(story.steps) / 2 + len(story.interrupt) + story.kills + len(story.next_boot)
     return (4 + story.load) * (runs + 3 * story.renews + 2 * story.starts_healthy)
 
 

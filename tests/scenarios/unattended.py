@@ -75,10 +75,10 @@ def schedule(story: Story) -> None:
     """
     preview = install(story, "schedule-check", "--check")
     if preview.rc or succeeds(story, CONTROL, "test -e /opt/kuberevive"):
-        raise SystemExit(f"scenario {story.name}: schedule-renewal --check failed, or installed: see {preview.log}")
+        raise AssertionError(f"scenario {story.name}: schedule-renewal --check failed, or installed: see {preview.log}")
     done = install(story)
     if done.rc:
-        raise SystemExit(f"scenario {story.name}: schedule-renewal ended with rc {done.rc}: see {done.log}")
+        raise AssertionError(f"scenario {story.name}: schedule-renewal ended with rc {done.rc}: see {done.log}")
     _watch(story)
     reported = {"refused": _refused_first(story)}
     arm(story)
@@ -116,7 +116,7 @@ def until(seconds: float, happens: Callable[[], Any], what: str) -> Any:
     deadline = time.monotonic() + seconds
     while not (found := happens()):
         if time.monotonic() > deadline:
-            raise SystemExit(f"waited {seconds:.0f} s for {what}")
+            raise AssertionError(f"waited {seconds:.0f} s for {what}")
         time.sleep(1)
     return found
 
@@ -191,6 +191,6 @@ def _collect(story: Story, job: str, name: str) -> Run:
 def _refused_first(story: Story) -> list[str]:
     """Installed and not yet given anything: the job refuses, its unit fails, alerts fire."""
     if succeeds(story, CONTROL, "systemctl start kuberevive-run@renew.service"):
-        raise SystemExit(f"scenario {story.name}: a job without inventory and key ended well")
+        raise AssertionError(f"scenario {story.name}: a job without inventory and key ended well")
     _collect(story, "renew", "refused")
     return sorted(until(60, lambda: alerts(story), "an alert of the job that was refused"))

@@ -1,4 +1,4 @@
-"""Undoes a scenario's first repair, and repairs again. molecule/shared/repaired/test_undo.py checks the records."""
+"""Undoes a scenario's first repair, and repairs again. tests/play/repaired/test_undo.py checks the records."""
 
 from __future__ import annotations
 

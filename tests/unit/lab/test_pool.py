@@ -34,11 +34,11 @@ def test_a_lab_serves_the_next_of_its_kind_only_after_a_traceless_one_has_passed
 ) -> None:
     events: list[str] = []
 
-    def molecule(story: Story, lab: str) -> pool.Result:
+    def play(story: Story, lab: str) -> pool.Result:
         events.append(f"{story.name}@{lab}".rstrip("@"))
         return pool.Result(int(story.name == failing), 1, Path())
 
-    monkeypatch.setattr(pool, "_molecule", molecule)
+    monkeypatch.setattr(pool, "_play", play)
     monkeypatch.setattr(pool, "_down", lambda name: events.append(f"-{name}"))
     monkeypatch.setattr(pool, "_vacant", lambda story: [])
     made = pool.Pool(STORIES, 1)
@@ -48,7 +48,7 @@ def test_a_lab_serves_the_next_of_its_kind_only_after_a_traceless_one_has_passed
 
 def test_one_whose_golden_cluster_is_vacant_goes_first(monkeypatch: pytest.MonkeyPatch) -> None:
     events: list[str] = []
-    monkeypatch.setattr(pool, "_molecule", lambda story, lab: pool.Result(1, 1, Path()))
+    monkeypatch.setattr(pool, "_play", lambda story, lab: pool.Result(1, 1, Path()))
     monkeypatch.setattr(pool, "_down", events.append)
     monkeypatch.setattr(pool, "_vacant", lambda story: [1] if story.profile == "legacy" else [])
     pool.Pool(STORIES[:2], 1).result("a")
@@ -63,7 +63,7 @@ def test_no_more_nodes_run_than_fit(monkeypatch: pytest.MonkeyPatch, layout: str
     seen = []
     all_there = Barrier(together, timeout=60)
 
-    def molecule(story: Story, lab: str) -> pool.Result:
+    def play(story: Story, lab: str) -> pool.Result:
         running.add(story.name)
         all_there.wait()
         time.sleep(0.1)  # a lab that does not fit would start now
@@ -72,7 +72,7 @@ def test_no_more_nodes_run_than_fit(monkeypatch: pytest.MonkeyPatch, layout: str
         running.remove(story.name)
         return pool.Result(0, 1, Path())
 
-    monkeypatch.setattr(pool, "_molecule", molecule)
+    monkeypatch.setattr(pool, "_play", play)
     monkeypatch.setattr(pool, "_down", lambda name: None)
     monkeypatch.setattr(pool, "_vacant", lambda story: [])
     made = pool.Pool([Story(name, "", "current", layout=layout) for name in "abcd"], 4, nodes)
@@ -84,14 +84,14 @@ def test_no_more_nodes_run_than_fit(monkeypatch: pytest.MonkeyPatch, layout: str
 def test_a_virtual_machine_has_the_host_to_itself(monkeypatch, order):
     running, seen = set(), []
 
-    def molecule(story, lab):
+    def play(story, lab):
         running.add(story.name)
         time.sleep(0.1)  # another lab would start now
         seen.append(set(running))
         running.remove(story.name)
         return pool.Result(0, 1, Path())
 
-    monkeypatch.setattr(pool, "_molecule", molecule)
+    monkeypatch.setattr(pool, "_play", play)
     monkeypatch.setattr(pool, "_down", lambda name: None)
     monkeypatch.setattr(pool, "_vacant", lambda story: [])
     made = pool.Pool([Story(name, "", "v1.31", topology="1+1", vm=("w1",) * (name in "vw")) for name in order], 4, 16)

@@ -66,13 +66,6 @@ def test_a_playbook_of_two_words_has_its_hyphenated_name(path: Path) -> None:
     assert hyphenated.resolve() == path
 
 
-@pytest.mark.parametrize("story", sorted((ROOT / "molecule").glob("*/scenario.yml")), ids=lambda path: path.parent.name)
-def test_every_scenario_is_run_in_the_same_way(story: Path) -> None:
-    link = story.with_name("molecule.yml")
-    assert link.is_symlink()
-    assert link.resolve() == ROOT / "molecule" / "shared" / "molecule.yml"
-
-
 @pytest.mark.parametrize("name", ["diagnose.yml", "recover-power-loss.yml"])
 def test_the_two_commands_work_from_the_root(name: str) -> None:
     assert (ROOT / name).is_symlink()

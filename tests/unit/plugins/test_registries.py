@@ -104,16 +104,16 @@ def test_an_explained_finding_never_hides_a_root(seed: int) -> None:
 
 
 def test_every_finding_has_a_scenario_or_a_reason_why_not() -> None:
-    reasons = yaml.safe_load((ROOT / "molecule" / "without_scenario.yml").read_text(encoding="utf-8"))
+    reasons = yaml.safe_load((ROOT / "tests/scenarios/without_scenario.yml").read_text(encoding="utf-8"))
     excused = {code for each in reasons for code in each["codes"] if each["reason"]}
     played = {code for story in all_stories() for code, _ in story.finds | story.leaves}
     played |= {code for story in all_stories() for case in story.next_boot for code in case.get("finds", ())}
     how = (
-        "add lab/faults/CODE.yml and a molecule/NAME/scenario.yml that finds it, "
-        "or a reason to molecule/without_scenario.yml"
+        "add lab/faults/CODE.yml and a tests/stories/NAME.yml that finds it, "
+        "or a reason to tests/scenarios/without_scenario.yml"
     )
     assert codes() - played - excused == set(), how
-    assert excused - (codes() - played) == set(), "remove it from molecule/without_scenario.yml"
+    assert excused - (codes() - played) == set(), "remove it from tests/scenarios/without_scenario.yml"
 
 
 @pytest.mark.parametrize("kind", registry.KINDS.values(), ids=lambda kind: kind.kind)

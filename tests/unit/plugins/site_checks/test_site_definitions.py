@@ -102,4 +102,4 @@ def test_the_scenario_plays_the_shipped_examples():
         shipped |= yaml.safe_load(path.read_text("utf-8"))
     checks, errors = read_checks(shipped)
     assert (len(checks), errors) == (2, [])
-    assert read_story(ROOT / "molecule/site-checks/scenario.yml").settings == shipped
+    assert read_story(ROOT / "tests/stories/site-checks.yml").settings == shipped
