@@ -1,0 +1,7 @@
+---
+- name: Converge
+  hosts: masters
+  serial: 1
+  gather_facts: false
+  roles:
+    - kuberevive.cluster.apiserver

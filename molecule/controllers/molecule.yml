@@ -1,0 +1,4 @@
+---
+# The DaemonSet of kube-proxy was deleted.
+scenario:
+  name: controllers

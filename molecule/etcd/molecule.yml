@@ -1,0 +1,4 @@
+---
+# etcd has room again, but its alarm still refuses all writes.
+scenario:
+  name: etcd

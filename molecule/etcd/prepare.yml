@@ -1,0 +1,6 @@
+---
+- name: Prepare
+  ansible.builtin.import_playbook: ../default/break.yml
+  vars:
+    faults: {etcd.alarm_left: m1}
+    expected: [etcd.alarm@m1]

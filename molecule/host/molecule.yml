@@ -1,0 +1,4 @@
+---
+# A hardening script has turned IP forwarding off on the worker.
+scenario:
+  name: host

@@ -1,0 +1,6 @@
+---
+- name: Converge
+  hosts: masters:workers
+  gather_facts: false
+  roles:
+    - kuberevive.cluster.kubelet

@@ -1,0 +1,6 @@
+---
+- name: Converge
+  hosts: masters
+  gather_facts: false
+  roles:
+    - kuberevive.cluster.pki

@@ -1,0 +1,4 @@
+---
+# The certificates of the control plane expire soon.
+scenario:
+  name: pki

@@ -1,0 +1,4 @@
+---
+# The worker's container runtime was stopped, and not started again.
+scenario:
+  name: runtime

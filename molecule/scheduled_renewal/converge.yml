@@ -1,0 +1,6 @@
+---
+- name: Converge
+  hosts: control
+  gather_facts: false
+  roles:
+    - kuberevive.cluster.scheduled_renewal
