@@ -26,6 +26,7 @@ nav:
       - settings.md
       - command.md
       - playbooks.md
+      - own-playbook.md
       - clusters.md
       - glossary.md
   - Understand a failure:

@@ -3,4 +3,4 @@
   ansible.builtin.import_playbook: ../default/break.yml
   vars:
     faults: {etcd.alarm_left: m1}
-    expected: [etcd.alarm@m1]
+    expected: [etcd.no_space@m1]

@@ -62,7 +62,7 @@ def read(command: Command, words: Sequence[str]) -> Request:
     addresses = [str(each) for each in options.pop("args", ())]
     if "inventory" in options:
         options["inventory"] = [inventory_of(each) for each in options["inventory"]]
-    if own.evidence is not None:  # an archive needs no nodes
+    if own.evidence is not None or own.example:  # an archive needs no nodes
         return Request(command, own, addresses, options, flags)
     if command.name == "list-backups" and not addresses and not has_default_inventory():
         options.setdefault("inventory", ["localhost,"])  # the playbook connects to no host

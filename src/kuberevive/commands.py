@@ -93,6 +93,7 @@ one control plane node is enough: the other nodes are found from there.
 
   kuberevive diagnose root@192.0.2.11
   kuberevive recover -i hosts.ini --check
+  kuberevive diagnose --example        (a recording; needs no cluster)
 
 To write down a cluster's nodes and settings once:
 

@@ -1,4 +1,4 @@
-"""kuberevive diagnose --evidence: judges a saved archive in this process, without a playbook or a connection."""
+"""diagnose --evidence and --example: judge a saved archive in this process, without a playbook or a connection."""
 
 from __future__ import annotations
 
@@ -28,11 +28,14 @@ __all__ = ["diagnose_archive"]
 _DIRECTORY = "kuberevive_report_dir"
 _USED = ("verbosity", "extra_vars", "inventory", "vault_ids", "vault_password_files")
 _NOT_HEALTHY = 2
+_EXAMPLE = Path(__file__).with_name("power-loss.tar.gz")  # the recording of the scenario compound-1-31
+_OF_EXAMPLE = "kuberevive-example"  # a directory of its own, so that no report of a real cluster is replaced
 
 
 def diagnose_archive(request: Request) -> dict[str, Any]:
     """Print and save the report of the archive, and return the outcome that --json prints."""
-    path, directory = Path(request.own.evidence).expanduser(), _report_directory(request)
+    path = _EXAMPLE if request.own.example else Path(request.own.evidence).expanduser()
+    directory = _report_directory(request)
     # The inventory is not in the archive, so the suggested commands leave its place open.
     typed = {"args": ["diagnose"], "inventory": ["INVENTORY"]}
     os.environ[call.VARIABLE] = call.Call("kuberevive", [], typed, "").encoded()
@@ -54,6 +57,8 @@ def diagnose_archive(request: Request) -> dict[str, Any]:
         f"This is the cluster as it was at {report.cluster.now:%Y-%m-%d %H:%M:%S %Z}, from the archive {path}. "
         "No node was contacted: diagnose the cluster again before you repair it."
     )
+    if request.own.example:
+        note = "This is an example: the recording of a test cluster after a power cut. No node was contacted."
     lines = [*filled(note, width(), rest=""), text.rstrip("\n"), ""]
     process.write(2 if request.own.json else 1, "\n".join(lines).encode(errors="replace"))
     return {**saved, "exit_code": _NOT_HEALTHY if report.end[1] else 0, "errors": errors}
@@ -63,19 +68,24 @@ def _report_directory(request: Request) -> str:
     """Return where the reports go. Refuse every other option, because none could have its effect."""
     given = request.options.get("extra_vars", [])
     variables: Mapping[str, Any] = {name: value for each in given for name, value in rerun.own_variables(each).items()}
+    used = [name for name in _USED if name != "inventory"] if request.own.example else _USED
     unused = [
         *request.addresses,
-        *(request.flags[name] for name in request.options if name not in _USED),
+        *(request.flags[name] for name in request.options if name not in used),
         *(f"--{name}".replace("_", "-") for name in ("allow", "save_evidence") if getattr(request.own, name)),
         *(f"-e {name}" for name in variables if name != _DIRECTORY),
         *("-e" for each in given if not rerun.own_variables(each)),
     ]
+    if unused and request.own.example:
+        raise UsageError(f"--example diagnoses a recording: leave out {unused[0]}, or --example for your own cluster")
     if unused:
         raise UsageError(
             f"--evidence diagnoses the archive with the nodes and the settings that it has: leave out {unused[0]}. "
             f"Only -v and --json go with it, and -i or -e {_DIRECTORY}=DIR for the place of the reports"
         )
-    return str(variables[_DIRECTORY] or "") if _DIRECTORY in variables else report_directory(request)
+    if _DIRECTORY in variables:
+        return str(variables[_DIRECTORY] or "")
+    return _OF_EXAMPLE if request.own.example else report_directory(request)
 
 
 def _save(report: Report, directory: Path) -> tuple[dict[str, Any], list[str]]:

@@ -84,7 +84,7 @@ def _run(command: Command, words: Sequence[str]) -> dict[str, Any]:
 
     request = read(command, words)
     command, own = request.command, request.own  # --repair selects another playbook
-    if own.evidence is not None:
+    if own.evidence is not None or own.example:
         from kuberevive.evidence import diagnose_archive  # noqa: PLC0415  # loads all checks, which takes a second
 
         return diagnose_archive(request)

@@ -36,7 +36,7 @@ def parser_of(command: Command) -> argparse.ArgumentParser:
         allow_abbrev=False,
     )
     parser.error = refuse  # type: ignore[method-assign]  # its own prints the usage, and exits
-    parser.set_defaults(run=None, output=None, repair=False, evidence=None, save_evidence=False)
+    parser.set_defaults(run=None, output=None, repair=False, evidence=None, example=False, save_evidence=False)
     add = parser.add_argument
     add("--allow", action="append", default=[], metavar="NAME", help="consent to a repair that the report names")
     yes = "switch the cluster off without asking" if command.name == "shutdown" else "never ask; this gives no consent"
@@ -45,7 +45,9 @@ def parser_of(command: Command) -> argparse.ArgumentParser:
     add("--accept-host-keys", action="store_true", help="trust SSH host keys that are not known yet")
     if command.name == "diagnose":
         add("--save-evidence", action="store_true", help="also save facts and logs as evidence-RUN.tar.gz")
-        add("--evidence", metavar="FILE", help="diagnose such an archive instead of a cluster")
+        offline = parser.add_mutually_exclusive_group().add_argument
+        offline("--evidence", metavar="FILE", help="diagnose such an archive instead of a cluster")
+        offline("--example", action="store_true", help="diagnose the recording of a test cluster after a power cut")
     if command.name == "rollback":
         add("--run", metavar="ID", help="the run to undo, as kuberevive runs lists it")
     if command.name == "check-reboot":

@@ -98,3 +98,13 @@ def test_a_no_on_a_terminal_changes_nothing(venv: Path, tmp_path: Path) -> None:
     assert b"Nothing was changed." in command.read()
     assert command.wait() == 2
     assert not (tmp_path / "changed").exists()
+
+
+def test_the_example_of_the_readme_needs_no_cluster_and_replaces_no_report(venv: Path, tmp_path: Path) -> None:
+    assert "\nkuberevive diagnose --example\n" in (ROOT / "README.md").read_text(encoding="utf-8")
+    (tmp_path / "report.json").write_text("of a real cluster", encoding="utf-8")
+    done = run(venv / "bin/kuberevive", "diagnose", "--example", cwd=tmp_path)
+    assert (done.returncode, done.stderr) == (2, "")
+    assert done.stdout.startswith("This is an example")
+    assert "certificates of the control plane have expired" in (tmp_path / "kuberevive-example/report.html").read_text()
+    assert (tmp_path / "report.json").read_text(encoding="utf-8") == "of a real cluster"

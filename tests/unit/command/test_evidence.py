@@ -343,3 +343,13 @@ def test_an_inventory_that_cannot_be_read_is_not_passed_over(diagnose):
 @pytest.mark.parametrize(("name", "words"), [("missing.tar.gz", "No such file"), (".", "Is a directory")])
 def test_a_file_that_cannot_be_read(diagnose, name, words):
     assert words in diagnose(name)[1]
+
+
+@pytest.mark.parametrize("words", [["root@192.0.2.11"], ["-i", "hosts.ini"], ["--check"], ["--evidence", "x.tar.gz"]])
+def test_the_example_is_never_taken_for_the_cluster_that_the_operator_names(tmp_path, monkeypatch, capfd, words):
+    monkeypatch.chdir(tmp_path)
+    assert main(["diagnose", "--example", *words]) == 2
+    output, error = capfd.readouterr()
+    assert output == ""
+    assert "--example" in error
+    assert list(tmp_path.iterdir()) == []
