@@ -29,17 +29,23 @@ with() {
   check "${@:2}"
 }
 
-# The probe is one text, so its parts are read as one; a repair has lib.sh in front.
+# The probe is one text, so its parts are read as one.
 excluded=$(sed -n 's/^disable=//p' .shellcheckrc | paste -sd,)
-as_one() {
-  (cd "$plugin_utils/$1" && shift && printf '. ./%s\n' "$@" | shellcheck --norc -e "$excluded" -s sh -x -a -P . -)
-}
-probe() { as_one _inspect probe_lib.sh discover.sh "${sections[@]}" main.sh; }
-step() { as_one _sh base.sh lib.sh waiting.sh "$1"; }
+probe() (
+  cd "$plugin_utils/_inspect" &&
+    printf '. ./%s\n' probe_lib.sh discover.sh "${sections[@]}" main.sh |
+    shellcheck --norc -e "$excluded" -s sh -x -a -P . -
+)
+# A repair has the libraries in front. shellcheck only gets their variables: their text would take ten times as long.
 steps() {
-  local script rc=0
-  for script in "${of_steps[@]}"; do step "../${script#"$plugin_utils"/}" || rc=1; done
-  return "$rc"
+  local libraries=("$plugin_utils"/_sh/{base,lib,waiting}.sh) script
+  grep -ohE '[$][{]?kr_[a-z_]+|\bkr_[a-z_]+=|\bKR_[A-Z_]+|\bNL\b' "${libraries[@]}" | tr -d '=$\173' | sort -u |
+    sed 's/.*/export &=/' >"$out/shared"
+  printf '. %s\n' "${libraries[@]}" >"$out/step-libraries"
+  for script in "${of_steps[@]}"; do
+    [[ " ${libraries[*]} " == *" $script "* ]] || printf '. %s\n' "$out/shared" "$script" >"$out/step-${script//\//-}"
+  done
+  shellcheck --norc -e "$excluded" -s sh -x -a "$out"/step-*
 }
 in_three_shells() {
   local script rc=0
@@ -66,6 +72,9 @@ mapfile -t scripts < <(
   git ls-files -co --exclude-standard -- '*.sh' .ci/run lab/lab | grep -v "^$plugin_utils/" | sort -u
 )
 
+# The slowest come first.
+check "ansible" ansible-lint --offline --profile production
+with shellcheck "sh: the probe" probe
 check "python: format" ruff format --check plugins src roles lab tests molecule
 check "python: lint" ruff check plugins src roles lab tests molecule
 check "python: types of the collection" types "$collection"/plugins/{plugin_utils,action,callback,filter,lookup}
@@ -74,8 +83,6 @@ check "python: types of the command" types src/kuberevive
 check "python: types of the lab" types lab/kr_lab
 check "yaml" yamllint --strict .
 check "changelog fragments" antsibull-changelog lint
-check "ansible" ansible-lint --offline --profile production
-with shellcheck "sh: the probe" probe
 with shellcheck "sh: the repairs" steps
 with "dash busybox" "sh: dash, bash and busybox can read them" in_three_shells
 check "sh: no line is wider than 120 columns" narrow

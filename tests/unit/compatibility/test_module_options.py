@@ -11,6 +11,7 @@ from typing import Any
 import pytest
 import yaml
 from ansible.errors import AnsibleActionFail
+from builders.rules import for_each
 
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._run.options import check_options, documented_options
 
@@ -27,7 +28,7 @@ def run(module: str, **args: Any) -> None:
     action.run(task_vars={})
 
 
-@pytest.mark.parametrize("module", MODULES)
+@for_each(MODULES)
 def test_an_unknown_option_is_rejected(module: str) -> None:
     planned = {"step": {"kind": module}} if "step" in documented_options(module) else {}
     for beside in ({}, planned):
@@ -35,7 +36,7 @@ def test_an_unknown_option_is_rejected(module: str) -> None:
             run(module, nonsense=1, **beside)
 
 
-@pytest.mark.parametrize("path", sorted((PLUGINS / "action").glob("*.py")), ids=lambda path: path.stem)
+@for_each(sorted((PLUGINS / "action").glob("*.py")))
 def test_the_options_that_an_action_reads_are_documented(path: Path) -> None:
     text = path.read_text(encoding="utf-8")
     read = set(re.findall(r'(?:_task\.args|(?<![.\w])args(?=\.get))(?:\.get\(|\[)"(\w+)"', text))
@@ -96,7 +97,7 @@ def tasks_in(tasks):
         yield from tasks_in([*task.get("block", ()), *task.get("rescue", ())])
 
 
-@pytest.mark.parametrize("module", MODULES)
+@for_each(MODULES)
 def test_the_examples_have_valid_options_and_use_documented_results(module):
     docs = importlib.import_module(f"ansible_collections.kuberevive.cluster.plugins.modules.{module}")
     name, used = f"kuberevive.cluster.{module}", set()

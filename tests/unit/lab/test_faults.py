@@ -6,6 +6,7 @@ import subprocess
 from pathlib import Path
 
 import pytest
+from builders.rules import for_each
 
 from kr_lab import faults
 from kr_lab.host import LabError
@@ -18,7 +19,7 @@ LAYERS |= {"boot", "addon", "node", "workload"}  # as the codes of their finding
 LAYERS |= {"shop"}  # changes of the shop that prepare a fault
 
 
-@pytest.mark.parametrize("name", sorted(CATALOGUE))
+@for_each(sorted(CATALOGUE))
 def test_every_fault_says_what_happens_in_the_field(name: str) -> None:
     fault = CATALOGUE[name]
     assert name.split(".", maxsplit=1)[0] in LAYERS
@@ -27,7 +28,7 @@ def test_every_fault_says_what_happens_in_the_field(name: str) -> None:
     assert fault.steps
 
 
-@pytest.mark.parametrize("name", sorted(CATALOGUE))
+@for_each(sorted(CATALOGUE))
 def test_every_script_is_posix_sh(name: str) -> None:
     for step in CATALOGUE[name].steps:
         if step.verb == "sh":

@@ -7,6 +7,7 @@ from pathlib import Path
 from types import SimpleNamespace
 
 import pytest
+from builders.rules import for_each
 
 from kr_lab.faults import catalogue
 from kr_lab.state import check_name
@@ -17,7 +18,7 @@ STORIES = all_stories()
 FAULTS = {fault.name for fault in catalogue()}
 
 
-@pytest.mark.parametrize("story", STORIES, ids=lambda story: story.name)
+@for_each(STORIES)
 def test_a_scenario_can_be_played(story: Story) -> None:
     """Its lab has its name, its faults exist, what it asks on nodes is sh and is asked on nodes that are on."""
     assert check_name(story.name) == story.name
@@ -66,7 +67,7 @@ def test_only_tests_that_wait_for_a_lab_start_one() -> None:
     assert selected([reads, plays, SimpleNamespace()]) == [STORIES[1]]
 
 
-@pytest.mark.parametrize("story", [story for story in STORIES if story.also], ids=lambda story: story.name)
+@for_each([story for story in STORIES if story.also])
 def test_further_steps_are_allowed_on_hosts_of_the_lab(story: Story) -> None:
     assert {host for __, host in story.also} <= {*story.on, "one"}
 

@@ -14,6 +14,7 @@ from importlib import import_module
 from pathlib import Path
 
 import pytest
+from builders.rules import for_each
 from builders.sh_files import OF_RUNTIMES, OF_STEPS, sh_file
 
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils import _sh
@@ -129,19 +130,26 @@ def test_nobody_else_sends_anything() -> None:
     assert found == SENDERS
 
 
-@pytest.mark.parametrize("name", TEXTS)
-def test_each_shell_can_read_the_whole(name: str, shell: list[str]) -> None:
-    done = subprocess.run([*shell, "-n"], input=text_of(name), capture_output=True, text=True, check=False)
-    assert (done.returncode, done.stderr) == (0, "")
+def test_each_shell_can_read_the_whole(shell: list[str]) -> None:
+    for name in TEXTS:
+        done = subprocess.run([*shell, "-n"], input=text_of(name), capture_output=True, text=True, check=False)
+        assert (done.returncode, done.stderr) == (0, ""), name
 
 
 _FUNCTION = re.compile(r"\b([A-Za-z_]\w*)[ \t]*\(\)[ \t]*[{(]")
 
 
+_ORDINARY = re.compile(r"[^\\'#\"()]+")  # characters that change nothing in plain()
+
+
+@cache
 def plain(text: str, parts: bool = True) -> str:
     """Strip comments and single-quoted text (awk has its own variables). With parts, keep double-quoted text."""
     kept, at, inside = "", 0, [""]  # where we are: in double quotes, in a bracket, or in neither
     while at < len(text):
+        if run := _ORDINARY.match(text, at):
+            kept, at = kept + (run[0] if parts or inside[-1] != '"' else ""), run.end()
+            continue
         char, before = text[at], text[at - 1 : at]
         if char == "\\":
             kept, at = kept + text[at : at + 2], at + 2
@@ -162,6 +170,7 @@ def plain(text: str, parts: bool = True) -> str:
     return kept
 
 
+@cache
 def defined(text: str) -> list[str]:
     names = _FUNCTION.findall(plain(text))
     assert set(re.findall(r"(?m)^(kr_\w+)\(\) [{(]", text)) <= set(names)  # quotes were read rightly
@@ -173,12 +182,12 @@ def duplicates(text: str) -> list[str]:
     return sorted({name for name in names if names.count(name) > 1})
 
 
-@pytest.mark.parametrize("name", TEXTS)
+@for_each(TEXTS)
 def test_no_function_is_defined_twice(name: str) -> None:
     assert duplicates(text_of(name)) == []
 
 
-@pytest.mark.parametrize("name", TEXTS)
+@for_each(TEXTS)
 def test_a_function_takes_no_programs_name(name: str) -> None:
     assert [f for f in defined(text_of(name)) if not f.startswith("kr_")] == []
 
@@ -214,6 +223,7 @@ def functions(text: str) -> dict[str, str]:
     return found
 
 
+@cache
 def in_shell(body: str) -> str:
     """The body with only the variables that are read left of each $(…)."""
     kept, at = "", 0
@@ -234,6 +244,7 @@ def in_shell(body: str) -> str:
 _SET = re.compile(r"(?:^|[\s;&|{(])(kr_\w+)=|\bfor (kr_\w+) in|\bread (?:-r )?((?:\w+ ?)+)", re.MULTILINE)
 
 
+@cache
 def assigned(body: str) -> set[str]:
     return {v for found in _SET.findall(body) for parts in found for v in parts.split() if v.startswith("kr_")}
 
@@ -270,7 +281,7 @@ def clashes(text: str) -> set[tuple[str, str, str]]:
     return found
 
 
-@pytest.mark.parametrize("name", TEXTS)
+@for_each(TEXTS)
 def test_no_function_changes_a_variable_that_its_caller_still_needs(name: str) -> None:
     assert [c for c in clashes(text_of(name)) if c[:2] not in SAME] == []
 
@@ -328,7 +339,7 @@ def without_a_limit(text: str) -> list[str]:
     return found
 
 
-@pytest.mark.parametrize("name", TEXTS)
+@for_each(TEXTS)
 def test_what_can_hang_has_a_limit(name: str) -> None:
     assert without_a_limit(text_of(name)) == []
 
@@ -353,7 +364,7 @@ def test_which_calls_would_be_found(line: str, limited: bool) -> None:
     assert (without_a_limit(line) == []) is limited
 
 
-@pytest.mark.parametrize("name", TEXTS)
+@for_each(TEXTS)
 def test_the_factor_scales_the_limits_of_programs(name: str) -> None:
     calls = [
         line for line in text_of(name).replace("\\\n", " ").splitlines() if re.search(r"curl|wget|--noproxy", line)
@@ -387,17 +398,19 @@ def test_a_script_declares_exactly_the_arguments_that_it_uses(path: Path) -> Non
     assert (required | optional, required & optional) == (used, set())
 
 
+@cache
 def called_by(script: str) -> set[str]:
     """The names that it uses as functions, and does not define."""
     text = re.sub(r"\b(for|read -r) (kr_\w+ ?)+|\$\(\(.*?\)\)", "", read_script(sh_file(script)))
     return set(re.findall(r"(?<![$\w{#])(kr_\w+)\b(?!=)", text)) - offered_by(script)
 
 
+@cache
 def offered_by(*scripts: str) -> set[str]:
     return {name for script in scripts for name in _FUNCTION.findall(read_script(sh_file(script)))}
 
 
-@pytest.mark.parametrize("script", [path.name for path in OF_STEPS if path.name not in SHARED])
+@for_each([path.name for path in OF_STEPS if path.name not in SHARED])
 def test_a_script_declares_the_scripts_whose_functions_it_calls_and_no_other(script: str) -> None:
     libraries = {name for path in OF_STEPS for name in with_needs(path.name)[:-1]} - {"runtime.sh"}
     foreign = called_by(script) & offered_by(*libraries) - offered_by(*SHARED)
@@ -421,7 +434,7 @@ def test_a_misspelt_argument_is_noticed() -> None:
     assert lacking("lib.sh key_mode.sh", ["row"]) == "key_mode.sh lacks rows"
 
 
-@pytest.mark.parametrize("path", OF_RUNTIMES, ids=lambda path: path.stem)
+@for_each(OF_RUNTIMES)
 def test_each_runtime_has_exactly_the_functions_that_scripts_call(path: Path) -> None:
     called = {name for each in OF_STEPS for name in re.findall(r"kr_rt_\w+", read_script(each))}
     assert {name for name in defined(read_script(path)) if name.startswith("kr_rt_")} == called

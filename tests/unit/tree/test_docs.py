@@ -20,7 +20,7 @@ from ansible_collections.kuberevive.cluster.plugins.plugin_utils._run.variables 
 from kuberevive.arguments import read
 from kuberevive.commands import UsageError, named
 
-ROOT = Path(__file__).resolve().parents[2]
+ROOT = Path(__file__).resolve().parents[3]
 RUNBOOKS = sorted((ROOT / "docs" / "runbooks").glob("*.md"))
 _FOR_DEVELOPERS = ("architecture.md", "adding-a-fault.md", "lab.md")
 USER_PAGES = [

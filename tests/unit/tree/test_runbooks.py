@@ -6,6 +6,7 @@ import re
 from pathlib import Path
 
 import pytest
+from builders.rules import for_each
 
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._diagnose import engine
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._diagnose.common.runbooks import RUNBOOKS
@@ -14,7 +15,7 @@ from ansible_collections.kuberevive.cluster.plugins.plugin_utils._repair.consent
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._repair.phases import PLAYBOOKS, RECOVERY
 from kuberevive.commands import named
 
-FOLDER = Path(__file__).resolve().parents[2] / "docs" / "runbooks"
+FOLDER = Path(__file__).resolve().parents[3] / "docs" / "runbooks"
 PAGES = {path.stem: path.read_text(encoding="utf-8") for path in sorted(FOLDER.glob("*.md"))}
 INDEX = PAGES.pop("index")
 SYMPTOM, CONFIRM, REPAIR, REFUSED = PARTS = (
@@ -43,7 +44,7 @@ _HARMS = re.compile(
     r"|\b(?:scp|rsync)\b[^\n`]*admin\.conf"
 )
 
-each_page = pytest.mark.parametrize("page", PAGES)
+each_page = for_each(PAGES)
 
 
 def _sections(page: str) -> dict[str, str]:

@@ -16,6 +16,7 @@ from pathlib import Path
 
 import pytest
 import yaml
+from builders.rules import for_each
 from builders.sh_files import OF_STEPS, sh_file
 
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._diagnose import engine
@@ -59,7 +60,7 @@ def test_the_collection_holds_nothing_else() -> None:
     assert sorted(path.name for path in COLLECTION.iterdir()) == ["galaxy.yml", "meta", "playbooks", "plugins", "roles"]
 
 
-@pytest.mark.parametrize("path", sorted((ROOT / "playbooks").glob("*_*.yml")), ids=lambda path: path.stem)
+@for_each(sorted((ROOT / "playbooks").glob("*_*.yml")))
 def test_a_playbook_of_two_words_has_its_hyphenated_name(path: Path) -> None:
     hyphenated = path.with_name(path.name.replace("_", "-"))
     assert hyphenated.is_symlink()
@@ -72,7 +73,7 @@ def test_the_two_commands_work_from_the_root(name: str) -> None:
     assert (ROOT / name).resolve().parent == ROOT / "playbooks"
 
 
-@pytest.mark.parametrize("path", sorted((ROOT / "playbooks").glob("*.yml")), ids=lambda path: path.stem)
+@for_each(sorted((ROOT / "playbooks").glob("*.yml")))
 def test_playbooks_hold_roles_only(path: Path) -> None:
     for play in yaml.safe_load(path.read_text(encoding="utf-8")):
         assert play["name"]
@@ -83,7 +84,7 @@ def test_playbooks_hold_roles_only(path: Path) -> None:
             assert phrase in ({"ansible.builtin.import_role"}, {"ansible.builtin.meta"}), task
 
 
-@pytest.mark.parametrize("path", sorted((ROOT / "playbooks").glob("*_*.yml")), ids=lambda path: path.stem)
+@for_each(sorted((ROOT / "playbooks").glob("*_*.yml")))
 def test_lost_members_of_etcd_are_held_before_anything_could_start_them(path: Path) -> None:
     hosts = [play.get("hosts", "") for play in yaml.safe_load(path.read_text(encoding="utf-8"))]
     starting = [
@@ -101,7 +102,7 @@ def test_repair_reboot_visits_the_phase_of_each_repair_that_it_may_plan() -> Non
     assert set(OF_NEXT_BOOT) == phases
 
 
-@pytest.mark.parametrize("role", ROLES)
+@for_each(ROLES)
 def test_defaults_are_the_specification(role: str) -> None:
     defaults_file = ROOT / "roles" / role / "defaults" / "main.yml"
     specification = yaml.safe_load((ROOT / "roles" / role / "meta" / "argument_specs.yml").read_text(encoding="utf-8"))
@@ -111,13 +112,13 @@ def test_defaults_are_the_specification(role: str) -> None:
     assert {name: option["default"] for name, option in options if "default" in option} == defaults
 
 
-@pytest.mark.parametrize("role", ROLES)
+@for_each(ROLES)
 def test_a_role_is_whole(role: str) -> None:
     for name in ("README.md", "meta/main.yml", "meta/argument_specs.yml", "tasks/main.yml"):
         assert (ROOT / "roles" / role / name).is_file(), name
 
 
-@pytest.mark.parametrize("layer", LAYERS)
+@for_each(LAYERS)
 def test_a_layer_is_whole(layer: str) -> None:
     for stage, end in (("_inspect", ".sh"), ("_inspect", ".py"), ("_diagnose", "_checks.py")):
         assert (PLUGIN_UTILS / stage / layer / f"{layer}{end}").is_file()
@@ -125,7 +126,7 @@ def test_a_layer_is_whole(layer: str) -> None:
     assert layer in ROLES
 
 
-@pytest.mark.parametrize("name", KINDS)
+@for_each(KINDS)
 def test_a_repair_has_its_scripts_or_its_parts_and_its_documentation(name: str) -> None:
     kind = registry.KINDS[name]
     assert kind.doc
@@ -133,11 +134,7 @@ def test_a_repair_has_its_scripts_or_its_parts_and_its_documentation(name: str) 
     assert (name in registry.modules("apply")) is (not kind.scripts)
 
 
-@pytest.mark.parametrize(
-    "path",
-    sorted([*PLUGIN_UTILS.glob("_repair/**/*.py"), *PLUGIN_UTILS.glob("_actions/**/*.py")]),
-    ids=lambda path: path.stem,
-)
+@for_each(sorted([*PLUGIN_UTILS.glob("_repair/**/*.py"), *PLUGIN_UTILS.glob("_actions/**/*.py")]))
 def test_the_sh_that_a_part_names_is_there(path: Path) -> None:
     text = path.read_text(encoding="utf-8")
     scripts = {word for quoted in re.findall(r'"([^"]*\.sh)"', text) for word in quoted.split() if "{" not in word}
@@ -151,14 +148,14 @@ TESTS = "\n".join(
 )
 
 
-@pytest.mark.parametrize("path", OF_STEPS, ids=lambda path: path.stem)
+@for_each(OF_STEPS)
 def test_the_sh_of_a_repair_is_run_by_a_test(path: Path) -> None:
     """A test names it, or a script that needs it, in a string or as the kind of a Host's step."""
     users = (user for user in OF_STEPS if path.name in with_needs(user.name))
     assert any(re.search(rf'"([^"\n]* )?{user.name}[ "]|\.run\("{user.stem}"', TESTS) for user in (path, *users))
 
 
-@pytest.mark.parametrize("path", ACTIONS, ids=lambda path: path.stem)
+@for_each(ACTIONS)
 def test_an_action_has_its_documentation(path: Path) -> None:
     text = (ROOT / "plugins" / "modules" / path.name).read_text(encoding="utf-8")
     for word in ("DOCUMENTATION", "EXAMPLES", "RETURN"):
@@ -226,6 +223,22 @@ def test_no_import_leads_back_to_its_file():
     assert order.index("model") < order.index("_repair.registry") < order.index("_repair.plan")
 
 
+def test_no_two_test_files_of_one_run_have_the_same_name():
+    """pytest would refuse the second. tests/unit/lab is a package, so its files may repeat a name."""
+    paths = [path for folder in ("unit", "inputs", "replay") for path in (ROOT / "tests" / folder).rglob("test_*.py")]
+    names = Counter(path.name for path in paths if path.parent.name != "lab")
+    assert [name for name, count in names.items() if count > 1] == []
+
+
+@for_each(ROLES)
+def test_a_role_has_a_molecule_scenario_that_applies_it(role):
+    (play,) = yaml.safe_load((ROOT / "molecule" / role / "converge.yml").read_text(encoding="utf-8"))
+    assert play["roles"] == [f"kuberevive.cluster.{role}"]
+    readme = (ROOT / "roles" / role / "README.md").read_text(encoding="utf-8")
+    if shown := re.search(r"^## Use it alone\n.*?^```yaml\n(.*?)^```", readme, re.MULTILINE | re.DOTALL):
+        assert yaml.safe_load(shown[1])[0].items() <= play.items()
+
+
 def test_no_two_sh_files_have_the_same_name():
     assert sorted(path.resolve() for path in script_paths().values()) == sorted(PLUGIN_UTILS.rglob("*.sh"))
 
@@ -236,7 +249,7 @@ def test_no_folder_is_a_heap(top):
     assert {folder: count for folder, count in files.items() if count > 25} == {}
 
 
-@pytest.mark.parametrize("path", sorted((ROOT / "plugins" / "filter").glob("*.py")), ids=lambda path: path.stem)
+@for_each(sorted((ROOT / "plugins" / "filter").glob("*.py")))
 def test_a_filter_has_its_documentation(path: Path) -> None:
     reported = yaml.safe_load(path.with_suffix(".yml").read_text(encoding="utf-8"))
     assert set(reported) == {"DOCUMENTATION", "EXAMPLES", "RETURN"}

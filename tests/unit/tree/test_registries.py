@@ -12,6 +12,7 @@ from typing import Any
 import pytest
 import yaml
 from builders.check_sources import CODE, modules
+from builders.rules import for_each
 
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils import model
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._diagnose import engine
@@ -60,7 +61,7 @@ def test_the_catalogue_has_every_finding_and_no_other() -> None:
     assert set(ROWS) ^ codes() == set()
 
 
-@pytest.mark.parametrize("check", engine.CHECKS, ids=lambda check: check.code)
+@for_each(engine.CHECKS)
 def test_the_catalogue_has_the_severities_that_the_check_can_say(check: checklist.Check) -> None:
     output = modules()[check.function.__module__].severities(check.function.__name__)
     assert {_LETTERS[word] for word in output} == set(ROWS[check.code].split("/"))
@@ -116,7 +117,7 @@ def test_every_finding_has_a_scenario_or_a_reason_why_not() -> None:
     assert excused - (codes() - played) == set(), "remove it from tests/scenarios/without_scenario.yml"
 
 
-@pytest.mark.parametrize("kind", registry.KINDS.values(), ids=lambda kind: kind.kind)
+@for_each(registry.KINDS.values())
 def test_every_repair_answers_findings_that_exist(kind: registry.StepKind) -> None:
     assert kind.cases
     assert {case.code for case in kind.cases} - codes() == set()
@@ -213,7 +214,7 @@ def _options(module: str) -> dict[str, Any]:
 DEFAULTS = {"kuberevive_max_clock_skew": MAX_SKEW, "kuberevive_renew_within": RENEW_WITHIN}
 
 
-@pytest.mark.parametrize("name", DEFAULTS)
+@for_each(DEFAULTS)
 def test_a_default_of_the_roles_is_that_of_the_code(name: str) -> None:
     reported = {}
     for path in (ROOT / "roles").glob("*/defaults/main.yml"):
