@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import gc
 import os
 import re
 import shutil
@@ -49,6 +50,12 @@ def pytest_collection_modifyitems(config: pytest.Config, items: list[pytest.Item
         others = set(items) - uutils if mode == "uutils" else set()
     config.hook.pytest_deselected(items=list(others))
     items[:] = [i for i in items if i not in others]
+
+
+def pytest_collection_finish() -> None:
+    """Keep the garbage collector from walking through all tests and modules again and again."""
+    gc.freeze()
+    gc.set_threshold(20_000)
 
 
 def _has_uutils(item: pytest.Item) -> bool:

@@ -11,6 +11,7 @@ from dataclasses import replace
 from pathlib import Path
 
 import pytest
+from ansible import constants
 from builders.backups import INDEX
 from builders.captured import captured
 from builders.evidence import FOLDER, files_of, packed
@@ -39,6 +40,7 @@ CHECK = SiteCheck("raid", "critical", "call us", "the array is degraded", ("mast
 def diagnose(tmp_path, monkeypatch, capfd):
     """Run the command in an empty directory, and return its exit code and its output on one line."""
     monkeypatch.setenv(call.VARIABLE, "")
+    monkeypatch.setattr(constants, "DEFAULT_HOST_LIST", [])  # as in that directory: it has no ansible.cfg
     (tmp_path / "work").mkdir()
     monkeypatch.chdir(tmp_path / "work")
 

@@ -81,6 +81,7 @@ def rules() -> tuple[Rule, ...]:
     return tuple(rule for rule in table().values() if rule.cause and rule.pattern)
 
 
+@lru_cache(maxsize=1 << 15)  # checks and plans ask about the same lines hundreds of times
 def search(line: str, *names: str) -> re.Match[str] | None:
     """Return the match of the first of the named rows whose pattern is in the line, or None."""
     return next(filter(None, (re.search(table()[name].pattern, line) for name in names)), None)

@@ -8,6 +8,7 @@ import hashlib
 import json
 import random
 from dataclasses import replace
+from functools import cache
 from importlib.util import resolve_name
 from pathlib import Path
 
@@ -194,6 +195,17 @@ def test_a_refusal_before_any_change_stays_a_refusal(monkeypatch):
     assert "StepRefused" in play(monkeypatch, "packet_path", 2, True, {1: ("refused", False)})[1].failed
 
 
+@cache
+def imports_of(name, path):
+    """Return the modules that the file imports, and the names from them."""
+    found = []
+    for each in ast.walk(ast.parse(path.read_text(encoding="utf-8"))):
+        if isinstance(each, ast.ImportFrom):
+            base = resolve_name("." * each.level + (each.module or ""), name.rpartition(".")[0])
+            found += [base, *(f"{base}.{alias.name}" for alias in each.names)]
+    return found
+
+
 def imported_by(module):
     """Return the modules of _repair that the module imports, directly or not."""
     top, found, due = Path(registry.__file__).parent, set(), [module]
@@ -202,10 +214,7 @@ def imported_by(module):
         path = top.joinpath(*name.removeprefix(f"{registry.__package__}.").split(".")).with_suffix(".py")
         if name not in found and name.startswith(registry.__package__) and path.exists():
             found.add(name)
-            for each in ast.walk(ast.parse(path.read_text(encoding="utf-8"))):
-                if isinstance(each, ast.ImportFrom):
-                    base = resolve_name("." * each.level + (each.module or ""), name.rpartition(".")[0])
-                    due += [base, *(f"{base}.{alias.name}" for alias in each.names)]
+            due += imports_of(name, path)
     return found
 
 
