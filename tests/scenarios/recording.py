@@ -45,9 +45,10 @@ def expected_of(story: Story) -> Path:
 
 
 def is_kept_recorded(story: Story) -> bool:
-    """Return whether make record plays the scenario: it has a recording, or is a quick one of the release tier."""
+    """Return whether make record plays the scenario: it has a recording, or is quick and often played."""
     is_quick = story.profile in ("v1.31", "legacy") and not story.vm
-    return facts_of(story).exists() or (is_quick and story.name in release_tier().played)
+    is_usual = story.everyday or story.name in release_tier().played
+    return facts_of(story).exists() or (is_quick and is_usual and not story.must_fail)
 
 
 def is_recorded_now(story: Story) -> bool:
