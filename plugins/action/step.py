@@ -5,21 +5,20 @@ from __future__ import annotations
 
 import importlib
 from collections.abc import Iterator
-from contextlib import suppress
+from contextlib import contextmanager, suppress
 from datetime import datetime
 from typing import Any, cast
 
 from ansible.errors import AnsibleError
 from ansible.plugins.action import ActionBase
 
+from ..plugin_utils._actions.diffs.file_diffs import as_done, previewed
 from ..plugin_utils._actions.own_playbooks import say_done
 from ..plugin_utils._actions.step_base import StepBase
-from ..plugin_utils._actions.unplanned import repair, settings_of_task
+from ..plugin_utils._actions.unplanned import repair
 from ..plugin_utils._repair import registry
 from ..plugin_utils._repair.step_report import Part
 from ..plugin_utils._repair.work import StepRefused
-from ..plugin_utils._run.groups import groups_of
-from ..plugin_utils._run.judgement import cluster_of, findings_before_and_after
 from ..plugin_utils._run.options import check_options
 from ..plugin_utils._run.preload import preload
 from ..plugin_utils._run.store import RunStore
@@ -63,19 +62,27 @@ class ActionModule(StepBase):
         return {**(started if started.get("failed") and not result.get("failed") else result), **both}
 
     def _do_with_diff(self, step: Step, task_vars: dict[str, Any]) -> dict[str, Any]:
-        """Apply the step. With --diff, add the findings before and after the step; findings contain no secrets."""
-        if not self._task.diff:
+        """Apply the step. With --diff, add the files that it changes, or would change."""
+        if not self._task.diff or self._task.no_log:
             return super().do(step, task_vars)
-        settings, groups = settings_of_task(self, task_vars), groups_of(task_vars)
-        cluster = cluster_of(RunStore.of_this_run(), groups, settings, bool(self._task.check_mode))
-        before, after = (
-            "".join(f"{f.summary}\n" for f in findings) for findings in findings_before_and_after(cluster, step)
-        )
+        with self._reading(step, task_vars):
+            diffs = previewed(self, step)
         result = super().do(step, task_vars)
-        if result.get("failed") or before == after:
+        if result.get("failed") or not result["changed"] or not diffs:
             return result
-        findings = {"before_header": "found", "after_header": "expected to be left", "before": before, "after": after}
-        return {**result, "diff": [findings, *([result["diff"]] if "diff" in result else [])]}
+        if not self._task.check_mode:
+            with self._reading(step, task_vars):
+                diffs = list(as_done(self, diffs, result["kuberevive"]["diff"]))
+        return {**result, "diff": [diff.entry() for diff in diffs]}
+
+    @contextmanager
+    def _reading(self, step: Step, task_vars: dict[str, Any]) -> Iterator[None]:
+        """Connect for reads before or after the step."""
+        self.begin(step.host, task_vars)
+        try:
+            yield
+        finally:
+            self.leave()
 
     def apply(self, step: Step) -> Iterator[Part]:
         """Yield the step's parts. Journal an irreversible change too, so that runs.yml and rollback.yml list it."""

@@ -13,6 +13,7 @@ description:
   - Prints what was done on which node as soon as it is done, and what failed, in one sentence each.
   - Tasks of this collection without a result for the operator are not printed. An unhealthy cluster is the verdict of
     the report, not a failed task.
+  - In a play of your own, it also prints what a repair would do under C(--check), and the run ends with the recap.
   - Other tasks, and all tasks with C(-v), are printed as P(ansible.builtin.default#callback) does.
 requirements:
   - Set C(stdout_callback = kuberevive.cluster.operator) in C(ansible.cfg).
@@ -25,6 +26,7 @@ import atexit
 import os
 import time
 from collections.abc import Callable
+from pathlib import Path
 from typing import Any
 
 from ansible.plugins.callback.default import CallbackModule as AnsiblesOwn
@@ -55,6 +57,7 @@ class CallbackModule(AnsiblesOwn):  # type: ignore[misc]  # Ansible has no type 
         atexit.register(self._interrupted)
         self._is_inspected = False
         self._has_others = False
+        self._is_in_sites_play = False
 
     def is_ours(self, task: Any) -> bool:
         """Return True if the task gets the short output: it belongs to this collection, and -v is off."""
@@ -67,6 +70,8 @@ class CallbackModule(AnsiblesOwn):  # type: ignore[misc]  # Ansible has no type 
     def v2_playbook_on_play_start(self, play: Any) -> None:
         """Remember the play, which the default callback needs, and print its banner only with -v."""
         self._play = play
+        self._is_in_sites_play = not _is_our_play(play)
+        self._has_others |= self._is_in_sites_play
         if self._display.verbosity:
             super().v2_playbook_on_play_start(play)
 
@@ -99,6 +104,8 @@ class CallbackModule(AnsiblesOwn):  # type: ignore[misc]  # Ansible has no type 
         if done.get("state") == "done":
             text = f"done: {done['title']}" if data.get("changed") else done["msg"]
             self._say(layer_of(done["kind"]), host, text, seconds)
+        elif done.get("state") == "would" and self._is_in_sites_play:  # our playbooks list these in their report
+            self._say(layer_of(done["kind"]), host, done["msg"])
         elif str(task.action).endswith(_OF_ALL_HOSTS) and data.get("changed"):
             self._say("", "", data["msg"])
         elif str(task.action) == "ansible.builtin.debug":  # a role's message for the operator, as a list of lines
@@ -141,7 +148,7 @@ class CallbackModule(AnsiblesOwn):  # type: ignore[misc]  # Ansible has no type 
             super().v2_runner_on_skipped(result)
 
     def v2_playbook_on_stats(self, stats: Any) -> None:
-        """Hide the recap, so that the report comes last, unless other tasks ran or -v is on."""
+        """Hide the recap, so that the report comes last, unless other plays or tasks ran, or -v is on."""
         self._running.clear()
         if self._has_others or self._display.verbosity:
             super().v2_playbook_on_stats(stats)
@@ -168,6 +175,12 @@ class CallbackModule(AnsiblesOwn):  # type: ignore[misc]  # Ansible has no type 
     def _say(self, layer: str, host: str, text: str, seconds: float = 0, tone: Tone = "") -> None:
         for line in event(layer, host, str(text), seconds, tone):
             self._display.display(line.text, color=colour_of(line.tone))
+
+
+def _is_our_play(play: Any) -> bool:
+    """Tell whether the play is in a playbook of this collection, in any copy of it."""
+    folder = Path(str(play.get_path()).rpartition(":")[0]).resolve().parent
+    return folder.name == "playbooks" and (folder.parent / "roles" / "survey" / "tasks" / "steps.yml").is_file()
 
 
 def _sentence(task: Any, data: dict[str, Any], result: str) -> str:

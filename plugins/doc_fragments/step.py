@@ -27,8 +27,8 @@ attributes:
   diff_mode:
     description: Will return details on what has changed (or possibly needs changing in check_mode), when in diff mode.
     support: full
-    details: It shows the findings that the step resolves, as check mode predicts them. Some repairs also show the
-      lines that they changed.
+    details: It shows each file that the step changes, without secrets. Certificates, keys, programs and data are only
+      named. Objects of the API are not shown.
   platform:
     description: Target systems it works on.
     support: full

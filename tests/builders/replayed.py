@@ -28,6 +28,8 @@ case $sent in
   *"kr_is_booting() {"*) echo @done ;; # nothing advances on a captured node
   *"kr_view_rows() ("* | *"kr_silent=' '"* | *"kr_own_request() {"*) echo @done ;; # no views and no experiments
   *"stops_with /"*) echo "pod 1-a"; echo @done ;; # one application has its directory, and no pod runs
+  *"KR_ARG_FINDER="*) printf '@value paths =\n@done\n' ;; # --diff sees only the files below root/
+  *"kr_preview_file() {"*) sed "s#^KR_ARG_PATH=#&${0%/*}/root#" <<<"$sent" | sh -s ;;
   *KR_SECTIONS=next_kubelet:*) cat "${0%/*}/next_kubelet.txt" ;;
   *"kr_step() {"*) REPAIR ;;
   *) TZ=UTC printf -v now '%(%FT%T)T.000000Z' -1

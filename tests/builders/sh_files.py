@@ -23,7 +23,17 @@ OF_RUNTIMES = sorted((PROBE.parent / "_sh" / "runtime").glob("*.sh"))
 def sh_text(name: str, runtime: str = "") -> str:
     """Its text; lib.sh with the files that repairs get along with it, for that container runtime."""
     names = (
-        ("base.sh", name, "room.sh", "waiting.sh", "redact.sh", "configs.sh", "unit_log.sh", *runtime_files(runtime))
+        (
+            "base.sh",
+            name,
+            "room.sh",
+            "waiting.sh",
+            "redact.sh",
+            "configs.sh",
+            "unit_log.sh",
+            "new_text.sh",
+            *runtime_files(runtime),
+        )
         if name == "lib.sh"
         else (name,)
     )

@@ -41,7 +41,7 @@ def test_it_does_what_it_is_for_and_nothing_else(tmp_path: Path) -> None:
     assert sent == ["swap_off@m3"]
     recap = done.stdout.partition("PLAY RECAP")[2]
     assert [line.split()[0] for line in recap.splitlines() if "changed=1" in line] == ["m3"]
-    assert "-swap is on (/swap.img), and the kubelet does not start with it" in done.stdout
+    assert "--- before" not in done.stdout  # without a consent, swap is only turned off, and no file changes
     assert "nothing to do" in done.stdout
 
 

@@ -170,6 +170,8 @@ def test_other_tasks_and_those_of_a_verbose_run_are_printed_by_ansible(
 
 
 def test_diff_shows_what_check_mode_predicts(tmp_path: Path) -> None:
+    (tmp_path / "root/etc").mkdir(parents=True)
+    (tmp_path / "root/etc/fstab").write_text("/swap.img none swap sw 0 0\n", encoding="utf-8")
     _, lines = play(
         tmp_path,
         "recover-power-loss",
@@ -184,8 +186,8 @@ def test_diff_shows_what_check_mode_predicts(tmp_path: Path) -> None:
     assert re.findall(r"^ - (\w+: \w+)", repairs, re.MULTILINE) == ["m2: free", "m3: disable", "w1: enable"]
     assert sum("is 100 % full" in line for line in lines if not line.startswith("-")) == 1
     assert lines[-1].startswith("Verdict: predicted: ")
-    assert "-swap is on (/swap.img), and the kubelet does not start with it" in lines
-    assert [line for line in lines if line.startswith("+") and not line.startswith("+++")] == []
+    assert {"--- before: m3:/etc/fstab", "-/swap.img none swap sw 0 0", "+#/swap.img none swap sw 0 0"} <= set(lines)
+    assert [line for line in lines if ": would " in line] == []  # the report lists the repairs
 
 
 def test_the_runs_of_all_nodes_are_one_table_that_knows_of_expired_backups(tmp_path: Path) -> None:

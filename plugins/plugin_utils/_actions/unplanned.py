@@ -24,7 +24,7 @@ from .look import look
 from .reads.read import Scope
 from .step_base import StepBase
 
-__all__ = ["repair", "settings_of_task"]
+__all__ = ["repair"]
 
 _AGE = 10  # seconds for which the facts of a host are reused
 _AT_ONCE = 20  # hosts that are inspected
@@ -36,7 +36,7 @@ def repair(work: StepBase, task_vars: dict[str, Any]) -> dict[str, Any]:
     The result is unchanged if there is nothing to do, and failed if the repair is refused.
     """
     kind = KINDS[work.KIND]
-    work.module_settings = settings = settings_of_task(work, task_vars)
+    work.module_settings = settings = _settings_of_task(work, kind, task_vars)
     host = str(task_vars["inventory_hostname"])
     groups = groups_of(task_vars)
     core = str(task_vars["ansible_version"]["full"])
@@ -90,11 +90,9 @@ def _look_once(work: StepBase, hosts: list[str], task_vars: dict[str, Any], sect
             look(work, new[first : first + _AT_ONCE], task_vars, sections, _AGE)
 
 
-def settings_of_task(work: StepBase, task_vars: dict[str, Any]) -> dict[str, Any]:
+def _settings_of_task(work: StepBase, kind: StepKind, task_vars: dict[str, Any]) -> dict[str, Any]:
     """Return the operator's variables, overridden by the module's options."""
-    called = str(work._task.action).rpartition(".")[2]  # work.KIND changes for the start that follows a step
-    options = {} if "step" in work._task.args else _options(KINDS[called], work._task.args)
-    return {**settings_of(work._templar, task_vars), **options}
+    return {**settings_of(work._templar, task_vars), **_options(kind, work._task.args)}
 
 
 def _apply(work: StepBase, step: Step, node: Node, judgement: Judgement, task_vars: dict[str, Any]) -> dict[str, Any]:

@@ -14,6 +14,7 @@ from .._inspect.edits.history import BLANKED
 from ..model import Args_co, Choice, Cluster, Finding, Node, effects_of
 from .binding import for_host, hunks_of
 from .consents import OF_THE_HOST
+from .files.file_change import FileChange
 from .phases import PHASES
 
 __all__ = [
@@ -275,6 +276,10 @@ class StepKind(Generic[Args_co]):
     counts: Callable[[Cluster, Args_co], Iterable[str]] | None = None
     # Takes from a step's args the paths of the API objects that it edits, whose managers may undo the edit.
     edits: Callable[[Args_co], Iterable[str]] | None = None
+
+    # --- What --diff shows ---
+    # Takes from a step's args, also from those for its scripts, the files that it writes, moves or deletes.
+    files: Callable[[Any], Iterable[FileChange]] | None = field(default=None, kw_only=True)
 
     # --- How a step runs ---
     # Names of sh files, separated by spaces. If empty, <kind>_apply.py runs the scripts, on several nodes or in parts.

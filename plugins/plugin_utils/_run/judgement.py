@@ -25,7 +25,7 @@ from .._repair.binding import is_bound, parsed
 from .._repair.plan import plan
 from .._repair.predict import predict, would_be_repaired
 from ..codec import to_plain
-from ..model import LAYERS, Cluster, Finding, Judgement, Node, Outcome, Step
+from ..model import LAYERS, Cluster, Finding, Judgement, Node, Outcome
 from .groups import hosts_of, roles_of
 from .own_clock import boot_id, is_synchronized
 from .run_lock import locked_by
@@ -34,7 +34,6 @@ from .variables import setting
 
 __all__ = [
     "cluster_of",
-    "findings_before_and_after",
     "findings_of",
     "judge_and_plan",
     "judged",
@@ -75,16 +74,6 @@ def findings_of(cluster: Cluster, layers: Iterable[str] = LAYERS) -> tuple[tuple
     findings = marked(registry.with_repairs(cluster, findings), cluster)
     gone = {f for f in findings if would_be_repaired(f, cluster)}
     return without(gone, findings, cluster, causes()) if gone else findings, outcomes
-
-
-def findings_before_and_after(cluster: Cluster, step: Step) -> tuple[list[Finding], list[Finding]]:
-    """Return the findings that the step is planned for, and those that --check predicts to remain after it."""
-
-    def own(subject: Cluster) -> list[Finding]:
-        """Return the findings that have the step's host and one of its codes."""
-        return [f for f in findings_of(subject)[0] if f.host == step.host and f.code in step.codes]
-
-    return own(cluster), own(predict(cluster, [step]))
 
 
 def settings_of(templar: Any, variables: Mapping[str, Any]) -> dict[str, Any]:

@@ -41,7 +41,7 @@ def diagnosis(story: Story, broken: dict[str, list[str]]) -> Looked:
 @pytest.fixture(scope="module")
 def check(story: Story, diagnosis: Looked) -> Looked:
     """What the repair says with --check."""
-    return Looked(play(story, story.playbook, "check", "--check"), digest(story))
+    return Looked(play(story, story.playbook, "check", "--check", "--diff"), digest(story))
 
 
 def test_the_nodes_are_the_labs(story: Story, broken: dict[str, list[str]]) -> None:

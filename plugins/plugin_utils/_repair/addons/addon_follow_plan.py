@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+from collections.abc import Iterator
 from typing import NotRequired
 
 from ..._diagnose.common.node_gates import briefly
@@ -11,6 +12,7 @@ from ..._diagnose.pki.ca_copies import foreign_copies, outdated_copies
 from ..._diagnose.pki.lost_keys import TO_NEW, TO_OLD
 from ..._diagnose.pods.pod_choice import REPLACE_PODS
 from ...model import Cluster, Finding, Node
+from ..files.file_change import FileChange
 from ..pods.pod_network_plan import ReplaceArgs
 from ..rbac.rbac_plan import admin_args
 from ..registry import Planned, Refuse, StepKind, Undoing
@@ -96,12 +98,18 @@ def _given(mark: str, cluster: Cluster) -> str:
     return next((name for name in sorted(cluster.allow) if name.startswith((*own, _LATE))), "")
 
 
+def _files(args: FollowArgs) -> Iterator[FileChange]:
+    for host, paths in args.get("root_copies", {}).items():
+        yield FileChange(paths["copy"], f"is replaced with {paths['admin']}", host=host)
+
+
 StepKind[FollowArgs](
     "addon_follow",
     "controllers",
     38,
     _plan,
     answers=("addon.change_unfinished",),
+    files=_files,
     undo=Undoing("never", "the control plane does not have its earlier CA or address"),
     doc="""Let the objects and pods of the cluster follow a new CA or address of its control plane.
 

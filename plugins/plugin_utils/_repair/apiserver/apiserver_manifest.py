@@ -2,16 +2,19 @@
 
 from __future__ import annotations
 
+import base64
 import hashlib
+from collections.abc import Iterator, Mapping
 from typing import Any
 
 from ..._inspect.etcd.etcd_gateway import coded
 from ..._inspect.records import FileFact
 from ...model import Cluster, Node
+from ..files.file_change import FileChange, new_text
 from ..registry import Refuse
 from .apiserver_plan import asking_args, kubelet_reset_args, refuse_if_last_keys
 
-__all__ = ["replacing_args", "rewritable", "sha256"]
+__all__ = ["replaced_files", "replacing_args", "rewritable", "sha256"]
 
 
 def rewritable(node: Node, cluster: Cluster, what: str) -> FileFact:
@@ -51,3 +54,10 @@ def replacing_args(node: Node, cluster: Cluster, manifest: FileFact, text: str) 
 def sha256(text: str) -> str:
     """Return the text's SHA-256 in hex, as sha256sum prints it."""
     return hashlib.sha256(text.encode()).hexdigest()
+
+
+def replaced_files(args: Mapping[str, Any]) -> Iterator[FileChange]:
+    """Declare the files that apiserver_manifest.sh writes with these arguments."""
+    for path, content in (("file", "content"), ("authn_file", "authn"), ("patch_file", "patch")):
+        if args[path]:
+            yield new_text(args[path], base64.b64decode(args[content]).decode())

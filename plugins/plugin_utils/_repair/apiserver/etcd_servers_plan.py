@@ -12,7 +12,7 @@ from ..._diagnose.views.gone_hosts import gone_servers
 from ..._inspect.apiserver.apiserver import ApiserverFacts
 from ...model import Cluster, Finding, Node, facts_of
 from ..registry import Conditions, Planned, Refuse, Restarts, StepKind, Undoing
-from .apiserver_manifest import replacing_args, rewritable
+from .apiserver_manifest import replaced_files, replacing_args, rewritable
 
 __all__ = ["ServersArgs", "without_servers"]
 
@@ -54,6 +54,7 @@ StepKind[ServersArgs](
     limit=900,
     alone=True,
     restarts=Restarts("kube-apiserver"),
+    files=replaced_files,
     undo=Undoing("never", "the etcd member that it removed from the list no longer exists"),
     doc="""Remove a control plane node that will not come back from C(--etcd-servers) of kube-apiserver.
 

@@ -17,7 +17,7 @@ from ...model import Choice, Cluster, Finding, Node, facts_of
 from ..consents import to_apply
 from ..kubelet.manifests import manifest_edit as edit
 from ..registry import Option, Planned, Refuse, Restarts, StepKind, Undoing
-from .apiserver_manifest import replacing_args, rewritable, sha256
+from .apiserver_manifest import replaced_files, replacing_args, rewritable, sha256
 
 # Since this version, anonymous requests can be allowed for single paths without a feature gate.
 _CONDITIONS_SINCE = 32
@@ -215,6 +215,7 @@ StepKind[ProbesArgs](
         "changes the probes in kubeadm's manifest; gives nobody access, unless `kuberevive_anonymous_auth` "
         "asks for that"
     ),
+    files=replaced_files,
     undo=Undoing("never", "the kubelet would stop a healthy API server again"),
     doc="""Repair the kubelet's probes of a hardened kube-apiserver.
 

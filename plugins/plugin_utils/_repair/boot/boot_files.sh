@@ -13,35 +13,8 @@
 # enable, disable, unmask   the unit TARGET          clock     set the hardware clock
 # The changes of one file follow each other. Needs boot_views.sh, which judges them together.
 # Writes only: the files that the question has shown.
+# Needs: new_text.sh
 # Requires: changes
-
-# shellcheck disable=SC2016 # fields of awk
-KR_BOOT_EDIT='
-  BEGIN {
-    old = ENVIRON["KR_OLD"]; new = ENVIRON["KR_NEW"]; gsub(/\036/, "\n", new)
-    if (verb == "insert" && at < 0) { print new; done = 1 }
-  }
-  function cut(text, part, by,   from) {
-    if (!(from = index(text, part))) return text
-    done = 1
-    return substr(text, 1, from - 1) by substr(text, from + length(part))
-  }
-  NR == 1 { mark = /^#!.*sh/ ? ": # " : "# " }
-  NR == at && verb == "comment" && mark == ": # " && /(^|[ \t;])(if|then|else|do|fi|done)([ \t;]|$)/ { exit 1 }
-  goes_on || NR == at && verb == "comment" { $0 = (goes_on ? "# " : mark) $0; goes_on = /\\$/; done = 1 }
-  NR == at && verb == "delete" { done = 1; next }
-  (NR == at || !at && !done) && verb == "replace" { $0 = cut($0, old, new) }
-  NR == at && verb == "source" && $1 == old { $0 = cut($0, old, new) }
-  NR == at && verb == "word" {
-    if (index($0 " ", " " old " ") || index($0, " " old "\"")) $0 = cut($0, " " old, "")
-    else $0 = cut($0, old " ", "")
-  }
-  NR == at && verb == "option" {
-    options = cut("," $4 ",", "," old ",", ","); gsub(/^,|,$/, "", options); $4 = options == "" ? "defaults" : options
-  }
-  { print }
-  NR == at && verb == "insert" { print new; done = 1 }
-  END { if (verb == "insert" && !at) print new; else if (!done) exit 1 }'
 
 # kr_boot_put PATH <content: write the file with its mode and owner. A file that is a mount is written in place.
 kr_boot_put() {
@@ -61,7 +34,7 @@ kr_boot_lines() {
   kr_from=$2
   [ -e "$2" ] || kr_from=/dev/null
   kr_backup "$2"
-  kr_new=$(KR_OLD=$4 KR_NEW=$5 awk -v verb="$1" -v at="$3" "$KR_BOOT_EDIT" "$kr_from") ||
+  kr_new=$(kr_new_boot_lines "$1" "$3" "$4" "$5" <"$kr_from") ||
     kr_fail "line $3 of $2 is not as it was expected: correct it manually"
   printf '%s\n' "$kr_new" | kr_boot_put "$2" || exit 4
   case $KR_CORRECTED in *"$NL$2$NL"*) ;; *) kr_did "corrected $2"; KR_CORRECTED=$KR_CORRECTED$2$NL ;; esac
@@ -92,12 +65,6 @@ kr_boot_unit() {
   kr_said=$(kr_limit 60 systemctl --no-reload "$1" "$2" 2>&1) || kr_fail "systemctl $1 $2 failed: $kr_said"
   kr_journal "$1 $2"
   kr_did "${1%e}ed $2"
-}
-
-# kr_boot_device DEVICE: print the name under which the boot finds the device: its UUID, if it has one.
-kr_boot_device() {
-  kr_uuid=$(kr_limit 10 blkid -s UUID -o value "$1" 2>/dev/null)
-  if [ -n "$kr_uuid" ] && [ -e "/dev/disk/by-uuid/$kr_uuid" ]; then echo "UUID=$kr_uuid"; else printf '%s\n' "$1"; fi
 }
 
 # kr_boot_change VERB TARGET LINE OLD NEW

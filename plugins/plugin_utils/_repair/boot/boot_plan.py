@@ -16,6 +16,7 @@ from ..edits.config_optional import may_be_optional
 from ..edits.config_syntax import mended, without_broken_lines
 from ..edits.line_changes import hunks
 from ..etcd.etcd_start import unheld_of_kubelet
+from ..files.file_change import FileChange, copy_of, edited, new_text
 from ..registry import Case, Planned, Refuse, StepKind, Undoing
 from ..runtime.runtime_cgroup_settings import containerd_texts
 from .ownership import alike, described, is_free, is_proven, sources
@@ -201,6 +202,25 @@ def _plan(node: Node, cluster: Cluster, findings: tuple[Finding, ...]) -> Planne
     return Planned(title, args, _CONSENT * needs_consent)
 
 
+def _files(args: BootArgs) -> Iterator[FileChange]:
+    for change in args["changes"]:
+        verb, target, line, old, new = change.replace("\x1e", "\n").split("\x1f")
+        if verb == "write":
+            yield new_text(target, new)
+        elif verb == "lf":
+            yield edited(target, "kr_new_without_returns")
+        elif verb == "mount":
+            yield edited(target, "kr_new_mount", old, new)
+        elif verb == "source":
+            yield edited(target, "kr_new_mount_source", line, old, new)
+        elif verb not in _WORDS:
+            yield edited(target, "kr_new_boot_lines", verb, line, old, new)
+        elif target.startswith("/"):
+            yield FileChange(target, _WORDS[verb].format(target="this file"))
+    for path in args["copies"]:
+        yield copy_of(path, args["peers"])
+
+
 StepKind[BootArgs](
     "boot_edit",
     "host",
@@ -208,6 +228,7 @@ StepKind[BootArgs](
     _plan,
     answers=tuple(Case(code, when=_edits, consent=_CONSENT, asks=_edits) for code in _CODES),
     is_partial=True,
+    files=_files,
     undo=Undoing("if_named", "the node would not come back after its next boot"),
     doc="""Correct the files that the next boot reads, so that what works now lasts.
 
@@ -228,6 +249,7 @@ StepKind[BootArgs](
     answers=tuple(Case(code, when=_restores) for code in _CODES),
     free="only brings back what the kubelet, the runtime or the control plane has lost",
     is_partial=True,
+    files=_files,
     undo=Undoing("if_named", "the node would not come back after its next boot"),
     doc="""Bring back what the kubelet, the runtime or the control plane needs at the next boot.
 

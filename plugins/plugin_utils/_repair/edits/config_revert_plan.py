@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import re
+from collections.abc import Iterable, Iterator
 from dataclasses import replace
 from typing import Any, TypedDict
 
@@ -19,6 +20,7 @@ from ...model import Cluster, Finding, Node, once
 from ..apiserver.apiserver_plan import asking_args, kubelet_reset_args, refuse_if_last_keys
 from ..binding import hunks_of
 from ..etcd.etcd_start import check_etcd_start, unheld, unheld_of_etcd, unheld_of_kubelet
+from ..files.file_change import FileChange
 from ..kubelet.kubelet_flags import is_obsolete
 from ..registry import Case, Conditions, Planned, Refuse, Restarts, StepKind, Undoing, Visits, with_sh
 from .config_syntax import parses
@@ -27,7 +29,16 @@ from .config_ways import ConfigProblem, RevertCandidate, revert_candidates
 from .hand_written import CONSENT, is_torn
 from .line_changes import Hunk, hunks, shown
 
-__all__ = ["ComponentRevert", "OnNode", "RevertArgs", "RevertWay", "check_start", "on_node", "units_to_revert"]
+__all__ = [
+    "ComponentRevert",
+    "OnNode",
+    "RevertArgs",
+    "RevertWay",
+    "check_start",
+    "on_node",
+    "reverted_files",
+    "units_to_revert",
+]
 
 _API = "kube-apiserver"
 _GENERATED, _CGROUP = "kubelet.manifest_generated", "runtime.cgroup_driver"  # consents
@@ -344,6 +355,19 @@ def _changes_path(args: RevertArgs, path: str) -> bool:
     return any(path in line for each in args["components"] for line in each["ways"][0]["diff"])
 
 
+def reverted_files(components: Iterable[ComponentRevert]) -> Iterator[FileChange]:
+    """Declare the lines that each way changes. Later ways are only tried if the first does not help."""
+    for component in components:
+        for number, way in enumerate(component["ways"]):
+            for path, changes in way["hunks"].items():
+                notes = ["instead, if the change above does not help"] if number else []
+                if path in way["removes"]:
+                    notes.append("moved to the run directory")
+                lines = tuple(Hunk(*hunk) for hunk in changes)
+                if lines or path in way["removes"]:
+                    yield FileChange(path, "; ".join(notes), hunks=lines)
+
+
 StepKind[RevertArgs](
     "config_revert",
     "runtime",
@@ -356,6 +380,7 @@ StepKind[RevertArgs](
         lambda args: [each["node"]["component"] for each in args["components"]], repairs_path=_changes_path
     ),
     visits=Visits(own=("kubelet", "etcd", "apiserver", "controllers")),
+    files=lambda args: reverted_files(args["components"]),
     undo=Undoing(
         "if_named",
         "the component would fail again. The files of etcd are only restored while the other members have a quorum",

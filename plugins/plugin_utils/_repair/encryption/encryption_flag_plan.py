@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+from collections.abc import Iterator
 from typing import Any, TypedDict
 
 from ..._diagnose.encryption.encryption import encryption_of, meaning, proven_for
@@ -11,7 +12,8 @@ from ..._inspect.text.manifests import pod_of
 from ..._inspect.text.mounts import path_on_node
 from ...codec import to_plain
 from ...model import Cluster, Finding, Node, facts_of
-from ..apiserver.apiserver_manifest import replacing_args, rewritable
+from ..apiserver.apiserver_manifest import replaced_files, replacing_args, rewritable
+from ..files.file_change import FileChange
 from ..kubelet.manifests.manifest_edit import ManifestError, mount_file, set_flags
 from ..registry import Case, Planned, Refuse, Restarts, StepKind, Undoing
 
@@ -78,6 +80,12 @@ def _paths_on(host: str, proven: Candidate, cluster: Cluster) -> list[str]:
     return sorted(lasting, key=lambda path: (not (proven.current and path == proven.path), len(path)))
 
 
+def _files(args: FlagArgs) -> Iterator[FileChange]:
+    if source := args["copied"]:
+        yield FileChange(args["path"], f"gets the keys of {source['path']} of {source['host']}")
+    yield from replaced_files(args)
+
+
 StepKind[FlagArgs](
     "encryption_flag",
     "apiserver_encryption",
@@ -87,6 +95,7 @@ StepKind[FlagArgs](
     limit=900,
     alone=True,
     restarts=Restarts("kube-apiserver"),
+    files=_files,
     undo=Undoing("never", "an API server without the flag could not decrypt the records"),
     doc="""Give an API server C(--encryption-provider-config) back, which an upgrade with kubeadm may have dropped.
 

@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from collections.abc import Mapping, Sequence
+from collections.abc import Iterator, Mapping, Sequence
 from dataclasses import replace
 from typing import Any, NotRequired, TypedDict
 
@@ -23,6 +23,7 @@ from ...model import Cluster, Finding, Node
 from ..apiserver.apiserver_plan import refuse_if_last_keys, restart_args
 from ..edits.hand_written import CONSENT
 from ..etcd.etcd_args import PeerArgs, peer_args
+from ..files.file_change import FileChange
 from ..registry import Case, Planned, Refuse, Restarts, StepKind, Undoing, critical, with_sh
 
 __all__ = ["PutArgs", "RewriteArgs", "SyncArgs"]
@@ -187,6 +188,16 @@ def _master_args(node: Node, proof: EncryptionProof, cluster: Cluster) -> PutArg
     return with_sh(args, {"confs": node.layout.admin_confs})
 
 
+def _rewritten_files(args: RewriteArgs) -> Iterator[FileChange]:
+    for master in args["masters"]:
+        yield FileChange(master["file"], "gets all keys, and then only the one that stays", host=master["host"])
+
+
+def _synced_files(args: SyncArgs) -> Iterator[FileChange]:
+    source = args["proven"]
+    yield FileChange(args["file"], f"gets the configuration and the keys of {source['path']} of {source['host']}")
+
+
 StepKind[RewriteArgs](
     "encryption_rewrite",
     "apiserver_encryption",
@@ -195,6 +206,7 @@ StepKind[RewriteArgs](
     answers=(Case("apiserver.encryption_mixed_keys", consent="apiserver.encryption_mixed_keys"),),
     alone=True,
     restarts=Restarts("kube-apiserver", everywhere=True),
+    files=_rewritten_files,
     undo=Undoing("never", "records in etcd were encrypted again with another key"),
     doc="""Re-encrypt records that API servers wrote with different keys, so that one key decrypts all of them.
 
@@ -227,6 +239,7 @@ StepKind[SyncArgs](
     alone=True,
     restarts=Restarts("kube-apiserver"),
     free="gives an API server the configuration that is proven to decrypt the records in etcd",
+    files=_synced_files,
     undo=Undoing("never", "an API server with the earlier configuration could not decrypt all records"),
     doc="""Restore the encryption configuration of an API server that decrypts the records in etcd.
 

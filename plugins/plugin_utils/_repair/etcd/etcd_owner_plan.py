@@ -2,11 +2,14 @@
 
 from __future__ import annotations
 
+from collections.abc import Iterator, Mapping
 from dataclasses import replace
+from typing import Any
 
 from ..._inspect.etcd.etcd import EtcdFacts
 from ..._inspect.etcd.etcd_log import Blocked
 from ...model import Cluster, Finding, Node, facts_of
+from ..files.file_change import FileChange
 from ..kubelet.gate.gate import is_harmless
 from ..kubelet.kubelet_start_plan import plan_own_start
 from ..registry import Conditions, Planned, Restarts, StepKind, Undoing
@@ -37,6 +40,11 @@ def _effect(node: Node, args: object) -> Node:
     return replace(node, etcd=replace(facts, blocked=Blocked(user=facts.blocked.user), log_tail=(), log_previous=()))
 
 
+def _files(args: Mapping[str, Any]) -> Iterator[FileChange]:
+    for directory in (args["data_dir"], args["wal_dir"]):
+        yield FileChange(directory, f"gets the owner {args['user']} and the mode 700; its files get that owner, too")
+
+
 StepKind[_OwnerArgs](
     "etcd_data_owner",
     "etcd",
@@ -48,6 +56,7 @@ StepKind[_OwnerArgs](
     limit=300,
     restarts=Restarts("kubelet", when=lambda args: args["restart"]),
     free="gives etcd's data to the user that etcd runs as",
+    files=_files,
     undo=Undoing("never", "etcd would not start; the earlier owners are in etcd-owners in the run directory"),
     doc="""Give the data of an etcd member to the user that etcd runs as.
 

@@ -18,6 +18,7 @@ from ..._diagnose.views.rbac import started_empty
 from ..._diagnose.workloads.pod_needs import image_donors
 from ..._inspect.host.units import HOLD
 from ...model import Cluster, Finding, Node
+from ..files.etcd_member_files import held_files, released_files, replaced_files
 from ..registry import Case, Planned, Refuse, Restarts, StepKind, Undoing, Visits
 from .etcd_args import MEMBER_SCRIPTS, MemberArgs, OwnArgs, member_args, member_of, own_args
 
@@ -294,6 +295,7 @@ StepKind[HoldArgs](
     holds=True,
     pauses_kubelets=lambda node, args: [node.name],
     free="keeps an etcd member without data from starting, and changes no data",
+    files=held_files,
     undo=Undoing("needless"),
     doc="""Keep an etcd member from starting before it is replaced.
 
@@ -318,6 +320,7 @@ StepKind[OwnArgs](
     limit=900,
     restarts=Restarts("kubelet"),
     free="lets an etcd member start that Kuberevive itself has kept stopped",
+    files=released_files,
     undo=Undoing("needless"),
     doc="""Let an etcd member start again that was kept from starting.
 
@@ -345,6 +348,7 @@ StepKind[ReplaceMemberArgs](
     # A lost member is replaced through the others, whose own repair comes first.
     visits=Visits(place="last"),
     free="replaces an etcd member that has nothing which the quorum lacks, and keeps its data",
+    files=replaced_files,
     undo=Undoing(
         "never",
         "the cluster does not accept the replaced member any more; its data is still in the run directory",

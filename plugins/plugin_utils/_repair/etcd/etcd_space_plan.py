@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from collections.abc import Sequence
+from collections.abc import Iterator, Sequence
 from dataclasses import replace
 from typing import TypedDict
 
@@ -12,6 +12,7 @@ from ..._diagnose.views.etcd_access import no_reference
 from ..._diagnose.views.etcd_corruption import agreement, alarmed
 from ..._diagnose.views.etcd_membership import quorum_members
 from ...model import Cluster, Finding, Node
+from ..files.file_change import FileChange
 from ..registry import Planned, Refuse, Restarts, StepKind, Undoing
 from .etcd_args import PeerArgs, peer_args
 from .etcd_corrupt_plan import plan_disarm
@@ -93,6 +94,13 @@ def _effect(node: Node, args: object) -> Node:
     return replace(node, etcd=replace(node.etcd, status=node.etcd.status.disarmed("NOSPACE")))
 
 
+def _files(args: SpaceArgs) -> Iterator[FileChange]:
+    if args["raise"]:
+        for path, __, member in args["manifests"]:
+            says = "gets a higher --quota-backend-bytes, if the current data fills the quota"
+            yield FileChange(path, says, host=member["peer"])
+
+
 StepKind[SpaceArgs](
     "etcd_defragment",
     "etcd",
@@ -102,6 +110,7 @@ StepKind[SpaceArgs](
     answers=("etcd.no_space",),
     restarts=Restarts("etcd", when=lambda args: args["raise"], everywhere=True),
     free="compacts the history of etcd as kube-apiserver does, and keeps every object",
+    files=_files,
     undo=Undoing("never", "the history that it compacted is gone"),
     doc="""Compact and defragment etcd after its NOSPACE alarm.
 

@@ -14,6 +14,7 @@ from ..._diagnose.views import etcd_membership
 from ..._inspect.host.host import Disk, HostFacts
 from ..._inspect.host.reclaimable import Candidate
 from ...model import LAYERS, Cluster, Finding, Node, facts_of
+from ..files.file_change import FileChange
 from ..registry import Case, Planned, Refuse, StepKind, Undoing
 from .disk_choice import Choice, Need, choose, series_of
 
@@ -189,6 +190,11 @@ def _freed(disk: Disk, size: int, files: int) -> Disk:
     return replace(disk, free=disk.free + size, inodes_free=min(disk.inodes, disk.inodes_free + files))
 
 
+def _files(args: _DiskArgs) -> Iterator[FileChange]:
+    for row in args["files"]:
+        yield FileChange(row.split("\t", 5)[5], "is deleted or emptied if its space is needed; no copy is kept")
+
+
 StepKind[_DiskArgs](
     "disk_space",
     "host",
@@ -202,6 +208,7 @@ StepKind[_DiskArgs](
     may_fail=True,  # a disk that stays low may still have room for the other repairs, and each of them checks that
     touches=LAYERS,
     limit=1200,
+    files=_files,
     undo=Undoing("never", "the files that it removed were not saved"),
     doc="""Free space on a full disk.
 

@@ -2,8 +2,9 @@
 
 from __future__ import annotations
 
+from collections.abc import Iterator, Mapping
 from dataclasses import replace
-from typing import NotRequired, TypedDict
+from typing import Any, NotRequired, TypedDict
 
 from ..._diagnose.host.units import failed_time_units, plane_units, startable
 from ..._diagnose.host.witness import module_obstacle
@@ -16,6 +17,8 @@ from ...model import LAYERS, Cluster, Finding, Node, facts_of
 from ..consents import to_apply
 from ..edits.config_revert_plan import units_to_revert
 from ..etcd.etcd_start import unheld, unheld_of_kubelet
+from ..files.file_change import FileChange, edited
+from ..files.kernel_files import kernel_files
 from ..registry import Case, Conditions, Planned, Refuse, StepKind, Undoing
 
 __all__ = ["with_running_runtime"]
@@ -50,6 +53,13 @@ def _effect_swap(node: Node, args: _SwapArgs) -> Node:
     return replace(node, host=replace(host, fstab_swaps=(), swap_units=()) if args["lasting"] else host)
 
 
+def _swap_files(args: Mapping[str, Any]) -> Iterator[FileChange]:
+    if args["lasting"]:
+        yield edited("/etc/fstab", "kr_new_fstab")
+        for unit in args["units"]:
+            yield FileChange(f"/etc/systemd/system/{unit}", "becomes a link to /dev/null, which masks the unit")
+
+
 # Swapped pages must be read back first.
 StepKind[_SwapArgs](
     "swap_off",
@@ -62,6 +72,7 @@ StepKind[_SwapArgs](
     touches=LAYERS,
     limit=1800,
     free="the kubelet refuses to start with swap; swap stays off only until the next boot, and no file changes",
+    files=_swap_files,
     undo=Undoing("if_named", "the kubelet would not start again"),
     doc="""Disable swap.
 
@@ -89,6 +100,7 @@ StepKind(
     scripts="kernel_setting.sh",
     touches=("host",),
     limit=60,
+    files=kernel_files,
     undo=Undoing("if_named", "pods of this node could not connect to anything"),
     doc="""Turn on IPv4 forwarding, also after a reboot.
 
@@ -115,6 +127,7 @@ StepKind(
     scripts="kernel_setting.sh",
     touches=("host",),
     limit=60,
+    files=kernel_files,
     undo=Undoing("if_named", "pods of this node could not connect to anything"),
     doc="""Pass the traffic of a bridge between pods to iptables.
 

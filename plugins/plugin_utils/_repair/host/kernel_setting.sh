@@ -2,6 +2,7 @@
 # Set sysctls, also after the next boot. KR_ARG_SETTINGS: lines of KEY VALUE. KR_ARG_MODULE: the kernel module that
 # provides them, or empty. KR_ARG_NOTES: lines for the operator.
 # Writes only: files of ours.
+# Needs: new_text.sh
 # Requires: settings
 # Optional: module notes
 KR_MODULES=/etc/modules-load.d/kuberevive.conf
@@ -11,19 +12,8 @@ kr_lasting() {
   ! grep -qsxF "$2" "$1" || return 0
   mkdir -p "${1%/*}" || kr_fail "${1%/*} could not be created"
   kr_backup "$1"
-  {
-    if [ -s "$1" ]; then awk -v word="${2%% *}" '$1 != word' "$1"
-    else echo '# Kubernetes needs it; written by a repair of Kuberevive.'; fi
-    echo "$2"
-  } | kr_put "$1" 644 root:root || exit 4
+  { [ ! -s "$1" ] || cat "$1"; } | kr_new_lasting "$2" | kr_put "$1" 644 root:root || exit 4
   kr_did "wrote $1"
-}
-
-# kr_rivals KEY VALUE: print FILE VALUE for each line of a file that gives the key another value.
-kr_rivals() {
-  grep -sE "^[ 	]*-?$(printf %s "$1" | sed 's#\.#[./]#g')[ 	]*=" /dev/null /etc/sysctl.conf /etc/sysctl.d/*.conf \
-    /run/sysctl.d/*.conf /usr/local/lib/sysctl.d/*.conf /usr/lib/sysctl.d/*.conf |
-    awk -F '[:=]' -v own="$2" '{ gsub(/[ \t\r]/, "", $3) } $3 != own { print $1, $3 }'
 }
 
 # kr_set "KEY VALUE"
@@ -43,11 +33,8 @@ kr_set() {
     kr_did "set $kr_key to $kr_to"
   fi
   [ -z "$KR_ARG_MODULE" ] || kr_lasting "$KR_MODULES" "$KR_ARG_MODULE"
-  # The boot reads the files of all directories in the order of their names, and the last value stays.
   kr_others=$(kr_rivals "$kr_key" "$kr_to")
-  kr_last=$(printf '%s\n' "$kr_others" zz-kuberevive.conf | sed 's, [^ ]*$,,; s,.*/,,' | sort | tail -n 1)
-  case $kr_last in *kuberevive.conf) ;; *) kr_last=${kr_last%.conf}_kuberevive.conf ;; esac
-  kr_lasting "/etc/sysctl.d/$kr_last" "$kr_key = $kr_to"
+  kr_lasting "$(kr_sysctl_file "$kr_key" "$kr_to")" "$kr_key = $kr_to"
   printf '%s\n' "$kr_others" | while read -r kr_other; do
     case $kr_other in '' | *'kuberevive.conf '*) continue ;; esac
     kr_to_do "${kr_other% *} sets $kr_key to ${kr_other##* }: change it there, or 'sysctl -p' may set that again"

@@ -2,8 +2,9 @@
 
 from __future__ import annotations
 
+from collections.abc import Iterator, Mapping
 from dataclasses import replace
-from typing import TypedDict
+from typing import Any, TypedDict
 
 from ..._diagnose.common.sizes import human
 from ..._diagnose.host.gauges import shortages
@@ -11,6 +12,8 @@ from ..._diagnose.host.limits import CONNTRACK, amount
 from ..._diagnose.host.witness import testimonies
 from ..._inspect.host.host import HostFacts
 from ...model import LAYERS, Cluster, Finding, Node, facts_of
+from ..files.file_change import FileChange
+from ..files.kernel_files import kernel_files
 from ..registry import Case, Planned, Refuse, StepKind, Undoing
 
 __all__: list[str] = []
@@ -75,6 +78,7 @@ StepKind[_KernelArgs](
     scripts="kernel_setting.sh",
     touches=LAYERS,
     limit=60,
+    files=kernel_files,
     undo=Undoing("if_named", "the node would fail at the earlier values again"),
     doc="""Raise a limit of the kernel, or set a value that the kubelet demands.
 
@@ -95,6 +99,11 @@ def _plan_units(node: Node, cluster: Cluster, findings: tuple[Finding, ...]) -> 
     return Planned(title, consent=_OF_UNIT, sh={"limits": limits})
 
 
+def _limit_files(args: Mapping[str, Any]) -> Iterator[FileChange]:
+    for unit, key, value in map(str.split, args["limits"]):
+        yield FileChange("", finder=("kr_limit_drop_in", unit, key), edit=("kr_new_limit", unit, key, value))
+
+
 StepKind(
     "unit_limit",
     "host",
@@ -104,6 +113,7 @@ StepKind(
     scripts="unit_limit.sh",
     touches=LAYERS,
     limit=180,
+    files=_limit_files,
     undo=Undoing("if_named", "the component would fail at the earlier limit again"),
     doc="""Raise the limit of memory, tasks or open files at which the unit of a component fails.
 

@@ -2,6 +2,7 @@
 # Load the kernel modules KR_ARG_MODULES, which are on a blacklist. The boot skips such a module even if modules-load.d
 # names it, so the unit of the container runtime (KR_ARG_UNIT) loads it from now on.
 # Writes only: files of ours.
+# Needs: new_text.sh
 # Requires: modules unit
 
 kr_module_load() {
@@ -14,8 +15,7 @@ kr_module_load() {
   [ ! -s "$kr_drop_in" ] || return 0
   mkdir -p "${kr_drop_in%/*}" && chmod 755 "${kr_drop_in%/*}" || kr_fail "${kr_drop_in%/*} could not be created"
   kr_backup "$kr_drop_in"
-  printf '# Pods need it; written by a repair of Kuberevive.\n[Service]\nExecStartPre=-/sbin/modprobe %s\n' "$1" |
-    kr_put "$kr_drop_in" 644 root:root || exit 4
+  kr_new_module_drop_in "$1" | kr_put "$kr_drop_in" 644 root:root || exit 4
   kr_did "wrote $kr_drop_in"
   kr_reload_units
 }

@@ -2,12 +2,14 @@
 
 from __future__ import annotations
 
+from collections.abc import Iterator, Mapping
 from dataclasses import replace
-from typing import TypedDict
+from typing import Any, TypedDict
 
 from ..._diagnose.host.witness import testimonies
 from ..._inspect.host.host import HostFacts
 from ...model import LAYERS, Cluster, Finding, Node, facts_of
+from ..files.file_change import FileChange, edited
 from ..registry import Case, Planned, Refuse, StepKind, Undoing
 
 __all__: list[str] = []
@@ -43,6 +45,12 @@ def _effect(node: Node, args: _ModuleArgs) -> Node:
     return replace(node, host=replace(host, kernel=replace(host.kernel, bans=bans), unfiltered_bridge=bridge))
 
 
+def _files(args: Mapping[str, Any]) -> Iterator[FileChange]:
+    for module in args["modules"]:
+        path = f"/etc/systemd/system/{args['unit']}.service.d/kuberevive-{module}.conf"
+        yield edited(path, "kr_new_module_drop_in", module)
+
+
 StepKind[_ModuleArgs](
     "module_load",
     "host",
@@ -53,6 +61,7 @@ StepKind[_ModuleArgs](
     scripts="module_load.sh",
     touches=LAYERS,
     limit=180,
+    files=_files,
     undo=Undoing("if_named", "pods of this node would lack the module again"),
     doc="""Load a kernel module that pods need, and that a blacklist keeps from being loaded automatically.
 

@@ -2,6 +2,7 @@
 # Turn off this node's swap (KR_ARG_NAMES, as /proc/swaps writes them). KR_ARG_LASTING: also keep it off, in
 # fstab and systemd units.
 # Writes only: /etc/fstab.
+# Needs: new_text.sh
 # Optional: lasting names units
 kr_ignore_changes # this script decides by the present content of the files
 
@@ -35,9 +36,7 @@ kr_swap_now() {
 kr_swap_fstab() {
   awk "$KR_FSTAB"' swaps_at_boot() { found = 1 } END { exit !found }' /etc/fstab 2>/dev/null || return 0
   kr_backup /etc/fstab
-  kr_new=$(awk -v run="$KR_RUN" "$KR_FSTAB"'
-    swaps_at_boot() { print "# kuberevive " run ": kubelet does not run with swap"; print "#" $0; next }
-    { print }' /etc/fstab)
+  kr_new=$(kr_new_fstab </etc/fstab)
   printf '%s\n' "$kr_new" | kr_put /etc/fstab "$(stat -L -c %a /etc/fstab)" "$(stat -L -c %U:%G /etc/fstab)" || exit $?
   kr_did "commented out the swap lines in /etc/fstab"
 }

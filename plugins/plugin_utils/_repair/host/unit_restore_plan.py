@@ -2,17 +2,20 @@
 
 from __future__ import annotations
 
+from collections.abc import Iterator
 from dataclasses import replace
 from typing import NotRequired
 
 from ..._diagnose.common.node_gates import briefly
 from ..._diagnose.views.backups import describe_backup, or_backup, saved_file
-from ..._diagnose.views.node_values import swaps_of
+from ..._diagnose.views.node_values import swapped, swaps_of
 from ..._diagnose.workloads.pod_needs import damaged_units, donors, is_local_unit
 from ..._inspect.etcd.etcd import EtcdFacts
 from ..._inspect.kubelet.kubelet import KubeletFacts
 from ...model import Cluster, Finding, Node, facts_of
 from ..etcd.etcd_start import unheld
+from ..files.etcd_member_files import hold_drop_in
+from ..files.file_change import FileChange, Source, copy_of
 from ..pods.pod_needs_plan import COPY_SECRET, CopyArgs, with_needs
 from ..predict import uninspected
 from ..registry import Case, Planned, Refuse, StepKind, Undoing, Visits
@@ -85,6 +88,17 @@ def _effect_units(node: Node, args: UnitArgs) -> Node:
     return with_needs(node, unit_files=())
 
 
+def _files(args: UnitArgs) -> Iterator[FileChange]:
+    def adapted(peer: str, text: str) -> str:
+        return swapped(text, args["swaps"].get(peer, {}))
+
+    for path in args["paths"]:
+        copy = copy_of(path, args["peers"])
+        yield replace(copy, source=Source(args["peers"], path, adapted)) if path in args.get("local", ()) else copy
+    for unit in args.get("held", ()):
+        yield FileChange(hold_drop_in(unit), "is written, and keeps the unit from starting")
+
+
 StepKind[UnitArgs](
     "unit_restore",
     "host",
@@ -94,6 +108,7 @@ StepKind[UnitArgs](
     answers=("host.unit_damaged", Case(_OF_ETCD, when=_is_saved)),
     visits=Visits(own=("runtime", "kubelet", "etcd")),
     free="replaces a damaged unit file of the kubelet, the runtime or etcd",
+    files=_files,
     undo=Undoing("if_named", "the kubelet or the container runtime would not start"),
     doc="""Copy a damaged file of the unit of the kubelet or the container runtime from the other nodes.
 

@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from collections.abc import Iterator
+from collections.abc import Iterator, Mapping
 from dataclasses import replace
 from typing import Any, TypedDict
 
@@ -22,6 +22,7 @@ from ..apiserver.apiserver_plan import loopback, own_url, same_host
 from ..binding import allows_unshown
 from ..edits.hand_written import CONSENT, need_consent
 from ..etcd.etcd_start import StartArgs
+from ..files.file_change import FileChange, edited
 from ..registry import Planned, Refuse
 
 __all__ = [
@@ -30,6 +31,7 @@ __all__ = [
     "effect_config",
     "effect_kubeconfig",
     "effect_start",
+    "kubeconfig_files",
     "plan_config",
     "plan_kubeconfig",
 ]
@@ -241,3 +243,8 @@ def effect_start(node: Node, args: StartArgs) -> Node:
     if api is not None and args.get("etcd_overdue"):
         api = replace(api, kubelet_started=api.now)
     return replace(node, kubelet=kubelet, host=host, apiserver=api)
+
+
+def kubeconfig_files(args: Mapping[str, Any]) -> Iterator[FileChange]:
+    """Declare the new kubeconfig."""
+    yield edited(args["path"], "kr_new_kubeconfig", args["ca_data"], args["server"], args["node_name"], args["pem"])

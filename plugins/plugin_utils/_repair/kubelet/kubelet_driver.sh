@@ -2,7 +2,7 @@
 # If KR_ARG_KEY is cgroupDriver: KR_ARG_VALUE becomes the driver that Docker has now, also in the flag that kubeadm
 # wrote before 1.22, which overrides the kubelet's configuration.
 # Writes only: the kubelet's own configuration.
-# Needs: kubelet_lib.sh
+# Needs: kubelet_lib.sh new_text.sh
 # Requires: key value
 if [ "$KR_ARG_KEY" = cgroupDriver ]; then
   KR_ARG_VALUE=$(kr_limit 20 docker info -f '{{.CgroupDriver}}' </dev/null 2>/dev/null)
@@ -19,7 +19,7 @@ set it to $KR_ARG_VALUE there"
     kr_backup "$kr_f"
     kr_mode=$(stat -L -c %a "$kr_f")
     # shellcheck disable=SC2094 # it is replaced as a whole
-    sed -E "s/(--cgroup-driver[= ]+)[a-z]+/\\1$KR_ARG_VALUE/g" "$kr_f" | kr_put_stopped "$kr_f" "$kr_mode" || exit 4
+    kr_new_driver_flag "$KR_ARG_VALUE" <"$kr_f" | kr_put_stopped "$kr_f" "$kr_mode" || exit 4
     kr_did "set --cgroup-driver to $KR_ARG_VALUE in $kr_f"
   done
 fi

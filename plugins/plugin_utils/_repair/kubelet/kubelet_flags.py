@@ -3,14 +3,17 @@
 from __future__ import annotations
 
 import re
+from collections.abc import Iterator, Mapping
 from dataclasses import replace
+from typing import Any
 
 from ..._diagnose.kubelet.kubelet_exit import rejected_driver, rejected_flag
 from ..._inspect.kubelet.kubelet import KubeletFacts
 from ...model import Cluster, Finding, Node, facts_of
+from ..files.file_change import FileChange, edited
 from ..registry import Planned, Refuse
 
-__all__ = ["effect_flags", "is_obsolete", "plan_cgroup", "plan_flags"]
+__all__ = ["effect_flags", "flags_files", "is_obsolete", "plan_cgroup", "plan_flags", "setting_files"]
 
 _CONSENT = "kubelet.cgroup_outdated"
 
@@ -93,3 +96,15 @@ def _plan_driver(node: Node, kubelet: KubeletFacts, driver: str) -> Planned:
 def effect_flags(node: Node, args: object) -> Node:
     """Predict the node without the logged error that kept the kubelet from starting."""
     return replace(node, kubelet=replace(facts_of(node, KubeletFacts), log_tail=()))
+
+
+def flags_files(args: Mapping[str, Any]) -> Iterator[FileChange]:
+    """Declare the environment files that lose the obsolete flags."""
+    yield FileChange("", finder=("kr_kubelet_env_files",), edit=("kr_new_flags", " ".join(args["flags"])))
+
+
+def setting_files(args: Mapping[str, Any]) -> Iterator[FileChange]:
+    """Declare the files in which kubelet_setting.sh and kubelet_driver.sh change a setting."""
+    yield edited(args["path"], "kr_new_other_setting", args["key"], args["value"])
+    if args["key"] == "cgroupDriver":
+        yield FileChange("", finder=("kr_kubelet_env_files",), edit=("kr_new_driver_flag", args["value"]))

@@ -2,19 +2,9 @@
 # Removes KR_ARG_FLAGS (names without dashes) from the environment files of the kubelet's unit, where kubeadm and
 # packages keep its flags. --container-runtime is only removed if its value is remote.
 # Writes only: the kubelet's own flags.
-# Needs: kubelet_lib.sh
+# Needs: kubelet_lib.sh new_text.sh
 # Requires: flags
-kr_names=$(printf '%s' "$KR_ARG_FLAGS" | tr ' \n' '||' | sed 's/container-runtime/container-runtime=remote/')
-kr_before="(^|[[:space:]\"'=])--($kr_names)"
-
-# kr_without_flags <FILE: print the file without the flags and their values, whether joined by "=" or a blank.
-kr_without_flags() {
-  sed -E -e ':again' \
-    -e "s/${kr_before}[[:space:]]+[^-[:space:]\"'\\\\][^[:space:]\"']*[[:space:]]*/\1/" -e 't again' \
-    -e "s/$kr_before(=[^[:space:]\"']*)?[[:space:]]+/\1/" -e 't again' \
-    -e "s/$kr_before(=[^[:space:]\"']*)?([\"']|\$)/\1\4/" -e 't again'
-}
-
+kr_before=$(kr_flags_pattern "$KR_ARG_FLAGS")
 kr_found=
 for kr_f in $(kr_kubelet_env_files); do
   grep -qsE -- "$kr_before([=[:space:]\"']|\$)" "$kr_f" || continue
@@ -22,7 +12,7 @@ for kr_f in $(kr_kubelet_env_files); do
   kr_backup "$kr_f"
   kr_mode=$(stat -L -c %a "$kr_f")
   # shellcheck disable=SC2094 # it is replaced as a whole
-  kr_without_flags <"$kr_f" | kr_put_stopped "$kr_f" "$kr_mode" || exit 4
+  kr_new_flags "$KR_ARG_FLAGS" <"$kr_f" | kr_put_stopped "$kr_f" "$kr_mode" || exit 4
   kr_did "removed flags that this kubelet does not have from $kr_f"
 done
 [ -n "$kr_found" ] || kr_refuse flag_elsewhere \

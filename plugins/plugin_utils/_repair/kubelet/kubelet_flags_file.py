@@ -4,6 +4,7 @@ from __future__ import annotations
 
 import ipaddress
 import re
+from collections.abc import Iterator
 from dataclasses import replace
 
 from ..._diagnose.network.lost_addresses import POD_INTERFACES
@@ -12,9 +13,10 @@ from ..._diagnose.views.node_names import certified_names, name_to_sign
 from ..._inspect.kubelet.kubelet import KubeletFacts
 from ..._inspect.rbac.rbac_defaults import minor_of
 from ...model import Cluster, Finding, Node, facts_of
+from ..files.file_change import FileChange, Source
 from ..registry import Conditions, Planned, Refuse
 
-__all__ = ["FlagsFileArgs", "adapted", "effect_flags_file", "plan_flags_file"]
+__all__ = ["FlagsFileArgs", "adapted", "effect_flags_file", "flags_file_files", "plan_flags_file"]
 
 _ASKED = 3  # other nodes
 _LINE = re.compile(r'KUBELET_KUBEADM_ARGS="([^"\n]*)"\s*')
@@ -115,3 +117,11 @@ def effect_flags_file(node: Node, args: object) -> Node:
     kubelet = facts_of(_as_certified(node), KubeletFacts)
     whole = kubelet.flags_env and replace(kubelet.flags_env, state="ok")
     return replace(node, kubelet=replace(kubelet, flags_env=whole, log_tail=()))
+
+
+def flags_file_files(args: FlagsFileArgs) -> Iterator[FileChange]:
+    """Declare the flags file, as it follows from that of a peer."""
+    source = Source(
+        args["peers"], args["path"], lambda peer, text: adapted(text, args["name"], args["addresses"], args["override"])
+    )
+    yield FileChange(args["path"], "is recreated from the files of the other nodes", source=source)

@@ -16,22 +16,24 @@ from ..._inspect.kubelet.kubelet import KubeletFacts
 from ...model import LAYERS, Args_co, Cluster, Finding, Node, facts_of
 from ..apiserver.apiserver_plan import loopback
 from ..etcd.etcd_start import StartArgs, check_etcd_start, start_args, unheld
+from ..files.file_change import moved_away, new_text
 from ..registry import Case, PathsArgs, Plan, Planned, Refuse, Restarts, StepKind, Undoing, critical, guarded
 from ..runtime.runtime_plan import plan_database
-from .certificates.kubelet_credential import CredentialArgs, effect_credential, plan_credential
-from .host_name import HostNameArgs, effect_host_name, plan_host_name
+from .certificates.kubelet_credential import CredentialArgs, credential_files, effect_credential, plan_credential
+from .host_name import HostNameArgs, effect_host_name, host_name_files, plan_host_name
 from .kubelet import (
     KubeconfigArgs,
     KubeletConfigArgs,
     effect_config,
     effect_kubeconfig,
     effect_start,
+    kubeconfig_files,
     plan_config,
     plan_kubeconfig,
 )
 from .kubelet_checkpoint import effect_checkpoint, plan_checkpoint
-from .kubelet_flags import effect_flags, plan_cgroup, plan_flags
-from .kubelet_flags_file import FlagsFileArgs, effect_flags_file, plan_flags_file
+from .kubelet_flags import effect_flags, flags_files, plan_cgroup, plan_flags, setting_files
+from .kubelet_flags_file import FlagsFileArgs, effect_flags_file, flags_file_files, plan_flags_file
 
 __all__ = ["NO_RESTART", "plan_own_start", "plan_start"]
 
@@ -165,6 +167,7 @@ _WhileStopped(
     scripts="kubelet_flags.sh",
     touches=LAYERS,
     free="removes flags of the kubelet that had no effect any more",
+    files=flags_files,
     undo=Undoing("if_named", "the kubelet would not start"),
     doc="""Remove flags that a kubelet does not have any more.
 
@@ -185,6 +188,7 @@ _WhileStopped(
     scripts="kubelet_driver.sh kubelet_setting.sh",
     touches=LAYERS,
     free="gives the kubelet the cgroup driver that Docker uses",
+    files=setting_files,
     undo=Undoing("if_named", "the kubelet would not start"),
     doc="""Let the kubelet run with the cgroups of the machine.
 
@@ -203,6 +207,7 @@ _WhileStopped[HostNameArgs](
     answers=("kubelet.host_name_changed",),
     scripts="host_name.sh",
     touches=LAYERS,
+    files=host_name_files,
     undo=Undoing("if_named", "the kubelet's certificate is for the present name"),
     doc="""Restore the host name under which a node joined the cluster.
 
@@ -223,6 +228,7 @@ _WhileStopped[KubeletConfigArgs](
     touches=LAYERS,
     moves=lambda node, args: [args["path"]],
     free="replaces a lost or damaged configuration file of the kubelet",
+    files=lambda args: [new_text(args["path"], args["content"])],
     undo=Undoing("if_named", "the kubelet would not start", stops=True),  # without its staticPodPath
     doc="""Restore the kubelet's configuration file from another node.
 
@@ -246,6 +252,7 @@ _WhileStopped[FlagsFileArgs](
     answers=("kubelet.config_missing",),
     moves=lambda node, args: [args["path"]],
     free="recreates kubeadm's file with the kubelet's flags",
+    files=flags_file_files,
     undo=Undoing("if_named", "the kubelet would start without some of its flags"),
     doc="""Recreate the kubelet's kubeadm-flags.env from those of other nodes.
 
@@ -268,6 +275,7 @@ _WhileStopped[KubeconfigArgs](
     touches=LAYERS,
     moves=lambda node, args: [args["path"]],
     free="recreates the kubelet's lost or damaged kubeconfig",
+    files=kubeconfig_files,
     undo=Undoing("if_named", "the kubelet would not start"),
     doc="""Recreate the kubelet's kubeconfig.
 
@@ -298,6 +306,7 @@ _WhileStopped[CredentialArgs](
     signs=True,
     moves=moved_by_credential,
     free="gives the kubelet a certificate for the node that it already is",
+    files=credential_files,
     undo=Undoing("never", "the cluster did not accept the earlier credentials"),
     doc="""Issue a new client certificate for a kubelet.
 
@@ -318,6 +327,7 @@ _WhileStopped[PathsArgs](
     touches=LAYERS,
     moves=lambda node, args: args["paths"],
     free="moves damaged state files that the kubelet recreates",
+    files=lambda args: moved_away(args["paths"]),
     undo=Undoing("never", "the kubelet could not read the earlier file"),
     doc="""Move damaged state files of the kubelet away.
 

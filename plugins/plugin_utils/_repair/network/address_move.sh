@@ -3,7 +3,7 @@
 # /etc/hosts for KR_ARG_NAMES and, last, in etcd's KR_ARG_MANIFEST. KR_ARG_STOPPED: the static pods to stop, so that
 # they read the files again. KR_ARG_DO: try (refuse unless each of KR_ARG_FLAGS can be changed) | move.
 # Writes only: the addresses of nodes, in the settings of this node's own components.
-# Needs: address_text.sh etcd_hold.sh kubelet_lib.sh
+# Needs: address_text.sh etcd_hold.sh kubelet_lib.sh new_text.sh
 # Requires: do
 # Optional: files flags manifest names new old starts stopped
 kr_ignore_changes # this script decides by the present content of the files
@@ -13,7 +13,7 @@ KR_HOSTS=/etc/hosts
 kr_move_files() {
   printf '%s\n' "$KR_ARG_FILES"
   kr_kubelet_env_files
-  kr_limit 10 systemctl show --no-pager -p FragmentPath -p DropInPaths kubelet.service | cut -d= -f2- | tr ' ' '\n'
+  kr_kubelet_unit_files
   printf '%s\n' "$KR_HOSTS" "$KR_ARG_MANIFEST"
 }
 
@@ -38,13 +38,7 @@ kr_move_try() {
 # another machine may have the old address by now.
 kr_move_new() {
   [ "$1" = "$KR_HOSTS" ] || { kr_move_text text <"$1"; return; }
-  KR_FROM=$KR_ARG_OLD KR_TO=$KR_ARG_NEW KR_NAMES=${KR_ARG_NAMES:-} awk '
-    BEGIN {
-      split(ENVIRON["KR_TO"], to); for (n = split(ENVIRON["KR_FROM"], from); n; n--) new[from[n]] = to[n]
-      for (n = split(ENVIRON["KR_NAMES"], names); n; n--) ours[names[n]]
-    }
-    $1 in new { for (i = 2; i <= NF && $i !~ /^#/; i++) if ($i in ours) { sub(/[0-9.]+/, new[$1]); break } }
-    { print }' "$1"
+  kr_new_moved_hosts "$KR_ARG_OLD" "$KR_ARG_NEW" "${KR_ARG_NAMES:-}" <"$1"
 }
 
 kr_move_is_due() { [ -f "$1" ] && [ "$(kr_move_new "$1")" != "$(cat "$1")" ]; }

@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from collections.abc import Iterable, Iterator
+from collections.abc import Iterable, Iterator, Mapping
 from dataclasses import replace
 from functools import partial
 from typing import Any, NotRequired, TypedDict
@@ -36,8 +36,9 @@ from ..apiserver.apiserver_plan import refuse_if_last_keys
 from ..etcd.etcd_args import MemberArgs, member_args, member_of
 from ..etcd.etcd_plan import quorum_peer
 from ..etcd.etcd_start import check_etcd_start, unheld
+from ..files.file_change import FileChange, edited
 from ..phases import AFTER_KEYS
-from ..pki.certificate_rows import own_name_problem, rows_with_address
+from ..pki.certificate_rows import own_name_problem, renewed_files, rows_with_address
 from ..pki.pki_plan import signing_args
 from ..rbac.rbac_plan import admin_args
 from ..registry import Planned, Refuse, Restarts, StepKind, Undoing, Visits
@@ -261,6 +262,16 @@ def _plan_members(node: Node, cluster: Cluster, findings: tuple[Finding, ...]) -
     return Planned("give the list of etcd's members the new addresses", args)
 
 
+def _changed_files(args: Mapping[str, Any]) -> Iterator[FileChange]:
+    old, new = " ".join(args["old"]), " ".join(args["new"])
+    edit = ("kr_new_addresses", old, new)
+    yield from (edited(path, *edit) for path in (*args["files"], args["manifest"]) if path)
+    yield FileChange("", finder=("kr_files_of_kubelet",), edit=edit)
+    yield edited("/etc/hosts", "kr_new_moved_hosts", old, new, " ".join(args["names"]))
+    if "certificates" in args:
+        yield from renewed_files(args["certificates"]["rows"])
+
+
 StepKind[MoveArgs](
     "address_move",
     "pki_trust",
@@ -271,6 +282,7 @@ StepKind[MoveArgs](
     signs=True,
     restarts=Restarts("kubelet"),
     visits=Visits(everyone=AFTER_KEYS[1:]),
+    files=_changed_files,
     undo=Undoing("never", "the node does not have its old address, and the etcd member list has the new one"),
     doc="""Move a node to its new IP address.
 
@@ -301,6 +313,7 @@ StepKind[_SwapArgs](
     restarts=Restarts("kubelet"),
     visits=Visits(own=("apiserver", "controllers")),
     free="only follows a move that had consent",
+    files=_changed_files,
     undo=Undoing("never", "the control plane does not have its old address"),
     doc="""Let a node use the new address of a control plane node.
 

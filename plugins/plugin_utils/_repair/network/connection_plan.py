@@ -9,7 +9,7 @@ from ..._diagnose.paths.names import CLUSTER_DNS, HOSTS_LINE, OLD_PODS, outdated
 from ..._diagnose.paths.paths import broken_at
 from ..._inspect.network.traces import Connection
 from ...model import Cluster, Finding, Node
-from ..edits.config_revert_plan import ComponentRevert, OnNode, check_start, on_node
+from ..edits.config_revert_plan import ComponentRevert, OnNode, check_start, on_node, reverted_files
 from ..edits.single_change import single_change
 from ..pods.pod_network_plan import NetworkPodArgs, able_to_replace
 from ..rbac.rbac_plan import admin_args
@@ -85,6 +85,7 @@ StepKind[SettingArgs](
     alone=lambda args: bool(set(_restarted(args)) - {"kubelet"}),
     restarts=Restarts(_restarted),
     visits=Visits(own=("controllers",)),
+    files=lambda args: reverted_files(args["changes"]),
     undo=Undoing("if_named", "the connection would fail again"),
     doc="""Correct the setting at which a connection fails.
 

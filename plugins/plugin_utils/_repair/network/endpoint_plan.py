@@ -2,12 +2,14 @@
 
 from __future__ import annotations
 
+from collections.abc import Iterator
 from typing import TypedDict
 
 from ..._diagnose.views.connections import balancer_pods
 from ..._diagnose.views.node_names import owns_address
 from ..._inspect.kubelet.kubelet import KubeletFacts
 from ...model import Cluster, Finding, Node, facts_of
+from ..files.file_change import FileChange, edited
 from ..registry import Planned, Refuse, StepKind, Undoing
 
 __all__ = ["HostsEntryArgs"]
@@ -65,12 +67,20 @@ def _own_address(node: Node, name: str, cluster: Cluster) -> str:
     return node.apiserver.address if is_custom and node.is_master and node.apiserver is not None else ""
 
 
+def _files(args: HostsEntryArgs) -> Iterator[FileChange]:
+    if args["address"]:
+        yield edited("/etc/hosts", "kr_new_hosts", args["address"], args["name"])
+    else:
+        yield FileChange("/etc/hosts", f"gets a line for {args['name']}, with the address that the other nodes have")
+
+
 StepKind[HostsEntryArgs](
     "hosts_entry",
     "kubelet",
     5,
     _plan,
     answers=("kubelet.endpoint_unresolved",),
+    files=_files,
     undo=Undoing("if_named", "the kubelet would not find the API server"),
     doc="""Add the API server's name to /etc/hosts.
 

@@ -22,6 +22,7 @@ from ..._inspect.packets.ip_text import is_within
 from ..._inspect.packets.netfilter import without_counters
 from ...model import Cluster, Finding, Node, once
 from ..binding import hunks_of
+from ..files.file_change import FileChange
 from ..registry import Case, Planned, Refuse, StepKind, Undoing
 from .firewall_commands import Commands, commands_for, first_commands
 
@@ -220,6 +221,12 @@ def _diff(head: str, commands: Commands) -> Iterator[str]:
         yield f"+ {lines[-1]}"
 
 
+def _files(args: FirewallAllowArgs) -> Iterator[FileChange]:
+    yield FileChange(
+        "", "gets the new rules, if it belongs to the firewall in charge", finder=("kr_files_of_firewalls",)
+    )
+
+
 StepKind[FirewallAllowArgs](
     "firewall_allow",
     "host",
@@ -233,6 +240,7 @@ StepKind[FirewallAllowArgs](
     precheck=SCRIPTS,
     limit=900,
     is_partial=True,
+    files=_files,
     undo=Undoing("if_named", "the firewall would refuse the cluster's packets again"),
     doc="""Allow what the cluster needs in firewalld, ufw, nftables or iptables.
 

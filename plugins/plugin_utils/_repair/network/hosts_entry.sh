@@ -1,6 +1,7 @@
 # shellcheck shell=sh
 # Add KR_ARG_NAME with KR_ARG_ADDRESS to /etc/hosts. Without an address, only report the name's present address there.
 # Writes only: a line in /etc/hosts.
+# Needs: new_text.sh
 # Requires: address name
 kr_ignore_changes # this script decides by the present content of the files
 KR_HOSTS=/etc/hosts
@@ -15,7 +16,8 @@ fi
 if [ -z "$kr_at" ]; then
   kr_backup "$KR_HOSTS"
   kr_meta=$(stat -L -c '%a %U:%G' "$KR_HOSTS")
-  { awk 1 "$KR_HOSTS"; printf '%s %s\n' "$KR_ARG_ADDRESS" "$KR_ARG_NAME"; } |
+  # shellcheck disable=SC2094 # it is replaced as a whole
+  kr_new_hosts "$KR_ARG_ADDRESS" "$KR_ARG_NAME" <"$KR_HOSTS" |
     kr_put "$KR_HOSTS" "${kr_meta% *}" "${kr_meta#* }" || exit 4
   kr_did "added $KR_ARG_NAME with $KR_ARG_ADDRESS to $KR_HOSTS"
 fi

@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import posixpath
+from collections.abc import Iterator
 from typing import TypedDict
 
 from ..._diagnose.edits.mirror_manifest import manifest_of
@@ -14,6 +15,7 @@ from ..._diagnose.views.node_names import owns_address
 from ..._inspect.kubelet.kubelet import KubeletFacts
 from ..._inspect.text.manifests import CONTROL_PLANE
 from ...model import Choice, Cluster, Finding, Node, facts_of
+from ..files.file_change import FileChange, new_text
 from ..phases import PHASES
 from ..predict import uninspected
 from ..registry import Case, Planned, Refuse, StepKind, Undoing, Visits
@@ -99,6 +101,14 @@ def _mirrored(node: Node, cluster: Cluster) -> dict[str, str]:
     return texts
 
 
+def _files(args: DirectoryArgs) -> Iterator[FileChange]:
+    for manifest in args["manifests"]:
+        if manifest["text"]:
+            yield new_text(manifest["path"], manifest["text"])
+        else:
+            yield FileChange(manifest["path"], f"is restored from {args['source']}")
+
+
 StepKind[DirectoryArgs](
     "directory_restore",
     "rebuild",
@@ -110,6 +120,7 @@ StepKind[DirectoryArgs](
         *(Case(code, when=lambda finding, node, cluster: has_lost_directory(node)) for code in _CONSEQUENCES),
     ),
     visits=Visits(everyone=PHASES[1:]),
+    files=_files,
     undo=Undoing("never", "the kubelet would stop the control plane"),
     doc="""Give a control plane node whose /etc/kubernetes was deleted its manifests again.
 

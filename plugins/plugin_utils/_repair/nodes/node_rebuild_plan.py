@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+from collections.abc import Iterator
 from dataclasses import replace
 from typing import Any, NotRequired, TypedDict
 
@@ -19,6 +20,7 @@ from ..._inspect.backup import BACKUP, Machine
 from ...model import Cluster, Finding, Node
 from ..choices.alternatives import of_consent
 from ..choices.backup_choices import other_archives, return_to_backup
+from ..files.file_change import FileChange
 from ..pki.certificate_rows import own_name_problem
 from ..predict import uninspected
 from ..registry import Case, Planned, Refuse, StepKind, Undoing, Visits, with_sh
@@ -219,6 +221,11 @@ def _can_be_rebuilt(finding: Finding, node: Node, cluster: Cluster) -> bool:
     return node.is_bare and (saved(node, cluster) is not None or _peer(node, cluster) is not None)
 
 
+def _files(args: RebuildArgs) -> Iterator[FileChange]:
+    says = f"gets the units, settings and manifests of {args['source']}, and certificates; only the step lists them"
+    yield FileChange("/", says)
+
+
 StepKind[RebuildArgs](
     "node_rebuild",
     "rebuild",
@@ -237,6 +244,7 @@ StepKind[RebuildArgs](
         everyone=("kubelet", "etcd", "apiserver", "rbac", "controllers", "kubelet_serving"),
         when=lambda args: args["source"] == BACKUP,
     ),
+    files=_files,
     undo=Undoing("never", "the node is a part of the cluster again: drain and reset it to take it out"),
     doc="""Give a machine that was reset or installed again the files of a node.
 

@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+from collections.abc import Iterable, Iterator
 from dataclasses import replace
 from ipaddress import ip_address
 from typing import Any, NamedTuple
@@ -24,9 +25,10 @@ from ..._diagnose.views.node_names import may_be_taken, reported_names
 from ..._inspect.pki.certificates import Cert
 from ..._inspect.pki.pki import PkiFacts
 from ...model import Cluster, Node, facts_of
+from ..files.file_change import FileChange
 from ..registry import Refuse
 
-__all__ = ["days_of", "new_names", "own_name_problem", "request_of", "rows_of", "rows_with_address"]
+__all__ = ["days_of", "new_names", "own_name_problem", "renewed_files", "request_of", "rows_of", "rows_with_address"]
 
 
 class Row(NamedTuple):
@@ -176,3 +178,14 @@ def _openssl_name(name: str) -> str:
     if kind != "IP" or ":" not in value:
         return name
     return "IP:" + ":".join(f"{int(part, 16):X}" for part in ip_address(value).exploded.split(":"))
+
+
+def renewed_files(lines: Iterable[str]) -> Iterator[FileChange]:
+    """Declare the files of these rows."""
+    for line in lines:
+        path, key = line.split("|")[2:4]
+        if key in ("", path):
+            yield FileChange(path, "gets a new client certificate and key")
+        else:
+            yield FileChange(path, "gets a new certificate")
+            yield FileChange(key, "may get a new key")

@@ -2,11 +2,13 @@
 
 from __future__ import annotations
 
+from collections.abc import Iterator, Mapping
 from dataclasses import replace
-from typing import TypedDict
+from typing import Any, TypedDict
 
 from ..._inspect.pki.pki import OpenKey, PkiFacts
 from ...model import Cluster, Finding, Node, facts_of
+from ..files.file_change import FileChange
 from ..registry import Planned, Refuse, StepKind, Undoing
 
 __all__: list[str] = []
@@ -85,6 +87,12 @@ def _effect(node: Node, args: _ModeArgs) -> Node:
     return replace(node, pki=replace(facts, open_keys=tuple(k for k in facts.open_keys if k.path in args["left"])))
 
 
+def _files(args: Mapping[str, Any]) -> Iterator[FileChange]:
+    for row in args["rows"]:
+        old, new, path = row.split("|", 2)
+        yield FileChange(path, f"gets the mode {new} instead of {old}")
+
+
 StepKind[_ModeArgs](
     "key_mode",
     "pki",
@@ -96,6 +104,7 @@ StepKind[_ModeArgs](
     touches=("pki",),
     limit=60,
     free="gives the control plane's own keys the mode that kubeadm gave them",
+    files=_files,
     undo=Undoing("if_named", "every user of the node could read private keys again"),
     doc="""Take private keys from users who do not need them.
 

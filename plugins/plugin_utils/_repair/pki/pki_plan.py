@@ -37,8 +37,9 @@ from ...model import Cluster, Finding, Node, facts_of
 from ..apiserver.apiserver_plan import asking_args, peer_url
 from ..etcd.etcd_args import peer_args
 from ..etcd.etcd_start import unheld_of_etcd
+from ..files.file_change import FileChange
 from ..registry import Case, Option, PathsArgs, Planned, Refuse, StepKind, Undoing, Visits
-from .certificate_rows import days_of, new_names, request_of, rows_of
+from .certificate_rows import days_of, new_names, renewed_files, request_of, rows_of
 
 _USERS = "pki.user_kubeconfig"
 _ADMIN = "pki.admin_conf_missing"  # the finding, and its consent
@@ -328,6 +329,7 @@ StepKind[RenewArgs](
     },
     visits=Visits(own=_LATER),
     free="renews kubeadm's certificates with the same CA, subject and rights",
+    files=lambda args: renewed_files(args["rows"]),
     undo=Undoing("always", unless=_were_unusable),
     doc="""Renew and verify the certificates of a control plane node.
 
@@ -369,6 +371,7 @@ StepKind[PathsArgs](
     touches=("pki",),
     moves=lambda node, args: args["paths"],
     free="renews root's copy of admin.conf, with the rights that the copy had",
+    files=lambda args: [FileChange(path, "gets the certificate and key of admin.conf") for path in args["paths"]],
     undo=Undoing("never", "a user's own file is not written again: copy it from the run directory"),
     doc="""Update the client certificate in old copies of admin.conf.
 

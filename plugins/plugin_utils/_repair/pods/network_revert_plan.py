@@ -2,12 +2,14 @@
 
 from __future__ import annotations
 
+from collections.abc import Iterator
 from contextlib import suppress
 
 from ..._diagnose.addons.faults import network_fault
 from ..._inspect.functions.questions import CANARY
 from ...model import Cluster, Finding, Node
 from ..edits.hand_written import CONSENT
+from ..files.file_change import FileChange, moved_away, new_text
 from ..rbac.rbac_plan import admin_args
 from ..registry import Case, Planned, Refuse, StepKind, Undoing
 from .pod_network_plan import NetworkPodArgs, able_to_replace
@@ -51,6 +53,13 @@ def _plan(node: Node, cluster: Cluster, findings: tuple[Finding, ...]) -> Planne
     return planned
 
 
+def _files(args: RevertArgs) -> Iterator[FileChange]:
+    if args["content"]:
+        yield new_text(args["path"], args["content"])
+    else:
+        yield from moved_away([args["path"]])
+
+
 StepKind[RevertArgs](
     "network_revert",
     "controllers",
@@ -60,6 +69,7 @@ StepKind[RevertArgs](
     moves=lambda node, args: [args["path"]],
     precheck_at=lambda args: args["master"],
     alone=True,
+    files=_files,
     undo=Undoing("if_named", "new pods would get no working network"),
     doc="""Correct the CNI file that the container runtime uses, or move it away so that the next one is used.
 

@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+from collections.abc import Iterator, Mapping
 from dataclasses import replace
 from typing import Any
 
@@ -17,6 +18,8 @@ from ..._inspect.pods.pods import Pods
 from ..._inspect.runtime.runtimes import abilities
 from ...model import Cluster, Finding, Node, facts_of
 from ..etcd.etcd_start import unheld
+from ..files.file_change import FileChange, copy_of
+from ..kubelet.kubelet_flags import setting_files
 from ..kubelet.kubelet_start_plan import plan_own_start
 from ..registry import Case, Conditions, Planned, Refuse, Restarts, StepKind, Undoing, Visits
 from ..runtime.runtime_plan import NeededArgs
@@ -100,6 +103,11 @@ def _effect_images(node: Node, args: ImageCopyArgs) -> Node:
     return with_needs(node, empty_pause="", absent_images=())
 
 
+def _image_files(args: ImageCopyArgs) -> Iterator[FileChange]:
+    says = "the kubelet's record of an interrupted pull of these images, if any, is moved to the run directory"
+    yield FileChange(f"{args['kubelet_root']}/image_manager", says)
+
+
 StepKind[ImageCopyArgs](
     "image_copy",
     "kubelet",
@@ -116,6 +124,7 @@ StepKind[ImageCopyArgs](
     alone=True,
     restarts=Restarts("kubelet"),
     free="copies images of the control plane and of kube-system into the runtime",
+    files=_image_files,
     undo=Undoing("never", "images are left in place"),
     doc="""Copy missing or damaged images of the control plane from another node.
 
@@ -171,6 +180,7 @@ StepKind[CopyArgs](
     answers=(Case("kubelet.network_plugin_missing", when=lambda finding, node, cluster: bool(_copyable(node))),),
     visits=Visits(own=("controllers",)),
     free="copies lost reference plugins of the runtime's pod network",
+    files=lambda args: [FileChange(path, "is copied from another node") for path in args["paths"]],
     undo=Undoing("if_named", "new pods would get no network"),
     doc="""Copy missing programs of the network plugin from another node.
 
@@ -192,6 +202,11 @@ def _plan_addresses(node: Node, cluster: Cluster, findings: tuple[Finding, ...])
     return Planned("free the IP addresses of pods that no longer exist", args)
 
 
+def _address_files(args: Mapping[str, Any]) -> Iterator[FileChange]:
+    for directory in args["directories"]:
+        yield FileChange(directory, "the records of pods that no longer exist are moved to the run directory")
+
+
 StepKind(
     "pod_addresses",
     "kubelet",
@@ -202,6 +217,7 @@ StepKind(
     scripts="pod_addresses.sh",
     limit=120,
     free="moves the network plugin's records of pods that no longer exist",
+    files=_address_files,
     undo=Undoing("never", "other pods may have these addresses now"),
     doc="""Free IP addresses of pods that no longer exist.
 
@@ -248,6 +264,11 @@ def _plan_files(node: Node, cluster: Cluster, findings: tuple[Finding, ...]) -> 
     return Planned(f"copy {briefly(paths)} from the other control plane nodes{or_backup(cluster)}", args)
 
 
+def _named_files(args: NamedFileArgs) -> Iterator[FileChange]:
+    for path in args["paths"]:
+        yield copy_of(path, [] if path in args["secret"] else args["peers"])
+
+
 StepKind[NamedFileArgs](
     "named_file",
     "kubelet",
@@ -257,6 +278,7 @@ StepKind[NamedFileArgs](
     answers=("kubelet.named_file_missing",),
     restarts=Restarts("kubelet", when=lambda args: args["restart"]),
     free="brings back a lost file of the control plane or the kubelet that has no secret",
+    files=_named_files,
     undo=Undoing("if_named", "a component of the control plane would not start again"),
     doc="""Copy a missing or damaged configuration file from the other control plane nodes.
 
@@ -303,6 +325,7 @@ StepKind[_ResolverArgs](
     limit=180,
     restarts=Restarts("kubelet"),
     free="corrects a setting of the kubelet that names a file which does not exist",
+    files=setting_files,
     undo=Undoing("if_named", "no pod would start"),
     doc="""Let the kubelet give the name servers of /etc/resolv.conf to pods.
 

@@ -2,6 +2,8 @@
 
 from __future__ import annotations
 
+import re
+from collections.abc import Iterator
 from typing import NotRequired, TypedDict
 
 from ..._diagnose.apiserver.webhooks import unanswered, why_unknown
@@ -14,6 +16,7 @@ from ..._diagnose.workloads.roles import NETWORK, role_of, workload_of
 from ..._inspect.kubelet.kubelet import KubeletFacts
 from ...model import Cluster, Finding, Node, facts_of
 from ..edits.hand_written import CONSENT
+from ..files.file_change import FileChange, Source
 from ..lists import need_lists
 from ..rbac.rbac_plan import admin_args
 from ..registry import Case, Conditions, Planned, Refuse, StepKind, Undoing
@@ -105,6 +108,7 @@ StepKind[NetworkPodArgs](
     ),
     precheck_at=lambda args: args["master"],
     alone=True,
+    files=lambda args: [FileChange("/etc/cni/net.d", "the new pod writes its files again; the present ones are saved")],
     undo=Undoing("never", "a deleted pod cannot come back; its DaemonSet has replaced it"),
     doc="""Replace the pod of the network plugin on a node, \
 so that it installs its configuration and programs again.
@@ -162,6 +166,14 @@ def _plan_config(node: Node, cluster: Cluster, findings: tuple[Finding, ...]) ->
     return Planned(f"reconstruct {path} from the other nodes, with the address range of {node.name}{more}", args)
 
 
+def _config_files(args: NetworkConfigArgs) -> Iterator[FileChange]:
+    def without_range(peer: str, text: str) -> str:
+        return re.sub(r'("subnet"\s*:\s*")[^"]*', r"\1(the range of this node)", text)
+
+    source = Source(args["peers"], args["path"], without_range)
+    yield FileChange(args["path"], "is recreated from the files of the other nodes", source=source)
+
+
 StepKind[NetworkConfigArgs](
     "network_config",
     "controllers",
@@ -169,6 +181,7 @@ StepKind[NetworkConfigArgs](
     _plan_config,
     answers=(Case("kubelet.network_config_missing", when=_is_lost),),
     free="recreates a lost or empty file of the runtime's pod network",
+    files=_config_files,
     undo=Undoing("if_named", "new pods would get no network"),
     doc="""Reconstruct the configuration of the network plugin from other nodes.
 

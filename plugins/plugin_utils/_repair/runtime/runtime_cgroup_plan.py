@@ -2,7 +2,8 @@
 
 from __future__ import annotations
 
-from typing import NotRequired
+from collections.abc import Iterator, Mapping
+from typing import Any, NotRequired
 
 from ..._diagnose.edits.changes import files_of
 from ..._diagnose.edits.failure import RUNTIME
@@ -14,9 +15,10 @@ from ..._inspect.runtime.runtime import RuntimeFacts
 from ..._inspect.text.manifests import CONTROL_PLANE
 from ...model import Cluster, Finding, Node, facts_of
 from ..apiserver.apiserver_plan import asking_args, refuse_if_last_keys
-from ..edits.config_revert_plan import ComponentRevert, check_start, on_node
+from ..edits.config_revert_plan import ComponentRevert, check_start, on_node, reverted_files
 from ..edits.line_changes import hunks, shown
 from ..edits.single_change import single_change
+from ..files.file_change import FileChange, new_text
 from ..pki.trust.keys_reload_plan import Quorum, quorum_args
 from ..pod_counts import restarting
 from ..registry import Case, Conditions, Planned, Refuse, Restarts, StepKind, Undoing, Visits
@@ -118,6 +120,12 @@ def _plan(node: Node, cluster: Cluster, findings: tuple[Finding, ...]) -> Planne
     return Planned(title, args, _CONSENT, sh=sh)
 
 
+def _files(args: Mapping[str, Any]) -> Iterator[FileChange]:
+    if args["path"]:
+        yield new_text(args["path"], args["content"])
+    yield from reverted_files(args["edits"])
+
+
 StepKind[CgroupArgs](
     "runtime_cgroup",
     "runtime",
@@ -129,6 +137,7 @@ StepKind[CgroupArgs](
     restarts=Restarts(lambda args: (RUNTIME, "kubelet", *args["plane"])),
     counts=lambda cluster, args: [restarting(args["pods"])] if args["pods"] else [],
     visits=Visits(own=("kubelet", "etcd", "apiserver", "controllers")),
+    files=_files,
     undo=Undoing("never", "the pods of the node would be killed again and again, or would not start"),
     doc="""Give containerd and the kubelet the same cgroup driver.
 

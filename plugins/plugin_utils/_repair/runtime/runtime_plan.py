@@ -3,8 +3,9 @@
 from __future__ import annotations
 
 import re
+from collections.abc import Iterator, Mapping
 from dataclasses import replace
-from typing import NotRequired, TypedDict
+from typing import Any, NotRequired, TypedDict
 
 from ..._diagnose.common.failure_rules import search
 from ..._diagnose.common.file_systems import FSCK, stopped_by_corruption
@@ -23,6 +24,7 @@ from ..._inspect.runtime.runtime import RuntimeFacts
 from ...model import Cluster, Finding, Node, facts_of
 from ..edits.hand_written import is_hand_written, need_consent
 from ..etcd.etcd_start import unheld
+from ..files.file_change import FileChange, new_text
 from ..host.host_plan import with_running_runtime
 from ..registry import Case, Conditions, Planned, Refuse, Restarts, StepKind, Undoing, Visits, critical
 
@@ -142,6 +144,7 @@ StepKind[ConfigArgs](
     answers=(Case("runtime.config_empty", when=critical), Case("runtime.down", when=_by_its_configuration)),
     restarts=Restarts("runtime"),
     free="replaces an empty or damaged configuration of the runtime, or turns its CRI plugin on",
+    files=lambda args: [new_text(args["path"], args["content"])],
     undo=Undoing("never", "the container runtime did not start with the earlier configuration"),
     doc="""Restore the configuration of the container runtime from another node.
 
@@ -222,6 +225,13 @@ def _effect_database(node: Node, args: object) -> Node:
     return with_running_runtime(replace(node, runtime=replace(facts_of(node, RuntimeFacts), crashes=())))
 
 
+def _database_files(args: DatabaseArgs) -> Iterator[FileChange]:
+    says = f"is moved to {args['root']}/kuberevive-RUN"
+    yield FileChange(f"{args['root']}/{args['part'] or 'io.containerd.*'}", says)
+    if args["unit"] == "containerd" and args["addresses"]:
+        yield FileChange(args["addresses"], "the records of the pods' addresses are moved there, too")
+
+
 StepKind[DatabaseArgs](
     "runtime_database",
     "runtime",
@@ -235,6 +245,7 @@ StepKind[DatabaseArgs](
     restarts=Restarts("kubelet"),
     visits=Visits(own=("kubelet",)),
     free="moves the runtime's own corrupted database away while no container runs",
+    files=_database_files,
     undo=Undoing("never", "the containers of today are in the new databases"),
     doc="""Start containerd or Docker without a corrupted database.
 
@@ -264,6 +275,11 @@ def _plan_containers(node: Node, cluster: Cluster, findings: tuple[Finding, ...]
     return Planned("remove the exited containers whose sandbox or layer is lost")
 
 
+def _container_files(args: object) -> Iterator[FileChange]:
+    says = "the logs of the removed containers are moved to the run directory, also from another root of Docker"
+    yield FileChange("/var/lib/docker/containers", says)
+
+
 StepKind(
     "container_remove",
     "kubelet",
@@ -273,6 +289,7 @@ StepKind(
     scripts="container_remove.sh",
     limit=300,
     free="removes exited containers of Kubernetes, as the kubelet would, and keeps their logs",
+    files=_container_files,
     undo=Undoing("never", "the containers had exited, and their logs are in the run directory"),
     doc="""Remove exited containers whose sandbox or layer is lost.
 
@@ -353,6 +370,11 @@ def _lacks_shim(node: Node) -> bool:
     return bool(facts.shim) and facts.active in ("active", "")
 
 
+def _start_files(args: Mapping[str, Any]) -> Iterator[FileChange]:
+    if args["unit"] == "docker":
+        yield FileChange("/var/run/docker.pid", "is moved to the run directory if it names another process")
+
+
 StepKind[_ShimArgs](
     "runtime_start",
     "runtime",
@@ -364,6 +386,7 @@ StepKind[_ShimArgs](
     starts="runtime",
     restarts=Restarts("runtime", when=lambda args: not args["shim"]),
     free="starts the container runtime",
+    files=_start_files,
     undo=Undoing("needless"),
     doc="""Start the container runtime.
 

@@ -12,6 +12,7 @@ from ..._diagnose.views.working_apiservers import serving
 from ..._inspect.kubelet.kubelet import KubeletFacts
 from ...model import Cluster, Finding, Node, facts_of
 from ..etcd.etcd_start import unheld
+from ..files.file_change import FileChange
 from ..kubelet.kubelet_start_plan import plan_own_start
 from ..pods.pod_network_plan import NetworkPodArgs
 from ..rbac.rbac_plan import admin_args
@@ -79,6 +80,11 @@ def _plan_release(node: Node, cluster: Cluster, findings: tuple[Finding, ...]) -
     return Planned(title, args, sh=sh, covers=(*drivers, *records, *mounts))
 
 
+def _release_files(args: ReleaseArgs) -> Iterator[FileChange]:
+    for path in args["records"]:
+        yield FileChange(path, "is moved to the run directory, or written again if its volume is mounted")
+
+
 StepKind[ReleaseArgs](
     "volume_release",
     "controllers",
@@ -92,6 +98,7 @@ StepKind[ReleaseArgs](
     precheck_at=lambda args: args["master"],
     restarts=Restarts("kubelet", when=lambda args: args["records"] or args["mounts"]),
     may_fail=True,
+    files=_release_files,
     undo=Undoing("never", "the volume would be stuck again; the damaged records are among the saved files"),
     doc="""Let the kubelet release or mount a volume that is stuck on its node.
 

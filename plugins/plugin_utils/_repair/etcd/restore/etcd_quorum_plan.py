@@ -25,6 +25,7 @@ from ...._inspect.etcd.etcd_gateway import Member
 from ...._inspect.text.flags import initial_members
 from ....codec import to_plain
 from ....model import Choice, Cluster, Finding, Node, facts_of
+from ...files.etcd_member_files import restored_files
 from ...registry import Case, Planned, Refuse, Restarts, StepKind, Undoing, Visits
 from ..etcd_args import PeerArgs, api_args, peer_args
 from ..etcd_plan import HoldArgs, plan_hold, unusable_certificate, with_new_data
@@ -283,6 +284,7 @@ StepKind[RestoreArgs](
     restarts=Restarts("kubelet"),
     pauses_kubelets=lambda node, args: [*args["others"], *args["rivals"]],
     visits=Visits(everyone=("controllers",), others=lambda args: args["others"], place="first"),
+    files=restored_files,
     undo=Undoing(
         "never",
         "etcd has other data since then. The earlier data is in the run directories: restore-etcd.yml can restore it",

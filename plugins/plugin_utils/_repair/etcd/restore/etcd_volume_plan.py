@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+from collections.abc import Iterator
 from dataclasses import replace
 
 from ...._diagnose.views import etcd_membership as view
@@ -11,6 +12,8 @@ from ...._diagnose.views.rbac import started_empty
 from ...._inspect.etcd.etcd import EtcdFacts
 from ...._inspect.etcd.etcd_unseen import OtherData
 from ....model import Cluster, Finding, Node, facts_of
+from ...files.etcd_member_files import held_files
+from ...files.file_change import FileChange
 from ...predict import uninspected
 from ...registry import Case, Planned, Refuse, Restarts, StepKind, Undoing, Visits
 from ..etcd_args import PeerArgs, peer_args
@@ -97,6 +100,12 @@ def _is_outside(finding: Finding, node: Node, cluster: Cluster) -> bool:
     return unmounted(node) is not None or bool(runs_elsewhere(node))
 
 
+def _files(args: VolumeArgs) -> Iterator[FileChange]:
+    yield from held_files(args)
+    if not args["stays"]:
+        yield FileChange(args["manifest"], f"gets --data-dir={args['new']} instead of {args['old']}")
+
+
 StepKind[VolumeArgs](
     "etcd_volume",
     "etcd_hold",
@@ -107,6 +116,7 @@ StepKind[VolumeArgs](
     free="only stops an etcd member that has begun a new cluster beside the real one, and keeps its data",
     restarts=Restarts("kubelet"),
     visits=Visits(own=("kubelet", "etcd", "apiserver", "rbac", "controllers"), everyone=("controllers",)),
+    files=_files,
     undo=Undoing("never", "etcd would start without its data again"),
     doc="""Let an etcd that runs outside its volume return to the data on its disk.
 

@@ -7,6 +7,7 @@ from dataclasses import replace
 from ...._diagnose.common.file_owners import leaked
 from ...._inspect.kubelet.kubelet import KubeletFacts
 from ....model import Cluster, Finding, Node, facts_of
+from ...files.file_change import moved_away
 from ...registry import PathsArgs, Planned, StepKind, Undoing
 
 __all__: list[str] = []
@@ -34,6 +35,7 @@ StepKind[PathsArgs](
     scripts="kubelet_admin_credential.sh",
     moves=lambda node, args: args["paths"],
     free="moves an administrator's key out of the kubelet's directory, and keeps the key",
+    files=lambda args: moved_away(args["paths"]),
     undo=Undoing("never", "it removed an administrator's key from the files of a kubelet"),
     doc="""Move cluster-admin credentials out of the kubelet's files.
 

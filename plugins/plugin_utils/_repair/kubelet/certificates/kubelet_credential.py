@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+from collections.abc import Iterator
 from dataclasses import replace
 from datetime import timedelta
 from typing import TypedDict
@@ -14,9 +15,10 @@ from ...._diagnose.views.node_names import name_to_sign
 from ...._inspect.kubelet.kubelet import KubeletFacts
 from ...._inspect.pki.certificates import Cert
 from ....model import Cluster, Finding, Node, facts_of
+from ...files.file_change import FileChange, moved_away
 from ...registry import Planned, Refuse
 
-__all__ = ["CredentialArgs", "effect_credential", "plan_credential"]
+__all__ = ["CredentialArgs", "credential_files", "effect_credential", "plan_credential"]
 
 _HOUR = 3600  # seconds
 _DAYS = 365
@@ -164,3 +166,16 @@ def effect_credential(node: Node, args: CredentialArgs) -> Node:
         kubelet, client=fresh, spare_clients=(), admin_credentials=(), kubeconfig_cert=cert_path, log_tail=()
     )
     return replace(node, kubelet=changed)
+
+
+def credential_files(args: CredentialArgs) -> Iterator[FileChange]:
+    """Declare the kubelet's certificate files, and its kubeconfig."""
+    directory = args["cert_dir"]
+    target = args["relink"] or "a new file with a new certificate and key"
+    yield FileChange(f"{directory}/kubelet-client-current.pem", f"becomes a link to {target}")
+    yield FileChange(f"{directory}/kubelet-client-*.pem", "the earlier certificates are moved to the run directory")
+    if not args["relink"]:
+        yield FileChange(f"{directory}/kuberevive-*.key", "holds the new key until its certificate is signed")
+    says = "gets that certificate and key" if args["embed"] else "names that link, unless it does so already"
+    yield FileChange(args["kubeconfig"], says)
+    yield from moved_away(args["admin_paths"])

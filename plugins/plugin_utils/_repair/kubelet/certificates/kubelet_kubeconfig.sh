@@ -1,17 +1,9 @@
 # shellcheck shell=sh
 # Recreates kubelet.conf from public data: the server, the cluster's CA, and the path of the node's own certificate.
-# Needs: kubelet_lib.sh
+# Needs: kubelet_lib.sh new_text.sh
 # Requires: ca_data ca_file node_name path pem server
 # Optional: may_replace
 kr_ignore_changes # a kubelet that exits may write its kubeconfig at each start
-kr_kubeconfig_text() {
-  printf '%s\n' 'apiVersion: v1' 'clusters:' '- cluster:' "    certificate-authority-data: $KR_ARG_CA_DATA" \
-    "    server: $KR_ARG_SERVER" '  name: kubernetes' 'contexts:' '- context:' '    cluster: kubernetes' \
-    "    user: system:node:$KR_ARG_NODE_NAME" "  name: system:node:$KR_ARG_NODE_NAME@kubernetes" \
-    "current-context: system:node:$KR_ARG_NODE_NAME@kubernetes" 'kind: Config' 'preferences: {}' 'users:' \
-    "- name: system:node:$KR_ARG_NODE_NAME" '  user:' "    client-certificate: $KR_ARG_PEM" \
-    "    client-key: $KR_ARG_PEM"
-}
 
 # kr_publics <CERTIFICATES: print the public key of each certificate on one line.
 kr_publics() {
@@ -47,6 +39,7 @@ else
   kr_same_ca || kr_refuse ca "the CA in the kubeconfig of the other node differs from $KR_ARG_CA_FILE on this node"
   kr_backup "$KR_ARG_PATH"
   mkdir -p "${KR_ARG_PATH%/*}"
-  kr_kubeconfig_text | kr_put_stopped "$KR_ARG_PATH" 600 || exit 4
+  kr_new_kubeconfig "$KR_ARG_CA_DATA" "$KR_ARG_SERVER" "$KR_ARG_NODE_NAME" "$KR_ARG_PEM" |
+    kr_put_stopped "$KR_ARG_PATH" 600 || exit 4
   kr_did "wrote $KR_ARG_PATH for $KR_ARG_SERVER"
 fi

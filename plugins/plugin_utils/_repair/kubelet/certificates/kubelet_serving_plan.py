@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+from collections.abc import Iterator
 from datetime import timedelta
 from typing import TypedDict
 
@@ -11,6 +12,7 @@ from ...._diagnose.views.witnesses import witnesses
 from ...._inspect.kubelet.kubelet import KubeletFacts
 from ....model import Cluster, Finding, Node, facts_of
 from ...apiserver.apiserver_plan import asking_args
+from ...files.file_change import FileChange
 from ...lists import need_lists
 from ...registry import Planned, Refuse, Restarts, StepKind, Undoing
 from ..kubelet_start_plan import NO_RESTART, plan_start
@@ -103,6 +105,11 @@ def _reading_master(node: Node, cluster: Cluster) -> Node | None:
     return min(readable, key=lambda m: m.name != node.name, default=None)
 
 
+def _files(args: _ServingArgs) -> Iterator[FileChange]:
+    for name in ("kubelet.crt", "kubelet.key"):
+        yield FileChange(f"{args['cert_dir']}/{name}", "is moved to the run directory; the kubelet writes a new one")
+
+
 # Before the start: the kubelet does not start if only the certificate or only the key exists.
 StepKind[_ServingArgs](
     "kubelet_serving",
@@ -115,6 +122,7 @@ StepKind[_ServingArgs](
     moves=_own_pair,
     restarts=Restarts("kubelet"),
     free="lets the kubelet renew its own self-signed certificate",
+    files=_files,
     undo=Undoing("never", "the earlier certificate was not valid"),
     doc="""Let a kubelet create a new self-signed serving certificate.
 

@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+from collections.abc import Iterator
 from dataclasses import replace
 from typing import Any, NotRequired, TypedDict
 
@@ -11,6 +12,7 @@ from ...._inspect.kubelet.kubelet import KubeletFacts
 from ....model import Cluster, Finding, Node, facts_of
 from ...apiserver.apiserver_plan import asking_args, kubelet_reset_args, refuse_if_last_keys
 from ...etcd.etcd_args import member_of
+from ...files.file_change import FileChange, moved_away
 from ...pki.pki_plan import voter_args
 from ...pki.trust.keys_reload_plan import Quorum, quorum_args
 from ...registry import Case, Conditions, Planned, Refuse, Restarts, StepKind, Undoing, critical, with_sh
@@ -92,6 +94,7 @@ StepKind[ShadowArgs](
     alone=True,
     restarts=Restarts(lambda args: [each["component"] for each in args["pods"]]),
     free="moves a copy of kubeadm's manifest away that no component runs from",
+    files=lambda args: moved_away(path for pod in args["pods"] for path in pod["copies"]),
     undo=Undoing("never", "the kubelet would run the copy again; it is in the run directory"),
     doc="""Move copies of the manifests of the control plane out of the manifests directory.
 
@@ -139,6 +142,12 @@ def _effect_undo(node: Node, args: _UpgradeArgs) -> Node:
     return replace(node, kubelet=replace(kubelet, pods=pods, needs=replace(kubelet.needs, errors=())))
 
 
+def _upgrade_files(args: _UpgradeArgs) -> Iterator[FileChange]:
+    for row in args["rows"]:
+        new, old, path = row.split("|", 2)
+        yield FileChange(path, f"is replaced with kubeadm's backup, which has the image {old} instead of {new}")
+
+
 StepKind[_UpgradeArgs](
     "upgrade_undo",
     "kubelet",
@@ -148,6 +157,7 @@ StepKind[_UpgradeArgs](
     answers=(Case("kubelet.upgrade_unfinished", when=critical),),
     scripts="upgrade_undo.sh",
     precheck="upgrade_undo.sh",
+    files=_upgrade_files,
     undo=Undoing("if_named", "the component would not start", stops=True),
     doc="""Restore the manifests from before an interrupted upgrade.
 

@@ -17,6 +17,7 @@ from ...._inspect.pki.certificates import Cert, is_signed_by, names_issuers_seri
 from ...._inspect.pki.pki import PkiFacts
 from ....codec import from_plain, to_plain
 from ....model import Cluster, Finding, Node, facts_of
+from ...files.file_change import FileChange
 from ...phases import AFTER_KEYS
 from ...pod_counts import of_addons
 from ...rbac.rbac_plan import admin_args
@@ -127,6 +128,7 @@ StepKind[CaRenewArgs](
     limit=120,
     signs=True,
     visits=Visits(everyone=AFTER_KEYS),
+    files=lambda args: [FileChange(ca["path"], "gets a new certificate for the same key") for ca in args["cas"]],
     undo=Undoing("never", "the new certificate is valid wherever the old one was"),
     doc="""Renew the certificate of a CA that has expired or soon will, with the same key and subject.
 
@@ -224,6 +226,7 @@ StepKind[CaUpdateArgs](
     limit=120,
     visits=Visits(own=("pki", "kubelet", "etcd", "apiserver", "controllers")),
     free="gives the files of Kubernetes the cluster's own CA",
+    files=lambda args: [FileChange(copy["path"], "gets the current certificate of the CA") for copy in args["copies"]],
     undo=Undoing("never", "the earlier certificate was not the current one of the cluster's CA"),
     doc="""Put the current certificate of a CA into the files and kubeconfigs of a node.
 

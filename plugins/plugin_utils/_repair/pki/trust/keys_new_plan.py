@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+from collections.abc import Iterator
 from typing import TypedDict
 
 from ...._diagnose.common.node_gates import briefly
@@ -13,6 +14,7 @@ from ...._diagnose.pki.shared_keys import files_of
 from ....codec import to_plain
 from ....model import Cluster, Finding, Node
 from ...etcd.etcd_start import unheld, unheld_of_etcd
+from ...files.file_change import FileChange
 from ...phases import AFTER_KEYS
 from ...registry import Case, Conditions, Planned, Refuse, StepKind, Undoing, Visits
 from .keys_reload_plan import READERS
@@ -101,6 +103,12 @@ def _effect(node: Node, args: object) -> Node:
     return with_mark(node, NEW_KEYS)
 
 
+def _files(args: NewKeysArgs) -> Iterator[FileChange]:
+    for name, key in args["made"].items():
+        for host, files in key["files"].items():
+            yield from (FileChange(file["path"], f"gets a part of the new {name}", host=host) for file in files)
+
+
 StepKind[NewKeysArgs](
     "keys_new",
     "pki_identity",
@@ -114,6 +122,7 @@ StepKind[NewKeysArgs](
     limit=120,
     signs=True,
     visits=Visits(everyone=AFTER_KEYS),
+    files=_files,
     undo=Undoing("never", "the nodes and pods have certificates and tokens from the new keys"),
     doc="""Move the cluster to new CAs and service account keys.
 

@@ -22,6 +22,7 @@ from ....codec import from_plain, to_plain
 from ....model import Choice, Cluster, Finding, Node, facts_of
 from ...choices.alternatives import of_consent
 from ...etcd.etcd_start import unheld, unheld_of_etcd
+from ...files.file_change import FileChange
 from ...phases import AFTER_KEYS
 from ...registry import Case, Conditions, Planned, Refuse, StepKind, Undoing, Visits
 from .keys_reload_plan import READERS, with_unloaded
@@ -334,6 +335,7 @@ StepKind[KeysArgs](
     limit=120,
     visits=Visits(everyone=AFTER_KEYS),
     free="brings back the cluster's own keys, which are proven to be the right ones",
+    files=lambda args: [FileChange(file["path"], f"is restored from {file['host']}") for file in args["files"]],
     undo=Undoing("never", "the earlier keys were damaged or not those of the cluster; they are in the run directory"),
     doc="""Restore the CAs and service account keys of the cluster on a control plane node.
 

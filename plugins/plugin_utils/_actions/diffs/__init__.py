@@ -1,0 +1,1 @@
+"""What --diff shows: the files that a step changes, without their secrets."""
