@@ -11,10 +11,12 @@ from pathlib import Path
 
 import generated_docs
 import generated_plays
+import generated_roles
 import yaml
 from builders.captured import captured
 from builders.situations import crowd, refusing
 from builders.without import without
+from generated_examples import EXAMPLES, SEE_ALSO
 
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._diagnose import engine
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._repair import registry
@@ -45,32 +47,13 @@ version_added: {version}
 description:
 {description}
 options:
-{options}
+{options}{see_also}
 extends_documentation_fragment:
   - kuberevive.cluster.step
 """
 
 EXAMPLES = r"""
-{name}
-  kuberevive.cluster.{kind}:{example}
-  register: repair
-
-- name: Show what was changed, and where the earlier files are
-  ansible.builtin.debug:
-    msg:
-      changes: "{{{{ repair.lines }}}}"
-      saved_in: "{{{{ repair.backup | default('') }}}}"
-  when: repair is changed
-
-- name: Only check whether the node needs this repair
-  kuberevive.cluster.{kind}:{example}
-  check_mode: true
-  register: preview
-
-- name: Fail with the findings if it does
-  ansible.builtin.fail:
-    msg: "{{{{ preview.findings | map(attribute='summary') | join('; ') }}}}"
-  when: preview.findings | length > 0
+{examples}
 """
 
 RETURN = r"""
@@ -111,7 +94,7 @@ def files() -> dict[Path, str]:
     made[routing] = f"{head}  action:\n" + "".join(
         f"    {kind.kind}: {{redirect: kuberevive.cluster.step}}\n" for kind in kinds
     )
-    made |= generated_docs.pages() | generated_plays.plays()
+    made |= generated_docs.pages() | generated_plays.plays() | generated_roles.specifications()
     made[ROOT / "tests/stories/README.md"] = scenario_index()
     for profile, situation in (("current", "power-loss"), ("legacy", "power-loss"), ("current", "units")):
         made |= _report(f"{profile}-{situation}.txt", captured(profile, situation))
@@ -146,10 +129,10 @@ def _module(kind: StepKind) -> str:
         kind=kind.kind,
         version=versions.get("", _NEXT_RELEASE),
         title=_folded(title.removesuffix("."), "short_description: ", "  "),
-        name=_folded(title.removesuffix("."), "- name: ", "    "),
         description="\n".join(_item(each, "  ") for each in [*(paragraphs or [title]), generated_docs.undo_note(kind)]),
         options="\n".join(_option(name, option, versions) for name, option in options.items()),
-        example=_example(kind),
+        see_also=_see_also(kind),
+        examples=EXAMPLES.get(kind.kind, "").strip() or _example(kind, title),
     )
 
 
@@ -165,13 +148,19 @@ def _versions_added(kind: StepKind) -> dict[str, str]:
     return {"": version} | {name: option.get("version_added", version) for name, option in options.items()}
 
 
-def _example(kind: StepKind) -> str:
-    """Render the options of the example task, with the consent that the repair's first finding needs."""
-    lines = ["within: 60d"] if "within" in kind.options else []
+def _example(kind: StepKind, title: str) -> str:
+    """Render one task, with the consent that the repair's first finding needs."""
+    lines = [_folded(title.removesuffix("."), "- name: ", "    "), f"  kuberevive.cluster.{kind.kind}:"]
     is_default = not kind.free and f"C({to_apply(kind.kind)})" in kind.doc
     if consent := to_apply(kind.kind) if is_default else kind.cases[0].consent:
-        lines.append(f"allow: [{consent}] # read in docs/consents.md what this consent allows")
-    return "".join(f"\n    {line}" for line in lines)
+        lines.append(f"    allow: [{consent}] # read in docs/consents.md what this consent allows")
+    return "\n".join(lines)
+
+
+def _see_also(kind: StepKind) -> str:
+    related = SEE_ALSO.get(kind.kind, {})
+    items = (f"\n  - module: kuberevive.cluster.{name}\n    description: {text}" for name, text in related.items())
+    return "\nseealso:" + "".join(items) if related else ""
 
 
 def _item(text: str, indent: str) -> str:
@@ -185,7 +174,8 @@ def _folded(text: str, prefix: str, indent: str) -> str:
 
 
 def _option(name: str, option: registry.Option, versions: dict[str, str]) -> str:
-    lines = [f"  {name}:", "    description:", _item(option.doc, "      "), f"    type: {option.kind}"]
+    lines = [f"  {name}:", "    description:", _item(option.doc, "      ")]
+    lines += [_item(f"Takes the place of the variable C({option.variable}).", "      "), f"    type: {option.kind}"]
     if (version := versions.get(name, _NEXT_RELEASE)) != versions.get("", _NEXT_RELEASE):
         lines.append(f"    version_added: {version}")
     return "\n".join([*lines, *(["    elements: str"] if option.kind == "list" else [])])

@@ -22,7 +22,7 @@ from ansible_collections.kuberevive.cluster.plugins.plugin_utils._repair.phases 
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._repair.registry import StepKind
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._repair.undo.undo import title_of
 
-__all__ = ["filled", "pages", "undo_note", "undone_when"]
+__all__ = ["filled", "kinds_of_entry_points", "pages", "undo_note", "undone_when"]
 
 _ROOT = Path(__file__).resolve().parents[1]
 _PART = re.compile(r"(<!-- generated: ([^>]+) -->\n)(?:(?!<!-- generated).)*?(<!-- end -->)", re.DOTALL)
@@ -134,8 +134,8 @@ def _free() -> str:
     return _table(("repair", "why it needs no consent"), [(", ".join(names), why) for why, names in rows.items()])
 
 
-def _role(role: str) -> str:
-    """Render the table of a role's repairs, from the phases that its task files run."""
+def kinds_of_entry_points(role: str) -> dict[str, list[StepKind]]:
+    """Map each entry point of a role to its repairs, from the phases that its task files run."""
     entry_points = {
         phase: path.stem
         for path in sorted((_ROOT / "roles" / role / "tasks").glob("*.yml"))
@@ -143,11 +143,20 @@ def _role(role: str) -> str:
         for phase in task.get("vars", {}).get("survey_phases", ())
         if phase in PHASES
     }
+    found: dict[str, list[StepKind]] = {}
+    for phase in sorted(entry_points, key=PHASES.index):
+        found.setdefault(entry_points[phase], []).extend(
+            kind for name, kind in sorted(registry.KINDS.items()) if phase in (kind.phase, *_LATER_PHASES.get(name, ()))
+        )
+    return found
+
+
+def _role(role: str) -> str:
+    """Render the table of a role's repairs."""
     rows = [
-        (f"`{entry_points[phase]}`", _title(kind), _UNDO[undone_when(kind)])
-        for phase in sorted(entry_points, key=PHASES.index)
-        for _, kind in sorted(registry.KINDS.items())
-        if phase in (kind.phase, *_LATER_PHASES.get(kind.kind, ()))
+        (f"`{entry_point}`", _title(kind), _UNDO[undone_when(kind)])
+        for entry_point, kinds in kinds_of_entry_points(role).items()
+        for kind in kinds
     ]
     return _table(("`tasks_from`", "repair", "[undo](../../docs/undo.md)"), rows)
 

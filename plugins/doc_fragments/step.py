@@ -13,8 +13,8 @@ class ModuleDocFragment:
 options:
   step:
     description:
-      - A step that M(kuberevive.cluster.judge) planned for this host, with C(kind), C(host), C(title), C(codes) and
-        C(args).
+      - Internal. A step that M(kuberevive.cluster.judge) planned for this host, with C(kind), C(host), C(title),
+        C(codes) and C(args).
       - Without it, the module inspects this host and every control plane node, and runs its repair if needed.
         What cannot be done safely is refused, and the task fails with the reason.
       - Either way, the node is inspected again before anything is changed.

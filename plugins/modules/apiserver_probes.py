@@ -26,11 +26,13 @@ options:
   anonymous_auth:
     description:
       - Allows all anonymous requests again, not only health requests.
+      - Takes the place of the variable C(kuberevive_anonymous_auth).
     type: bool
     version_added: 1.0.0
   allow:
     description:
       - Names of the consents that you give. The manual lists them in docs/consents.md.
+      - Takes the place of the variable C(kuberevive_allow).
     type: list
     version_added: 1.0.0
     elements: str
@@ -41,24 +43,6 @@ extends_documentation_fragment:
 EXAMPLES = r"""
 - name: Repair the kubelet's probes of a hardened kube-apiserver
   kuberevive.cluster.apiserver_probes:
-  register: repair
-
-- name: Show what was changed, and where the earlier files are
-  ansible.builtin.debug:
-    msg:
-      changes: "{{ repair.lines }}"
-      saved_in: "{{ repair.backup | default('') }}"
-  when: repair is changed
-
-- name: Only check whether the node needs this repair
-  kuberevive.cluster.apiserver_probes:
-  check_mode: true
-  register: preview
-
-- name: Fail with the findings if it does
-  ansible.builtin.fail:
-    msg: "{{ preview.findings | map(attribute='summary') | join('; ') }}"
-  when: preview.findings | length > 0
 """
 
 RETURN = r"""

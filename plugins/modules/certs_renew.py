@@ -33,46 +33,57 @@ options:
   within:
     description:
       - Renews certificates that expire within this time, such as V(60d).
+      - Takes the place of the variable C(kuberevive_renew_within).
     type: str
     version_added: 1.0.0
   all:
     description:
       - Also renews all other certificates, once per run.
+      - Takes the place of the variable C(kuberevive_renew_all).
     type: bool
     version_added: 1.0.0
+  certificates:
+    description:
+      - Renews only these certificates, if they are due or O(all) is set. Write the names of C(kubeadm certs
+        check-expiration), such as V(apiserver), V(etcd-peer) or V(admin.conf), or the paths of their files.
+      - Takes the place of the variable C(kuberevive_renew_certificates).
+    type: list
+    version_added: 2.1.0
+    elements: str
   allow:
     description:
       - Names of the consents that you give. The manual lists them in docs/consents.md.
+      - Takes the place of the variable C(kuberevive_allow).
     type: list
     version_added: 1.0.0
     elements: str
+seealso:
+  - module: kuberevive.cluster.component_restart
+    description: Restarts an API server that still uses its old certificates.
+  - module: kuberevive.cluster.controller_restart
+    description: Restarts the controllers, which only read their kubeconfigs when they start.
+  - module: kuberevive.cluster.kubeconfig_refresh
+    description: Updates the copies of admin.conf in home directories.
+  - module: kuberevive.cluster.kubelet_credential
+    description: Renews the client certificate of a kubelet.
+  - module: kuberevive.cluster.ca_renew
+    description: Renews the certificate of a CA.
 extends_documentation_fragment:
   - kuberevive.cluster.step
 """
 
 EXAMPLES = r"""
-- name: Renew and verify the certificates of a control plane node
+- name: Renew the certificates of the control plane that expire within 90 days
   kuberevive.cluster.certs_renew:
-    within: 60d
-  register: repair
+    within: 90d
 
-- name: Show what was changed, and where the earlier files are
-  ansible.builtin.debug:
-    msg:
-      changes: "{{ repair.lines }}"
-      saved_in: "{{ repair.backup | default('') }}"
-  when: repair is changed
+- name: Restart the controllers, which have read their kubeconfigs at their start
+  kuberevive.cluster.controller_restart:
 
-- name: Only check whether the node needs this repair
+- name: Renew the API server's certificate and admin.conf now, and no other
   kuberevive.cluster.certs_renew:
-    within: 60d
-  check_mode: true
-  register: preview
-
-- name: Fail with the findings if it does
-  ansible.builtin.fail:
-    msg: "{{ preview.findings | map(attribute='summary') | join('; ') }}"
-  when: preview.findings | length > 0
+    certificates: [apiserver, admin.conf]
+    all: true
 """
 
 RETURN = r"""

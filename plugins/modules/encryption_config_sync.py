@@ -15,37 +15,35 @@ description:
   - "C(rollback.yml) never undoes this repair: an API server with the earlier configuration could not decrypt all
     records."
 options:
+  source:
+    description:
+      - The control plane node whose configuration is copied, by its name in the inventory. Refused unless the records
+        in etcd prove that configuration right. By default, any node with the proven one.
+      - Takes the place of the variable C(kuberevive_encryption_source).
+    type: str
+    version_added: 2.1.0
   allow:
     description:
       - Names of the consents that you give. The manual lists them in docs/consents.md.
+      - Takes the place of the variable C(kuberevive_allow).
     type: list
     version_added: 1.0.0
     elements: str
+seealso:
+  - module: kuberevive.cluster.encryption_rewrite
+    description: Repairs records that the API servers have written with different keys.
+  - module: kuberevive.cluster.encryption_flag
+    description: Repairs an API server that has lost the flag for its configuration.
+  - module: kuberevive.cluster.encryption_proof
+    description: Tells which key decrypts which records.
 extends_documentation_fragment:
   - kuberevive.cluster.step
 """
 
 EXAMPLES = r"""
-- name: Restore the encryption configuration of an API server that decrypts the records in etcd
+- name: Give the API servers the encryption configuration of m1, if that decrypts the stored Secrets
   kuberevive.cluster.encryption_config_sync:
-  register: repair
-
-- name: Show what was changed, and where the earlier files are
-  ansible.builtin.debug:
-    msg:
-      changes: "{{ repair.lines }}"
-      saved_in: "{{ repair.backup | default('') }}"
-  when: repair is changed
-
-- name: Only check whether the node needs this repair
-  kuberevive.cluster.encryption_config_sync:
-  check_mode: true
-  register: preview
-
-- name: Fail with the findings if it does
-  ansible.builtin.fail:
-    msg: "{{ preview.findings | map(attribute='summary') | join('; ') }}"
-  when: preview.findings | length > 0
+    source: m1
 """
 
 RETURN = r"""

@@ -21,6 +21,7 @@ options:
   allow:
     description:
       - Names of the consents that you give. The manual lists them in docs/consents.md.
+      - Takes the place of the variable C(kuberevive_allow).
     type: list
     elements: str
 extends_documentation_fragment:
@@ -30,24 +31,6 @@ extends_documentation_fragment:
 EXAMPLES = r"""
 - name: Give an API server C(--encryption-provider-config) back, which an upgrade with kubeadm may have dropped
   kuberevive.cluster.encryption_flag:
-  register: repair
-
-- name: Show what was changed, and where the earlier files are
-  ansible.builtin.debug:
-    msg:
-      changes: "{{ repair.lines }}"
-      saved_in: "{{ repair.backup | default('') }}"
-  when: repair is changed
-
-- name: Only check whether the node needs this repair
-  kuberevive.cluster.encryption_flag:
-  check_mode: true
-  register: preview
-
-- name: Fail with the findings if it does
-  ansible.builtin.fail:
-    msg: "{{ preview.findings | map(attribute='summary') | join('; ') }}"
-  when: preview.findings | length > 0
 """
 
 RETURN = r"""

@@ -44,6 +44,7 @@ options:
   allow:
     description:
       - Names of the consents that you give. The manual lists them in docs/consents.md.
+      - Takes the place of the variable C(kuberevive_allow).
     type: list
     elements: str
 extends_documentation_fragment:
@@ -53,24 +54,6 @@ extends_documentation_fragment:
 EXAMPLES = r"""
 - name: Restore a lost etcd quorum from one surviving member
   kuberevive.cluster.etcd_quorum_restore:
-  register: repair
-
-- name: Show what was changed, and where the earlier files are
-  ansible.builtin.debug:
-    msg:
-      changes: "{{ repair.lines }}"
-      saved_in: "{{ repair.backup | default('') }}"
-  when: repair is changed
-
-- name: Only check whether the node needs this repair
-  kuberevive.cluster.etcd_quorum_restore:
-  check_mode: true
-  register: preview
-
-- name: Fail with the findings if it does
-  ansible.builtin.fail:
-    msg: "{{ preview.findings | map(attribute='summary') | join('; ') }}"
-  when: preview.findings | length > 0
 """
 
 RETURN = r"""

@@ -14,38 +14,42 @@ description:
     first.
   - "C(rollback.yml) never undoes this repair: the entry that it removed had no host."
 options:
+  members:
+    description:
+      - Removes only these members. Write the name or the ID that C(etcdctl member list) shows, or a host of the
+        inventory. A member that is not known to be dead is refused, and one that is not listed counts as removed.
+      - Takes the place of the variable C(kuberevive_etcd_remove_members).
+    type: list
+    version_added: 2.1.0
+    elements: str
   allow:
     description:
       - Names of the consents that you give. The manual lists them in docs/consents.md.
+      - Takes the place of the variable C(kuberevive_allow).
     type: list
     elements: str
+seealso:
+  - module: kuberevive.cluster.etcd_member_replace
+    description: Replaces a member whose machine is there, but has lost its data.
+  - module: kuberevive.cluster.etcd_quorum_restore
+    description: Restores a quorum, without which no member can be removed.
+  - module: kuberevive.cluster.node_delete
+    description: Deletes the Node object of a machine that will not come back.
 extends_documentation_fragment:
   - kuberevive.cluster.step
 """
 
 EXAMPLES = r"""
-- name: Remove entries without a host from the etcd member list
+# Run these on all control plane nodes. One of them changes the member list.
+- name: Remove a member whose machine is no longer in the inventory
   kuberevive.cluster.etcd_stale_remove:
-    allow: [etcd.member_stale_entry] # read in docs/consents.md what this consent allows
-  register: repair
+    members: [8e9e05c52164694d]
+    allow: [etcd.member_stale_entry]
 
-- name: Show what was changed, and where the earlier files are
-  ansible.builtin.debug:
-    msg:
-      changes: "{{ repair.lines }}"
-      saved_in: "{{ repair.backup | default('') }}"
-  when: repair is changed
-
-- name: Only check whether the node needs this repair
+- name: Remove the member of m3, which is unreachable and will not come back
   kuberevive.cluster.etcd_stale_remove:
-    allow: [etcd.member_stale_entry] # read in docs/consents.md what this consent allows
-  check_mode: true
-  register: preview
-
-- name: Fail with the findings if it does
-  ansible.builtin.fail:
-    msg: "{{ preview.findings | map(attribute='summary') | join('; ') }}"
-  when: preview.findings | length > 0
+    members: [m3]
+    allow: [host.gone=m3]
 """
 
 RETURN = r"""

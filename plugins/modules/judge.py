@@ -4,9 +4,10 @@ from __future__ import annotations
 
 DOCUMENTATION = r"""
 module: judge
-short_description: Evaluate the inspection results and plan the repairs
+short_description: (internal) Evaluate the inspection results and plan the repairs
 version_added: 0.1.0
 description:
+  - Internal. Only the roles of this collection call this module, and any release may change or remove it.
   - Reads what M(kuberevive.cluster.node_info) left in the run's store, and changes no node.
   - It reads what these facts call for, such as the answers of pods, the encrypted records in etcd, the backup that
     C(kuberevive_backup_key) opens, and the configuration files of nodes with a problem.

@@ -14,37 +14,38 @@ description:
   - If the node has an older certificate that is still valid, that one is used.
   - "C(rollback.yml) never undoes this repair: the cluster did not accept the earlier credentials."
 options:
+  new_key:
+    description:
+      - Issues a certificate for a new key even if the node has an older certificate that is still valid. A credential
+        that needs no repair is not replaced.
+      - Takes the place of the variable C(kuberevive_kubelet_new_key).
+    type: bool
+    version_added: 2.1.0
   allow:
     description:
       - Names of the consents that you give. The manual lists them in docs/consents.md.
+      - Takes the place of the variable C(kuberevive_allow).
     type: list
     version_added: 1.0.0
     elements: str
+seealso:
+  - module: kuberevive.cluster.kubelet_kubeconfig
+    description: Recreates a missing or damaged kubelet.conf.
+  - module: kuberevive.cluster.kubelet_start
+    description: Starts the kubelet afterwards.
+  - module: kuberevive.cluster.certs_renew
+    description: Renews the certificates of the control plane.
 extends_documentation_fragment:
   - kuberevive.cluster.step
 """
 
 EXAMPLES = r"""
-- name: Issue a new client certificate for a kubelet
+- name: Replace the expired certificate of kubelet.conf, and do not fall back on an older one
   kuberevive.cluster.kubelet_credential:
-  register: repair
+    new_key: true
 
-- name: Show what was changed, and where the earlier files are
-  ansible.builtin.debug:
-    msg:
-      changes: "{{ repair.lines }}"
-      saved_in: "{{ repair.backup | default('') }}"
-  when: repair is changed
-
-- name: Only check whether the node needs this repair
-  kuberevive.cluster.kubelet_credential:
-  check_mode: true
-  register: preview
-
-- name: Fail with the findings if it does
-  ansible.builtin.fail:
-    msg: "{{ preview.findings | map(attribute='summary') | join('; ') }}"
-  when: preview.findings | length > 0
+- name: Start the kubelet, if it has exited with the expired certificate
+  kuberevive.cluster.kubelet_start:
 """
 
 RETURN = r"""

@@ -17,37 +17,37 @@ description:
     M(kuberevive.cluster.kubelet_start).
   - C(rollback.yml) undoes this repair only if C(kuberevive_undo) names it, because the kubelet would not start.
 options:
+  server:
+    description:
+      - The API server that the new file names, as a URL or as a control plane node of the inventory. It must be the
+        server of another kubelet or of admin.conf, or an API server's own address, and the cluster's CA must verify it.
+        By default, the server of another node.
+      - Takes the place of the variable C(kuberevive_kubelet_server).
+    type: str
+    version_added: 2.1.0
   allow:
     description:
       - Names of the consents that you give. The manual lists them in docs/consents.md.
+      - Takes the place of the variable C(kuberevive_allow).
     type: list
     version_added: 1.0.0
     elements: str
+seealso:
+  - module: kuberevive.cluster.kubelet_credential
+    description: Repairs a kubelet.conf whose certificate is expired or damaged.
+  - module: kuberevive.cluster.kubelet_start
+    description: Starts the kubelet afterwards.
 extends_documentation_fragment:
   - kuberevive.cluster.step
 """
 
 EXAMPLES = r"""
-- name: Recreate the kubelet's kubeconfig
+- name: Recreate a lost kubelet.conf, with the load balancer as its server
   kuberevive.cluster.kubelet_kubeconfig:
-  register: repair
+    server: https://api.example.com:6443
 
-- name: Show what was changed, and where the earlier files are
-  ansible.builtin.debug:
-    msg:
-      changes: "{{ repair.lines }}"
-      saved_in: "{{ repair.backup | default('') }}"
-  when: repair is changed
-
-- name: Only check whether the node needs this repair
-  kuberevive.cluster.kubelet_kubeconfig:
-  check_mode: true
-  register: preview
-
-- name: Fail with the findings if it does
-  ansible.builtin.fail:
-    msg: "{{ preview.findings | map(attribute='summary') | join('; ') }}"
-  when: preview.findings | length > 0
+- name: Start the kubelet, which has exited without that file
+  kuberevive.cluster.kubelet_start:
 """
 
 RETURN = r"""

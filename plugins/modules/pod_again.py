@@ -21,6 +21,7 @@ options:
   allow:
     description:
       - Names of the consents that you give. The manual lists them in docs/consents.md.
+      - Takes the place of the variable C(kuberevive_allow).
     type: list
     elements: str
 extends_documentation_fragment:
@@ -31,25 +32,6 @@ EXAMPLES = r"""
 - name: Make the pods without a controller again that their node has turned away, shut down or evicted
   kuberevive.cluster.pod_again:
     allow: [workload.pod_failed] # read in docs/consents.md what this consent allows
-  register: repair
-
-- name: Show what was changed, and where the earlier files are
-  ansible.builtin.debug:
-    msg:
-      changes: "{{ repair.lines }}"
-      saved_in: "{{ repair.backup | default('') }}"
-  when: repair is changed
-
-- name: Only check whether the node needs this repair
-  kuberevive.cluster.pod_again:
-    allow: [workload.pod_failed] # read in docs/consents.md what this consent allows
-  check_mode: true
-  register: preview
-
-- name: Fail with the findings if it does
-  ansible.builtin.fail:
-    msg: "{{ preview.findings | map(attribute='summary') | join('; ') }}"
-  when: preview.findings | length > 0
 """
 
 RETURN = r"""

@@ -4,9 +4,10 @@ from __future__ import annotations
 
 DOCUMENTATION = r"""
 module: preflight
-short_description: Check the inventory and the run's variables before any node is touched
+short_description: (internal) Check the inventory and the run's variables before any node is touched
 version_added: 0.1.0
 description:
+  - Internal. Only the roles of this collection call this module, and any release may change or remove it.
   - Fails with one sentence for each problem.
   - Warns of a variable whose name resembles one of this collection.
 options:

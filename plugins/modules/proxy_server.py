@@ -17,6 +17,7 @@ options:
   allow:
     description:
       - Names of the consents that you give. The manual lists them in docs/consents.md.
+      - Takes the place of the variable C(kuberevive_allow).
     type: list
     elements: str
 extends_documentation_fragment:
@@ -27,25 +28,6 @@ EXAMPLES = r"""
 - name: Let kube-proxy use the API server that the kubelets use
   kuberevive.cluster.proxy_server:
     allow: [addon.proxy_server_unreachable] # read in docs/consents.md what this consent allows
-  register: repair
-
-- name: Show what was changed, and where the earlier files are
-  ansible.builtin.debug:
-    msg:
-      changes: "{{ repair.lines }}"
-      saved_in: "{{ repair.backup | default('') }}"
-  when: repair is changed
-
-- name: Only check whether the node needs this repair
-  kuberevive.cluster.proxy_server:
-    allow: [addon.proxy_server_unreachable] # read in docs/consents.md what this consent allows
-  check_mode: true
-  register: preview
-
-- name: Fail with the findings if it does
-  ansible.builtin.fail:
-    msg: "{{ preview.findings | map(attribute='summary') | join('; ') }}"
-  when: preview.findings | length > 0
 """
 
 RETURN = r"""

@@ -18,6 +18,7 @@ options:
   allow:
     description:
       - Names of the consents that you give. The manual lists them in docs/consents.md.
+      - Takes the place of the variable C(kuberevive_allow).
     type: list
     version_added: 1.0.0
     elements: str
@@ -29,25 +30,6 @@ EXAMPLES = r"""
 - name: Enable autoupdate for incomplete bootstrap roles and bindings
   kuberevive.cluster.rbac_autoupdate:
     allow: [rbac.autoupdate_off] # read in docs/consents.md what this consent allows
-  register: repair
-
-- name: Show what was changed, and where the earlier files are
-  ansible.builtin.debug:
-    msg:
-      changes: "{{ repair.lines }}"
-      saved_in: "{{ repair.backup | default('') }}"
-  when: repair is changed
-
-- name: Only check whether the node needs this repair
-  kuberevive.cluster.rbac_autoupdate:
-    allow: [rbac.autoupdate_off] # read in docs/consents.md what this consent allows
-  check_mode: true
-  register: preview
-
-- name: Fail with the findings if it does
-  ansible.builtin.fail:
-    msg: "{{ preview.findings | map(attribute='summary') | join('; ') }}"
-  when: preview.findings | length > 0
 """
 
 RETURN = r"""

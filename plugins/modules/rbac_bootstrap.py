@@ -19,34 +19,26 @@ options:
   allow:
     description:
       - Names of the consents that you give. The manual lists them in docs/consents.md.
+      - Takes the place of the variable C(kuberevive_allow).
     type: list
     version_added: 1.0.0
     elements: str
+seealso:
+  - module: kuberevive.cluster.rbac_objects
+    description: Recreates the roles, bindings and ConfigMaps of kubeadm.
+  - module: kuberevive.cluster.rbac_autoupdate
+    description: Repairs default roles that kube-apiserver is told not to update.
 extends_documentation_fragment:
   - kuberevive.cluster.step
 """
 
 EXAMPLES = r"""
-- name: Restart one kube-apiserver, which recreates the bootstrap roles and bindings
+# Run these on all control plane nodes. One API server is restarted.
+- name: Recreate the default roles and bindings of Kubernetes, such as system:kube-scheduler
   kuberevive.cluster.rbac_bootstrap:
-  register: repair
 
-- name: Show what was changed, and where the earlier files are
-  ansible.builtin.debug:
-    msg:
-      changes: "{{ repair.lines }}"
-      saved_in: "{{ repair.backup | default('') }}"
-  when: repair is changed
-
-- name: Only check whether the node needs this repair
-  kuberevive.cluster.rbac_bootstrap:
-  check_mode: true
-  register: preview
-
-- name: Fail with the findings if it does
-  ansible.builtin.fail:
-    msg: "{{ preview.findings | map(attribute='summary') | join('; ') }}"
-  when: preview.findings | length > 0
+- name: Recreate those of kubeadm
+  kuberevive.cluster.rbac_objects:
 """
 
 RETURN = r"""

@@ -18,37 +18,40 @@ description:
   - C(rollback.yml) undoes this repair only if C(kuberevive_undo) names it, because nodes could not join, or kubelets
     could not renew their certificates.
 options:
+  objects:
+    description:
+      - Recreates only these objects, each as NAME, NAMESPACE/NAME, KIND/NAME or KIND/NAMESPACE/NAME. A name alone
+        stands for a role and its binding. Those that let anonymous requests or new nodes in still need the consent
+        C(rbac.join_access).
+      - Takes the place of the variable C(kuberevive_rbac_objects).
+    type: list
+    version_added: 2.1.0
+    elements: str
   allow:
     description:
       - Names of the consents that you give. The manual lists them in docs/consents.md.
+      - Takes the place of the variable C(kuberevive_allow).
     type: list
     version_added: 1.0.0
     elements: str
+seealso:
+  - module: kuberevive.cluster.rbac_bootstrap
+    description: Recreates the default roles and bindings of Kubernetes itself.
+  - module: kuberevive.cluster.kubeadm_config
+    description: Reconstructs the ConfigMap kubeadm-config.
 extends_documentation_fragment:
   - kuberevive.cluster.step
 """
 
 EXAMPLES = r"""
-- name: Recreate missing objects of kubeadm
+# Run these on all control plane nodes. One of them creates the objects.
+- name: Let the kubelets renew their certificates again
   kuberevive.cluster.rbac_objects:
-  register: repair
+    objects: ["ClusterRoleBinding/kubeadm:node-autoapprove-certificate-rotation"]
 
-- name: Show what was changed, and where the earlier files are
-  ansible.builtin.debug:
-    msg:
-      changes: "{{ repair.lines }}"
-      saved_in: "{{ repair.backup | default('') }}"
-  when: repair is changed
-
-- name: Only check whether the node needs this repair
+- name: Recreate all missing objects of kubeadm, also those with which new nodes join
   kuberevive.cluster.rbac_objects:
-  check_mode: true
-  register: preview
-
-- name: Fail with the findings if it does
-  ansible.builtin.fail:
-    msg: "{{ preview.findings | map(attribute='summary') | join('; ') }}"
-  when: preview.findings | length > 0
+    allow: [rbac.join_access]
 """
 
 RETURN = r"""

@@ -6,9 +6,10 @@ from __future__ import annotations
 
 DOCUMENTATION = r"""
 module: run_end
-short_description: Release the cluster lock and remove old saved files
+short_description: (internal) Release the cluster lock and remove old saved files
 version_added: 1.0.0
 description:
+  - Internal. Only the roles of this collection call this module, and any release may change or remove it.
   - The first repair of a run locks the cluster on all control plane nodes that can be reached, so that no other run
     changes it at the same time. This module releases the lock. Without it, the lock expires after the time limit of
     the last step, and a run on the same machine ignores it as soon as this run has ended.

@@ -6,9 +6,10 @@ from __future__ import annotations
 
 DOCUMENTATION = r"""
 module: run_names
-short_description: Check that the nodes have the earlier runs which the operator has named
+short_description: (internal) Check that the nodes have the earlier runs which the operator has named
 version_added: 2.0.0
 description:
+  - Internal. Only the roles of this collection call this module, and any release may change or remove it.
   - Reads the journals of all reachable hosts of the play, if a run is named. Use it with C(run_once).
   - Warns of each consent C(backup.remove=RUN) in C(kuberevive_allow) whose run no node has.
 options:

@@ -6,9 +6,10 @@ from __future__ import annotations
 
 DOCUMENTATION = r"""
 module: settle
-short_description: Wait until the repaired components are healthy, and verify them
+short_description: (internal) Wait until the repaired components are healthy, and verify them
 version_added: 0.1.0
 description:
+  - Internal. Only the roles of this collection call this module, and any release may change or remove it.
   - On every node, waits until its kubelet is healthy. On control plane nodes, also until the local kube-apiserver is
     ready (at its own address, with its certificate verified), until the leases of kube-controller-manager,
     kube-scheduler and of every reachable node are renewed, and until those nodes are Ready.

@@ -6,9 +6,10 @@ from __future__ import annotations
 
 DOCUMENTATION = r"""
 module: step
-short_description: Run one step of the plan
+short_description: (internal) Run one step of the plan
 version_added: 1.0.0
 description:
+  - Internal. Only the roles of this collection call this module, and any release may change or remove it.
   - Runs a step of any kind that is a single shell script, as M(kuberevive.cluster.judge) planned it.
   - Each kind is documented in the module of the same name, for example M(kuberevive.cluster.swap_off), which
     does the same but only runs steps of that kind.

@@ -4,9 +4,10 @@ from __future__ import annotations
 
 DOCUMENTATION = r"""
 module: step_failed
-short_description: Record a failed repair for the report
+short_description: (internal) Record a failed repair for the report
 version_added: 0.1.0
 description:
+  - Internal. Only the roles of this collection call this module, and any release may change or remove it.
   - Used in the rescue of every layer's role, so that the repairs of other nodes continue.
   - Reads C(ansible_failed_task) and C(ansible_failed_result), which a rescue has.
 options:

@@ -10,6 +10,7 @@ from ansible.errors import AnsibleError
 
 from .._diagnose.common.node_gates import expected_down
 from .._inspect.boot.boot import BOOT
+from .._repair.choices.module_options import answer_to_options
 from .._repair.registry import KINDS, StepKind
 from .._repair.volume_gate import unseen_workers
 from .._report.choices import in_one_line
@@ -48,6 +49,9 @@ def repair(work: StepBase, task_vars: dict[str, Any]) -> dict[str, Any]:
         judgement, cluster = _evaluated(work, kind, Scope("module", groups, settings, host=host), task_vars)
         findings = [f for f in judgement.findings if (f.host, f.repair) == (host, kind.kind)]
         found = {"findings": [_shown(f) for f in findings]}
+        batch = [host] if work._task.run_once else task_vars.get("ansible_play_hosts_all") or [host]
+        if answer := answer_to_options(kind, host, cluster, judgement, batch):
+            return {"changed": False, "lines": [], **answer, **found}
         if refusal := next((r for r in judgement.refusals if (r.host, r.kind) == (host, kind.kind)), None):
             return {"failed": True, "changed": False, "msg": f"refused: {in_one_line(refusal, cluster)}", **found}
         if step := next((s for s in judgement.steps if (s.host, s.kind) == (host, kind.kind)), None):
@@ -115,7 +119,12 @@ def _apply(work: StepBase, step: Step, node: Node, judgement: Judgement, task_va
 def _options(kind: StepKind, args: dict[str, Any]) -> dict[str, Any]:
     """Translate the module's options into kuberevive_* variables."""
     known = {**{name: option.variable for name, option in kind.options.items()}, "allow": "kuberevive_allow"}
-    return {known[name]: typed(known[name], value) for name, value in args.items()}
+    options = {known[name]: typed(known[name], value) for name, value in args.items()}
+    for name, option in kind.options.items():
+        # An empty result of a template must not stand for "all".
+        if option.examine is not None and args.get(name) is not None and not options[option.variable]:
+            raise AnsibleError(f"{kind.kind}: the option {name} is empty: give it a value, or leave it out")
+    return options
 
 
 def _shown(finding: Finding) -> dict[str, str]:

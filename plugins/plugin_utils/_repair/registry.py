@@ -176,6 +176,11 @@ class Option:
     # Ansible's name of the type.
     kind: str
     doc: str
+    # For an option that names things of the cluster. The module calls this if the option is set, also without a
+    # finding. Raises Refuse for a wrong value. Returns why the value leaves nothing to repair, or "". Pure.
+    examine: Callable[[Node, Cluster], str] | None = None
+    # One host of the control plane makes this repair for the whole cluster.
+    is_of_cluster: bool = False
 
 
 @dataclass(frozen=True)

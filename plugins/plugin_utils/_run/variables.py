@@ -36,10 +36,10 @@ _PREFIX = "kuberevive_"
 VARIABLES = {
     _PREFIX + name: kind
     for kind, names in {
-        "list": "allow backup_recipients control_plane_groups etcd_groups expected_down storage_namespaces undo "
-        "worker_groups",
-        "bool": "anonymous_auth backup_images backup_needed canary_pods etcd_compare etcd_restore evidence renew_all "
-        "save_evidence shutdown_confirm shutdown_force",
+        "list": "allow backup_recipients control_plane_groups etcd_groups etcd_remove_members expected_down "
+        "rbac_objects renew_certificates storage_namespaces undo worker_groups",
+        "bool": "anonymous_auth backup_images backup_needed canary_pods etcd_compare etcd_restore evidence "
+        "kubelet_new_key renew_all save_evidence shutdown_confirm shutdown_force",
         "days": "renew_within",
         "seconds": "boot_seconds max_clock_skew settle_seconds",
         "count": "keep_runs",
@@ -51,9 +51,9 @@ VARIABLES = {
         "urls": "required_urls",
         # This kind has no reader: load_site_checks validates the definitions.
         "checks": "checks",
-        "text": "backup backup_endpoint backup_key break_lock etcd_snapshot fence_command fresh_snapshot inventory "
-        "known_hosts kubeconfig kubelet_config kubelet_kubeconfig manifests_dir pki_dir report_dir run runtime_socket "
-        "shutdown_back_on shutdown_within",
+        "text": "backup backup_endpoint backup_key break_lock encryption_source etcd_snapshot fence_command "
+        "fresh_snapshot inventory known_hosts kubeconfig kubelet_config kubelet_kubeconfig kubelet_server "
+        "manifests_dir pki_dir report_dir run runtime_socket shutdown_back_on shutdown_within",
     }.items()
     for name in names.split()
 }

@@ -13,6 +13,7 @@ from ..views.etcd_servers import uses_others
 
 __all__ = [
     "MANAGED",
+    "ONLY_THESE",
     "RENEW_WITHIN",
     "admin_copies",
     "authority_of",
@@ -20,9 +21,11 @@ __all__ = [
     "broken",
     "expires_with_its_ca",
     "is_key_of_signer",
+    "is_named",
     "is_not_yet_valid",
     "lost_admin_conf",
     "managed",
+    "names_of_certificate",
     "near_expiry",
     "needs_renewal",
     "refreshable",
@@ -42,6 +45,7 @@ _ROTATED = 0.92  # of its lifetime: kubelet renews between 70 and 90 %
 
 MANAGED = ("pair", "kubeconfig")
 _OF_ETCD = ("etcd-server", "etcd-peer", "etcd-healthcheck-client", "etcd-admin")
+ONLY_THESE = "kuberevive_renew_certificates"
 RENEW_WITHIN = 60  # days; the default of kuberevive_renew_within
 _FUTURE = timedelta(seconds=120)  # two clocks that are right may differ by less
 _ALWAYS = timedelta(days=20000)  # in seconds it fits 32 bits, which is all that an old openssl takes
@@ -71,6 +75,19 @@ def renew_within(cluster: Cluster) -> timedelta:
 def renew_within_on(node: Node, cluster: Cluster) -> timedelta:
     """Return the node's renewal threshold, which covers every certificate if the operator asked to renew all."""
     return _ALWAYS if node.name in cluster.renew_all else renew_within(cluster)
+
+
+def names_of_certificate(cert: Cert) -> set[str]:
+    """Return what an operator may call the certificate, in small letters: kubeadm's name, or that of its file."""
+    name = cert.name.lower()
+    stems = {name.removesuffix(".conf"), name.replace("etcd-", "etcd/", 1) if name.startswith("etcd-") else name}
+    return {name, cert.path.lower(), *stems, *(f"{stem}.crt" for stem in stems)}
+
+
+def is_named(cert: Cert, cluster: Cluster) -> bool:
+    """Tell whether the operator has named the certificate for a renewal, or has named none."""
+    words = cluster.settings.get(ONLY_THESE)
+    return not words or any(word.strip().lower() in names_of_certificate(cert) for word in words)
 
 
 def authority_of(cert: Cert) -> str:

@@ -16,6 +16,7 @@ from .certificates import (
     authority_of,
     authority_problem,
     broken,
+    is_named,
     is_not_yet_valid,
     managed,
     near_expiry,
@@ -156,6 +157,8 @@ def _expiry_verdict(node: Node, cluster: Cluster, within: timedelta, severity: S
     """Report the certificates that expire within that time. `what` follows their count in the summary."""
     facts, certs = facts_of(node, PkiFacts), managed(node)
     near = [c for c in certs if near_expiry(c, facts, cluster.now, within)]
+    if severity == "info":  # these do not expire soon, and are only reported because they will be renewed
+        near = [c for c in near if is_named(c, cluster)]
     if not near:
         return ok_if_inspected(node, certs)
     return Found(

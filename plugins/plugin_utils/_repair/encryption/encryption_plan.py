@@ -24,7 +24,8 @@ from ..apiserver.apiserver_plan import refuse_if_last_keys, restart_args
 from ..edits.hand_written import CONSENT
 from ..etcd.etcd_args import PeerArgs, peer_args
 from ..files.file_change import FileChange
-from ..registry import Case, Planned, Refuse, Restarts, StepKind, Undoing, critical, with_sh
+from ..registry import Case, Option, Planned, Refuse, Restarts, StepKind, Undoing, critical, with_sh
+from .wanted_source import SOURCE, check_source, wanted_source
 
 __all__ = ["PutArgs", "RewriteArgs", "SyncArgs"]
 
@@ -57,9 +58,10 @@ def _plan_sync(node: Node, cluster: Cluster, findings: tuple[Finding, ...]) -> P
     peer = etcd_membership.reference(cluster)
     if peer is None:
         raise Refuse(f"{no_reference(cluster)}, so the required snapshot cannot be taken")
-    put = _put_args(node, facts, facts.file.path, found.candidate, cluster)
-    args: SyncArgs = {**put, **peer_args(peer), "proven": to_plain(found.candidate)}
-    where = f"{found.candidate.path} of {found.candidate.host}"
+    source = wanted_source(found.candidate, cluster)
+    put = _put_args(node, facts, facts.file.path, source, cluster)
+    args: SyncArgs = {**put, **peer_args(peer), "proven": to_plain(source)}
+    where = f"{source.path} of {source.host}"
     return Planned(
         f"restore the encryption configuration of kube-apiserver on {node.name} from {where}, and restart it", args
     )
@@ -241,6 +243,15 @@ StepKind[SyncArgs](
     free="gives an API server the configuration that is proven to decrypt the records in etcd",
     files=_synced_files,
     undo=Undoing("never", "an API server with the earlier configuration could not decrypt all records"),
+    options={
+        "source": Option(
+            SOURCE,
+            "str",
+            "The control plane node whose configuration is copied, by its name in the inventory. Refused unless the "
+            "records in etcd prove that configuration right. By default, any node with the proven one.",
+            check_source,
+        )
+    },
     doc="""Restore the encryption configuration of an API server that decrypts the records in etcd.
 
 Fetches the configuration from the control plane node whose keys decrypt the records, encrypted for a temporary

@@ -24,6 +24,7 @@ from ..edits.hand_written import CONSENT, need_consent
 from ..etcd.etcd_start import StartArgs
 from ..files.file_change import FileChange, edited
 from ..registry import Planned, Refuse
+from .certificates.wanted_server import wanted_server
 
 __all__ = [
     "KubeconfigArgs",
@@ -55,7 +56,9 @@ def plan_kubeconfig(node: Node, cluster: Cluster, findings: tuple[Finding, ...])
     if why:
         raise Refuse(why)
     path = kubelet.kubeconfig.path if kubelet.kubeconfig else node.layout.kubelet_conf
-    for source, server, authority in _cluster_entries(node, cluster):
+    wanted = wanted_server(node, cluster)
+    for source, their_server, authority in _cluster_entries(node, cluster):
+        server = wanted or their_server
         if server and authority:
             args: KubeconfigArgs = {"path": path, "server": server}
             sh = {
@@ -65,7 +68,8 @@ def plan_kubeconfig(node: Node, cluster: Cluster, findings: tuple[Finding, ...])
                 "pem": kubelet.current_pem,
                 "may_replace": allows_unshown(cluster, CONSENT, "kubelet_kubeconfig", node.name),
             }
-            title = f"recreate {path} with the server and CA of {source} and this node's certificate"
+            taken = f"the server {wanted}, the CA of {source}" if wanted else f"the server and CA of {source}"
+            title = f"recreate {path} with {taken} and this node's certificate"
             return Planned(title + (", even if the file was edited by hand" if sh["may_replace"] else ""), args, sh=sh)
     raise Refuse("no other node has a kubelet kubeconfig to copy the server and CA from")
 

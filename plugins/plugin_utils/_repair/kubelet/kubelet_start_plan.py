@@ -17,9 +17,16 @@ from ...model import LAYERS, Args_co, Cluster, Finding, Node, facts_of
 from ..apiserver.apiserver_plan import loopback
 from ..etcd.etcd_start import StartArgs, check_etcd_start, start_args, unheld
 from ..files.file_change import moved_away, new_text
-from ..registry import Case, PathsArgs, Plan, Planned, Refuse, Restarts, StepKind, Undoing, critical, guarded
+from ..registry import Case, Option, PathsArgs, Plan, Planned, Refuse, Restarts, StepKind, Undoing, critical, guarded
 from ..runtime.runtime_plan import plan_database
-from .certificates.kubelet_credential import CredentialArgs, credential_files, effect_credential, plan_credential
+from .certificates.kubelet_credential import (
+    NEW_KEY,
+    CredentialArgs,
+    credential_files,
+    effect_credential,
+    plan_credential,
+)
+from .certificates.wanted_server import SERVER, check_server
 from .host_name import HostNameArgs, effect_host_name, host_name_files, plan_host_name
 from .kubelet import (
     KubeconfigArgs,
@@ -277,6 +284,16 @@ _WhileStopped[KubeconfigArgs](
     free="recreates the kubelet's lost or damaged kubeconfig",
     files=kubeconfig_files,
     undo=Undoing("if_named", "the kubelet would not start"),
+    options={
+        "server": Option(
+            SERVER,
+            "str",
+            "The API server that the new file names, as a URL or as a control plane node of the inventory. It must be "
+            "the server of another kubelet or of admin.conf, or an API server's own address, and the cluster's CA must "
+            "verify it. By default, the server of another node.",
+            check_server,
+        )
+    },
     doc="""Recreate the kubelet's kubeconfig.
 
 Recreates a missing, empty or damaged kubelet.conf from public data - the server and CA from the kubeconfig of another
@@ -308,6 +325,14 @@ _WhileStopped[CredentialArgs](
     free="gives the kubelet a certificate for the node that it already is",
     files=credential_files,
     undo=Undoing("never", "the cluster did not accept the earlier credentials"),
+    options={
+        "new_key": Option(
+            NEW_KEY,
+            "bool",
+            "Issues a certificate for a new key even if the node has an older certificate that is still valid. A "
+            "credential that needs no repair is not replaced.",
+        )
+    },
     doc="""Issue a new client certificate for a kubelet.
 
 The node generates a key, which never leaves it, and a CSR. A control plane node with the CA key signs the CSR if it is

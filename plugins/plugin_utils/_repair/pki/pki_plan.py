@@ -12,6 +12,7 @@ from ..._diagnose.common.node_gates import clock_problem, max_skew
 from ..._diagnose.common.sizes import counted
 from ..._diagnose.pki.certificate_names import copied_from, is_foreign, missing_names
 from ..._diagnose.pki.certificates import (
+    ONLY_THESE,
     authority_of,
     authority_problem,
     broken,
@@ -40,6 +41,7 @@ from ..etcd.etcd_start import unheld_of_etcd
 from ..files.file_change import FileChange
 from ..registry import Case, Option, PathsArgs, Planned, Refuse, StepKind, Undoing, Visits
 from .certificate_rows import days_of, new_names, renewed_files, request_of, rows_of
+from .wanted_certificates import named_certificates
 
 _USERS = "pki.user_kubeconfig"
 _ADMIN = "pki.admin_conf_missing"  # the finding, and its consent
@@ -68,18 +70,17 @@ class RenewArgs(_SigningArgs):
 def _plan_renew(node: Node, cluster: Cluster, findings: tuple[Finding, ...]) -> Planned[RenewArgs]:
     node = _with_admin_conf(node) if any(f.code == _ADMIN for f in findings) else node
     facts, now = facts_of(node, PkiFacts), cluster.now
-    within = renew_within_on(node, cluster)
-    lacking = missing_names(node, cluster)
-    wanted = [
-        c for c in managed(node) if needs_renewal(c, facts, now, within) or c.name in lacking or is_foreign(c, node)
-    ]
+    due = _due(node, cluster)
+    wanted = named_certificates(due, cluster)
+    if due and not wanted:
+        raise Refuse(f"{ONLY_THESE} leaves out {', '.join(c.name for c in due)}")
     rows, refused = rows_of(node, cluster)
     problems = {c.name: refused[c.name].reason for c in wanted if c.name in refused}
     doable = [c for c in wanted if c.name in rows]
     if not doable:
         why = "; ".join(dict.fromkeys(problems.values())) or "no certificate needs renewal any more"
         raise Refuse(why, later=any(refused[name].later for name in problems))
-    whole = len(doable) > _FEW and not refused
+    whole = len(doable) > _FEW and not refused and not cluster.settings.get(ONLY_THESE)
     chosen = list(managed(node)) if whole else doable
     added = {c.name: new for c in chosen if (new := new_names(c, node, cluster))}
     names = (
@@ -119,6 +120,27 @@ def _plan_renew(node: Node, cluster: Cluster, findings: tuple[Finding, ...]) -> 
         "unheld": unheld_of_etcd(node, cluster) if {c.name for c in chosen} & {"etcd-server", "etcd-peer"} else "",
     }
     return Planned(title, args, sh=sh)
+
+
+def _due(node: Node, cluster: Cluster) -> list[Cert]:
+    """Return the node's certificates that need a renewal."""
+    facts, within, lacking = facts_of(node, PkiFacts), renew_within_on(node, cluster), missing_names(node, cluster)
+    return [
+        cert
+        for cert in managed(node)
+        if needs_renewal(cert, facts, cluster.now, within) or cert.name in lacking or is_foreign(cert, node)
+    ]
+
+
+def _why_no_renewal(node: Node, cluster: Cluster) -> str:
+    """Say that none of the named certificates needs a renewal on the node, or return ""."""
+    if node.pki is None:
+        return ""
+    due = _due(_with_admin_conf(node), cluster)
+    if named_certificates(due, cluster):
+        return ""
+    others = f"; due, but not named: {', '.join(cert.name for cert in due)}" if due else ""
+    return f"none of the named certificates is due{others}"
 
 
 def _with_admin_conf(node: Node) -> Node:
@@ -326,6 +348,13 @@ StepKind[RenewArgs](
             "kuberevive_renew_within", "str", "Renews certificates that expire within this time, such as V(60d)."
         ),
         "all": Option("kuberevive_renew_all", "bool", "Also renews all other certificates, once per run."),
+        "certificates": Option(
+            ONLY_THESE,
+            "list",
+            "Renews only these certificates, if they are due or O(all) is set. Write the names of C(kubeadm certs "
+            "check-expiration), such as V(apiserver), V(etcd-peer) or V(admin.conf), or the paths of their files.",
+            _why_no_renewal,
+        ),
     },
     visits=Visits(own=_LATER),
     free="renews kubeadm's certificates with the same CA, subject and rights",

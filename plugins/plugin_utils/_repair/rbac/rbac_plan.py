@@ -17,7 +17,8 @@ from ..._inspect.rbac.rbac_defaults import Meaning
 from ..._inspect.text.flags import flag_values
 from ...model import Cluster, Finding, Node
 from ..apiserver.apiserver_plan import asking_args, common_server, refuse_if_last_keys, restart_args
-from ..registry import Case, Planned, Refuse, Restarts, StepKind, Undoing, critical
+from ..registry import Case, Option, Planned, Refuse, Restarts, StepKind, Undoing, critical
+from .wanted_objects import ONLY_OBJECTS, wanted_objects, why_no_object
 
 __all__ = ["KubeadmArgs", "admin_args"]
 
@@ -109,8 +110,11 @@ def _plan_autoupdate(node: Node, cluster: Cluster, findings: tuple[Finding, ...]
 
 def _plan_objects(node: Node, cluster: Cluster, findings: tuple[Finding, ...]) -> Planned:
     seen, args = _view(cluster), admin_args(node, cluster)
-    keys = [key for key in seen.kubeadm if not key.startswith("ConfigMap ")]
-    maps = [key.partition(" ")[2] for key in seen.kubeadm if key.startswith("ConfigMap ")]
+    wanted = wanted_objects(seen, cluster)
+    if seen.kubeadm and not wanted:
+        raise Refuse(f"{ONLY_OBJECTS} leaves out {short_list(seen.kubeadm)}")
+    keys = [key for key in wanted if not key.startswith("ConfigMap ")]
+    maps = [key.partition(" ")[2] for key in wanted if key.startswith("ConfigMap ")]
     kubelet_map = next((name.partition("/")[2] for name in maps if name != _INFO), "")
     args.update(
         paths=[_path(key).rpartition("/")[0] for key in keys],
@@ -120,7 +124,7 @@ def _plan_objects(node: Node, cluster: Cluster, findings: tuple[Finding, ...]) -
         kubelet_map=kubelet_map,
         kubelet_config=node.kubelet.config.path if node.kubelet and node.kubelet.config else "",
     )
-    names = tuple(dict.fromkeys(key.partition(" ")[2] for key in seen.kubeadm))
+    names = tuple(dict.fromkeys(key.partition(" ")[2] for key in wanted))
     return Planned(f"recreate objects of kubeadm: {short_list(names)}", args)
 
 
@@ -244,6 +248,17 @@ StepKind(
         "if_named",
         "nodes could not join, or kubelets could not renew their certificates",
     ),
+    options={
+        "objects": Option(
+            ONLY_OBJECTS,
+            "list",
+            "Recreates only these objects, each as NAME, NAMESPACE/NAME, KIND/NAME or KIND/NAMESPACE/NAME. A name "
+            "alone stands for a role and its binding. Those that let anonymous requests or new nodes in still need the "
+            "consent C(rbac.join_access).",
+            why_no_object,
+            is_of_cluster=True,
+        )
+    },
     doc="""Recreate missing objects of kubeadm.
 
 Recreates the missing roles, bindings and ConfigMaps that kubeadm creates in a new cluster of the same version.

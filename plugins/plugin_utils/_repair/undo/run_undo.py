@@ -11,6 +11,7 @@ from dataclasses import replace
 from typing import Any, TypedDict, cast
 
 from ..._diagnose.common.node_gates import exclusion
+from ..._diagnose.pki.certificates import ONLY_THESE
 from ..._inspect.etcd.etcd_gateway import coded
 from ...model import Cluster, Node, Step
 from .. import registry
@@ -213,7 +214,7 @@ def carry_out(work: Work, title: str, run: str, undo: Undo, cluster: Cluster) ->
 
 def _certificates(work: Work, step: Step[UndoArgs], cluster: Cluster) -> Iterator[Part]:
     """Restore the earlier certificates through certs_renew, which verifies them."""
-    everything = replace(cluster, renew_all=frozenset({step.host}))
+    everything = replace(cluster, renew_all=frozenset({step.host}), settings={**cluster.settings, ONLY_THESE: []})
     try:
         planned = registry.KINDS[CERTIFICATES].plan(cluster.node(step.host), everything, ())
     except registry.Refuse as no:

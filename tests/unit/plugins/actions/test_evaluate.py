@@ -79,6 +79,7 @@ class Replay:
         """Return the result of the task in check mode, and the steps that it would apply."""
         self.action = action = step.ActionModule.__new__(step.ActionModule)
         action._task = SimpleNamespace(action=f"kuberevive.cluster.{kind}", args=options, check_mode=True, diff=False)
+        action._task.run_once = False
         action._templar = SimpleNamespace(template=lambda value: value)
         variables = {"inventory_hostname": host, "groups": self.groups, "ansible_version": {"full": "2.19.0"}}
         variables["ansible_play_hosts_all"] = [node.name for node in self.recorded.hosts]

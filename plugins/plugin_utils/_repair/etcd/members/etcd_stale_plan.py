@@ -10,15 +10,18 @@ from ...._diagnose.views import etcd_membership as view
 from ...._inspect.etcd.etcd import EtcdFacts
 from ....model import Cluster, Finding, Node, facts_of
 from ...lists import need_lists
-from ...registry import Case, Planned, Refuse, StepKind, Undoing
+from ...registry import Case, Option, Planned, Refuse, StepKind, Undoing
 from ..etcd_args import MemberArgs, member_args
+from .wanted_members import MEMBERS, wanted_entries, why_no_removal
 
 __all__: list[str] = []
 
 
 def _plan_stale(node: Node, cluster: Cluster, findings: tuple[Finding, ...]) -> Planned[MemberArgs]:
-    entries = stale_entries(cluster)
+    entries = wanted_entries(cluster)
     count = view.quorum(cluster)
+    if not entries and stale_entries(cluster):
+        raise Refuse(f"{MEMBERS} does not name this entry")
     if not entries:
         raise Refuse("the etcd member list no longer has such an entry")
     need_lists(cluster, "nodes")
@@ -65,6 +68,17 @@ StepKind[MemberArgs](
     _removed,
     answers=(Case("etcd.member_stale_entry", consent="etcd.member_stale_entry", asks=_is_unexpected),),
     undo=Undoing("never", "the entry that it removed had no host"),
+    options={
+        "members": Option(
+            MEMBERS,
+            "list",
+            "Removes only these members. Write the name or the ID that C(etcdctl member list) shows, or a host of the "
+            "inventory. A member that is not known to be dead is refused, and one that is not listed counts as "
+            "removed.",
+            why_no_removal,
+            is_of_cluster=True,
+        )
+    },
     doc="""Remove entries without a host from the etcd member list.
 
 Also of a control plane node that the consent C(host.gone=HOST) names: it is unreachable, and will not come back.

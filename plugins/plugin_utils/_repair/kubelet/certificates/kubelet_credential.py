@@ -18,8 +18,15 @@ from ....model import Cluster, Finding, Node, facts_of
 from ...files.file_change import FileChange, moved_away
 from ...registry import Planned, Refuse
 
-__all__ = ["CredentialArgs", "credential_files", "effect_credential", "plan_credential"]
+__all__ = [
+    "NEW_KEY",
+    "CredentialArgs",
+    "credential_files",
+    "effect_credential",
+    "plan_credential",
+]
 
+NEW_KEY = "kuberevive_kubelet_new_key"
 _HOUR = 3600  # seconds
 _DAYS = 365
 
@@ -57,7 +64,7 @@ def plan_credential(node: Node, cluster: Cluster, findings: tuple[Finding, ...])
     if not kubelet.ca_public:
         where = kubelet.ca.path if kubelet.ca else "the certificate of the cluster CA"
         raise Refuse(f"{where} cannot be read on {node.name}, so a new certificate could not be verified")
-    spare = _spare(kubelet, name, cluster)
+    spare = None if cluster.settings.get(NEW_KEY) else _spare(kubelet, name, cluster)
     if spare:
         return Planned(
             f"use the older client certificate {spare.path}, which is still valid", {**args, "relink": spare.path}
