@@ -19,7 +19,10 @@ EXAMPLES = {
     all: true
 """,
     "kubelet_kubeconfig": """
-- name: Recreate a lost kubelet.conf, with the load balancer as its server
+- name: Recreate a lost kubelet.conf, with the server that the other nodes use
+  kuberevive.cluster.kubelet_kubeconfig:
+
+- name: Or recreate it with the load balancer as its server
   kuberevive.cluster.kubelet_kubeconfig:
     server: https://api.example.com:6443
 
@@ -36,7 +39,11 @@ EXAMPLES = {
 """,
     "etcd_stale_remove": """
 # Run these on all control plane nodes. One of them changes the member list.
-- name: Remove a member whose machine is no longer in the inventory
+- name: Remove all dead members whose machines are no longer in the inventory
+  kuberevive.cluster.etcd_stale_remove:
+    allow: [etcd.member_stale_entry]
+
+- name: Remove only one of them
   kuberevive.cluster.etcd_stale_remove:
     members: [8e9e05c52164694d]
     allow: [etcd.member_stale_entry]

@@ -81,7 +81,7 @@ def specifications() -> dict[Path, str]:
                 entries[name]["options"] = _options(role, kinds, entries[name]["options"])
         if role in _MENTIONED and _MENTIONED[role] not in entries["main"].setdefault("description", []):
             entries["main"]["description"].append(_MENTIONED[role])
-        made[path] = _HEAD + yaml.dump(document, Dumper=_Dumper, sort_keys=False, width=140)
+        made[path] = _HEAD + yaml.dump(document, Dumper=_Dumper, sort_keys=False, width=110)
     return made
 
 

@@ -41,7 +41,11 @@ extends_documentation_fragment:
 
 EXAMPLES = r"""
 # Run these on all control plane nodes. One of them changes the member list.
-- name: Remove a member whose machine is no longer in the inventory
+- name: Remove all dead members whose machines are no longer in the inventory
+  kuberevive.cluster.etcd_stale_remove:
+    allow: [etcd.member_stale_entry]
+
+- name: Remove only one of them
   kuberevive.cluster.etcd_stale_remove:
     members: [8e9e05c52164694d]
     allow: [etcd.member_stale_entry]

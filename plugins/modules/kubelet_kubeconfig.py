@@ -42,7 +42,10 @@ extends_documentation_fragment:
 """
 
 EXAMPLES = r"""
-- name: Recreate a lost kubelet.conf, with the load balancer as its server
+- name: Recreate a lost kubelet.conf, with the server that the other nodes use
+  kuberevive.cluster.kubelet_kubeconfig:
+
+- name: Or recreate it with the load balancer as its server
   kuberevive.cluster.kubelet_kubeconfig:
     server: https://api.example.com:6443
 

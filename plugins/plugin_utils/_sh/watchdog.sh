@@ -2,7 +2,7 @@
 # Runs a repair (kr_step) and ends it KR_LIMIT seconds after its start or its last kr_progress: a process that hangs on
 # a dead disk fails this step, not the run.
 # KR_HUNG: seconds after which a process that only waits for a disk counts as hanging.
-# Process tree: sh -s > the two relays, kr_supervise > kr_step and the timer.
+# Process tree: sh -s > the two relays, kr_steer > kr_step and the timer.
 
 # kr_left_of PID…: print the PIDs that are still running.
 kr_left_of() { for kr_g in "$@"; do kr_is_running "$kr_g" && echo "$kr_g"; done; }
@@ -66,8 +66,8 @@ kr_overdue() {
   [ -z "$kr_at" ] || printf '@did these processes do not exit, not even after KILL: %s\n' "$kr_at"
 }
 
-# kr_supervise: run the step and its timer, and print the exit code. Signals are forwarded as TERM, so the step's trap runs.
-kr_supervise() {
+# kr_steer: run the step and its timer, and print the exit code. Signals are forwarded as TERM, so the step's trap runs.
+kr_steer() {
   kr_late=''
   trap 'kr_late="did not finish within $KR_LIMIT s"' USR1
   trap 'kr_late="made no progress for $KR_HUNG s"' USR2
@@ -110,4 +110,4 @@ kr_relay_errors() {
 # Both relays quit at the end mark. No child inherits the channel's stdout or stderr, so a stuck child cannot keep the
 # channel open; that needs exec, because redirecting only the function would leave copies in every child. Descriptor 5
 # has the data that follows the script; 8 takes progress, wherever a step has redirected its errors.
-{ ( exec 5<&0 </dev/null 2>&1 8>&1 >&3 3>&-; kr_supervise ) | { exec >&2 3>&-; kr_relay_errors; }; } 3>&1 | sed '/^@end$/q'
+{ ( exec 5<&0 </dev/null 2>&1 8>&1 >&3 3>&-; kr_steer ) | { exec >&2 3>&-; kr_relay_errors; }; } 3>&1 | sed '/^@end$/q'

@@ -9,19 +9,21 @@ argument_specs:
     options:
       kuberevive_anonymous_auth:
         description:
-          - Whether the repair of the API server's probes allows all anonymous requests again, instead of only those for health endpoints.
+          - Whether the repair of the API server's probes allows all anonymous requests again, instead of only those
+            for health endpoints.
         type: bool
         default: false
       kuberevive_fresh_snapshot:
         description:
-          - Path of an etcd snapshot of the last ten minutes. A repair that must first save etcd's data uses it, and needs no room for a new one.
+          - Path of an etcd snapshot of the last ten minutes. A repair that must first save etcd's data uses it,
+            and needs no room for a new one.
         type: raw
       kuberevive_allow:
         description:
           - The consents that you give.
-          - 'These matter to the repairs of this entry point: C(apiserver.encryption_keys_lost), C(config.revert), C(etcd.key_delete), C(host.gone=HOST),
-            C(kubelet.manifest_shadowed), C(node.end_maintenance), C(node.register), C(node.restart_kubelet), C(pki.loaded_before_renewal), C(repair.apply=apiserver_probes),
-            C(volume.wrong_disk=HOST:VOLUME).'
+          - 'These matter to the repairs of this entry point: C(apiserver.encryption_keys_lost), C(config.revert),
+            C(etcd.key_delete), C(host.gone=HOST), C(kubelet.manifest_shadowed), C(node.end_maintenance), C(node.register),
+            C(node.restart_kubelet), C(pki.loaded_before_renewal), C(repair.apply=apiserver_probes), C(volume.wrong_disk=HOST:VOLUME).'
         type: list
         elements: str
       kuberevive_accept:
@@ -39,7 +41,8 @@ argument_specs:
         type: raw
       kuberevive_backup:
         description:
-          - Directory of the backups, or C(s3://BUCKET/PREFIX). Several clusters can share it. To read one particular backup, name its archive.
+          - Directory of the backups, or C(s3://BUCKET/PREFIX). Several clusters can share it. To read one particular
+            backup, name its archive.
           - 'Default: C(~/kuberevive-backups).'
         type: raw
       kuberevive_backup_key:
@@ -107,7 +110,8 @@ argument_specs:
     short_description: Install the encryption configuration that decrypts the records in etcd
     author: The Kuberevive engineers
     description:
-      - Inspects the control plane nodes, tries every known key on the records, and runs the due repairs of encryption at rest.
+      - Inspects the control plane nodes, tries every known key on the records, and runs the due repairs of encryption
+        at rest.
     options:
       kuberevive_encryption_source:
         description:
@@ -116,13 +120,14 @@ argument_specs:
         type: raw
       kuberevive_fresh_snapshot:
         description:
-          - Path of an etcd snapshot of the last ten minutes. A repair that must first save etcd's data uses it, and needs no room for a new one.
+          - Path of an etcd snapshot of the last ten minutes. A repair that must first save etcd's data uses it,
+            and needs no room for a new one.
         type: raw
       kuberevive_allow:
         description:
           - The consents that you give.
-          - 'These matter to the repairs of this entry point: C(apiserver.encryption_config_not_loaded), C(apiserver.encryption_flag), C(apiserver.encryption_keys_lost),
-            C(apiserver.encryption_mixed_keys), C(config.revert).'
+          - 'These matter to the repairs of this entry point: C(apiserver.encryption_config_not_loaded), C(apiserver.encryption_flag),
+            C(apiserver.encryption_keys_lost), C(apiserver.encryption_mixed_keys), C(config.revert).'
         type: list
         elements: str
         default: []
@@ -141,7 +146,8 @@ argument_specs:
         type: raw
       kuberevive_backup:
         description:
-          - Directory of the backups, or C(s3://BUCKET/PREFIX). Several clusters can share it. To read one particular backup, name its archive.
+          - Directory of the backups, or C(s3://BUCKET/PREFIX). Several clusters can share it. To read one particular
+            backup, name its archive.
           - 'Default: C(~/kuberevive-backups).'
         type: raw
       kuberevive_backup_key:

@@ -14,26 +14,30 @@ argument_specs:
         elements: str
       kuberevive_etcd_compare:
         description:
-          - Whether the data of the etcd members is compared however large it is, even if no member was started within the last day.
+          - Whether the data of the etcd members is compared however large it is, even if no member was started
+            within the last day.
           - 'Default: C(false).'
         type: raw
       kuberevive_etcd_snapshot:
         description:
-          - Path of a snapshot on a control plane node. It is restored, with your consent, if no member has usable data or if you run C(restore-etcd.yml).
+          - Path of a snapshot on a control plane node. It is restored, with your consent, if no member has usable
+            data or if you run C(restore-etcd.yml).
           - 'Default: searched in the usual directories.'
         type: raw
       kuberevive_fresh_snapshot:
         description:
-          - Path of an etcd snapshot of the last ten minutes. A repair that must first save etcd's data uses it, and needs no room for a new one.
+          - Path of an etcd snapshot of the last ten minutes. A repair that must first save etcd's data uses it,
+            and needs no room for a new one.
         type: raw
       kuberevive_allow:
         description:
           - The consents that you give.
-          - 'These matter to the repairs of this entry point: C(backup.restore=TIME), C(config.revert), C(etcd.claims_emptied), C(etcd.data_corrupt),
-            C(etcd.data_dir_empty), C(etcd.member_data_lost), C(etcd.member_stale_entry), C(etcd.objects_unprotected), C(etcd.pods_unseen), C(etcd.quorum_restore=HOST),
-            C(etcd.quota_raise), C(etcd.snapshot_damaged), C(etcd.snapshot_foreign), C(etcd.snapshot_restore=HOST:PATH), C(etcd.start_empty),
-            C(host.gone=HOST), C(node.end_maintenance), C(node.register), C(node.restart_kubelet), C(pki.ca_renew_same_key), C(pki.new_keys),
-            C(volume.wrong_disk=HOST:VOLUME).'
+          - 'These matter to the repairs of this entry point: C(backup.restore=TIME), C(config.revert), C(etcd.claims_emptied),
+            C(etcd.data_corrupt), C(etcd.data_dir_empty), C(etcd.member_data_lost), C(etcd.member_stale_entry),
+            C(etcd.objects_unprotected), C(etcd.pods_unseen), C(etcd.quorum_restore=HOST), C(etcd.quota_raise),
+            C(etcd.snapshot_damaged), C(etcd.snapshot_foreign), C(etcd.snapshot_restore=HOST:PATH), C(etcd.start_empty),
+            C(host.gone=HOST), C(node.end_maintenance), C(node.register), C(node.restart_kubelet), C(pki.ca_renew_same_key),
+            C(pki.new_keys), C(volume.wrong_disk=HOST:VOLUME).'
         type: list
         elements: str
         default: []
@@ -52,7 +56,8 @@ argument_specs:
         type: raw
       kuberevive_backup:
         description:
-          - Directory of the backups, or C(s3://BUCKET/PREFIX). Several clusters can share it. To read one particular backup, name its archive.
+          - Directory of the backups, or C(s3://BUCKET/PREFIX). Several clusters can share it. To read one particular
+            backup, name its archive.
           - 'Default: C(~/kuberevive-backups).'
         type: raw
       kuberevive_backup_key:
@@ -122,23 +127,26 @@ argument_specs:
     options:
       kuberevive_etcd_compare:
         description:
-          - Whether the data of the etcd members is compared however large it is, even if no member was started within the last day.
+          - Whether the data of the etcd members is compared however large it is, even if no member was started
+            within the last day.
           - 'Default: C(false).'
         type: raw
       kuberevive_etcd_snapshot:
         description:
-          - Path of a snapshot on a control plane node. It is restored, with your consent, if no member has usable data or if you run C(restore-etcd.yml).
+          - Path of a snapshot on a control plane node. It is restored, with your consent, if no member has usable
+            data or if you run C(restore-etcd.yml).
           - 'Default: searched in the usual directories.'
         type: raw
       kuberevive_fresh_snapshot:
         description:
-          - Path of an etcd snapshot of the last ten minutes. A repair that must first save etcd's data uses it, and needs no room for a new one.
+          - Path of an etcd snapshot of the last ten minutes. A repair that must first save etcd's data uses it,
+            and needs no room for a new one.
         type: raw
       kuberevive_allow:
         description:
           - The consents that you give.
-          - 'These matter to the repairs of this entry point: C(etcd.data_inconsistent=HOST), C(etcd.data_not_kept), C(node.end_maintenance),
-            C(node.register), C(node.restart_kubelet), C(volume.wrong_disk=HOST:VOLUME).'
+          - 'These matter to the repairs of this entry point: C(etcd.data_inconsistent=HOST), C(etcd.data_not_kept),
+            C(node.end_maintenance), C(node.register), C(node.restart_kubelet), C(volume.wrong_disk=HOST:VOLUME).'
         type: list
         elements: str
         default: []
@@ -157,7 +165,8 @@ argument_specs:
         type: raw
       kuberevive_backup:
         description:
-          - Directory of the backups, or C(s3://BUCKET/PREFIX). Several clusters can share it. To read one particular backup, name its archive.
+          - Directory of the backups, or C(s3://BUCKET/PREFIX). Several clusters can share it. To read one particular
+            backup, name its archive.
           - 'Default: C(~/kuberevive-backups).'
         type: raw
       kuberevive_backup_key:

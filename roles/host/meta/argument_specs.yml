@@ -10,10 +10,11 @@ argument_specs:
       kuberevive_allow:
         description:
           - The consents that you give.
-          - 'These matter to the repairs of this entry point: C(boot.edit), C(host.address_changed), C(host.addresses_move), C(host.clock_set),
-            C(host.delete_files), C(host.kernel_setting), C(host.module_load), C(host.run_enlarge), C(host.unit_limit), C(kubelet.copy_secret_file),
-            C(network.open_firewall), C(network.open_path), C(network.open_ports), C(node.end_maintenance), C(repair.apply=bridge_netfilter),
-            C(repair.apply=ip_forward), C(repair.apply=service_start), C(repair.apply=swap_off).'
+          - 'These matter to the repairs of this entry point: C(boot.edit), C(host.address_changed), C(host.addresses_move),
+            C(host.clock_set), C(host.delete_files), C(host.kernel_setting), C(host.module_load), C(host.run_enlarge),
+            C(host.unit_limit), C(kubelet.copy_secret_file), C(network.open_firewall), C(network.open_path), C(network.open_ports),
+            C(node.end_maintenance), C(repair.apply=bridge_netfilter), C(repair.apply=ip_forward), C(repair.apply=service_start),
+            C(repair.apply=swap_off).'
         type: list
         elements: str
       kuberevive_accept:
@@ -31,7 +32,8 @@ argument_specs:
         type: raw
       kuberevive_backup:
         description:
-          - Directory of the backups, or C(s3://BUCKET/PREFIX). Several clusters can share it. To read one particular backup, name its archive.
+          - Directory of the backups, or C(s3://BUCKET/PREFIX). Several clusters can share it. To read one particular
+            backup, name its archive.
           - 'Default: C(~/kuberevive-backups).'
         type: raw
       kuberevive_backup_key:
@@ -102,8 +104,8 @@ argument_specs:
       kuberevive_allow:
         description:
           - The consents that you give.
-          - 'These matter to the repairs of this entry point: C(backup.restore=TIME), C(host.addresses_move), C(kubelet.manifest_generated), C(node.rebuild=HOST),
-            C(pki.admin_conf_missing), C(pki.new_keys).'
+          - 'These matter to the repairs of this entry point: C(backup.restore=TIME), C(host.addresses_move), C(kubelet.manifest_generated),
+            C(node.rebuild=HOST), C(pki.admin_conf_missing), C(pki.new_keys).'
         type: list
         elements: str
       kuberevive_accept:
@@ -121,7 +123,8 @@ argument_specs:
         type: raw
       kuberevive_backup:
         description:
-          - Directory of the backups, or C(s3://BUCKET/PREFIX). Several clusters can share it. To read one particular backup, name its archive.
+          - Directory of the backups, or C(s3://BUCKET/PREFIX). Several clusters can share it. To read one particular
+            backup, name its archive.
           - 'Default: C(~/kuberevive-backups).'
         type: raw
       kuberevive_backup_key:
@@ -209,7 +212,8 @@ argument_specs:
         type: raw
       kuberevive_backup:
         description:
-          - Directory of the backups, or C(s3://BUCKET/PREFIX). Several clusters can share it. To read one particular backup, name its archive.
+          - Directory of the backups, or C(s3://BUCKET/PREFIX). Several clusters can share it. To read one particular
+            backup, name its archive.
           - 'Default: C(~/kuberevive-backups).'
         type: raw
       kuberevive_backup_key:

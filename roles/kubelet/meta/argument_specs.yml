@@ -9,7 +9,8 @@ argument_specs:
     options:
       kuberevive_kubelet_new_key:
         description:
-          - Whether a kubelet whose credential is repaired gets a new key, even if it has an older certificate that is still valid.
+          - Whether a kubelet whose credential is repaired gets a new key, even if it has an older certificate that
+            is still valid.
           - 'Default: C(false).'
         type: raw
       kuberevive_kubelet_server:
@@ -25,9 +26,10 @@ argument_specs:
       kuberevive_allow:
         description:
           - The consents that you give.
-          - 'These matter to the repairs of this entry point: C(config.connection), C(config.revert), C(kubelet.cgroup_outdated), C(kubelet.checkpoint_broken),
-            C(kubelet.copy_secret_file), C(kubelet.manifest_generated), C(kubelet.manifest_missing), C(kubelet.upgrade_undo), C(node.end_maintenance),
-            C(node.register), C(node.restart_kubelet), C(repair.apply=host_name), C(repair.apply=hosts_entry), C(runtime.layer_damaged), C(volume.wrong_disk=HOST:VOLUME).'
+          - 'These matter to the repairs of this entry point: C(config.connection), C(config.revert), C(kubelet.cgroup_outdated),
+            C(kubelet.checkpoint_broken), C(kubelet.copy_secret_file), C(kubelet.manifest_generated), C(kubelet.manifest_missing),
+            C(kubelet.upgrade_undo), C(node.end_maintenance), C(node.register), C(node.restart_kubelet), C(repair.apply=host_name),
+            C(repair.apply=hosts_entry), C(runtime.layer_damaged), C(volume.wrong_disk=HOST:VOLUME).'
         type: list
         elements: str
       kuberevive_accept:
@@ -45,7 +47,8 @@ argument_specs:
         type: raw
       kuberevive_backup:
         description:
-          - Directory of the backups, or C(s3://BUCKET/PREFIX). Several clusters can share it. To read one particular backup, name its archive.
+          - Directory of the backups, or C(s3://BUCKET/PREFIX). Several clusters can share it. To read one particular
+            backup, name its archive.
           - 'Default: C(~/kuberevive-backups).'
         type: raw
       kuberevive_backup_key:
@@ -123,7 +126,8 @@ argument_specs:
       kuberevive_allow:
         description:
           - The consents that you give.
-          - 'These matter to the repairs of this entry point: C(node.end_maintenance), C(node.register), C(node.restart_kubelet), C(volume.wrong_disk=HOST:VOLUME).'
+          - 'These matter to the repairs of this entry point: C(node.end_maintenance), C(node.register), C(node.restart_kubelet),
+            C(volume.wrong_disk=HOST:VOLUME).'
         type: list
         elements: str
       kuberevive_accept:
@@ -141,7 +145,8 @@ argument_specs:
         type: raw
       kuberevive_backup:
         description:
-          - Directory of the backups, or C(s3://BUCKET/PREFIX). Several clusters can share it. To read one particular backup, name its archive.
+          - Directory of the backups, or C(s3://BUCKET/PREFIX). Several clusters can share it. To read one particular
+            backup, name its archive.
           - 'Default: C(~/kuberevive-backups).'
         type: raw
       kuberevive_backup_key:

@@ -19,12 +19,14 @@ argument_specs:
         default: false
       kuberevive_renew_certificates:
         description:
-          - The only certificates that are renewed, such as C(apiserver) or C(admin.conf). If it is empty, all that are due.
+          - The only certificates that are renewed, such as C(apiserver) or C(admin.conf). If it is empty, all that
+            are due.
         type: list
         elements: str
       kuberevive_fresh_snapshot:
         description:
-          - Path of an etcd snapshot of the last ten minutes. A repair that must first save etcd's data uses it, and needs no room for a new one.
+          - Path of an etcd snapshot of the last ten minutes. A repair that must first save etcd's data uses it,
+            and needs no room for a new one.
         type: raw
       kuberevive_allow:
         description:
@@ -47,7 +49,8 @@ argument_specs:
         type: raw
       kuberevive_backup:
         description:
-          - Directory of the backups, or C(s3://BUCKET/PREFIX). Several clusters can share it. To read one particular backup, name its archive.
+          - Directory of the backups, or C(s3://BUCKET/PREFIX). Several clusters can share it. To read one particular
+            backup, name its archive.
           - 'Default: C(~/kuberevive-backups).'
         type: raw
       kuberevive_backup_key:
@@ -115,16 +118,19 @@ argument_specs:
     short_description: Restore the CAs and service account keys of the cluster
     author: The Kuberevive engineers
     description:
-      - Inspects the node and runs the due repairs of phase pki_identity. The roles of the components restart them afterwards.
+      - Inspects the node and runs the due repairs of phase pki_identity. The roles of the components restart them
+        afterwards.
     options:
       kuberevive_fresh_snapshot:
         description:
-          - Path of an etcd snapshot of the last ten minutes. A repair that must first save etcd's data uses it, and needs no room for a new one.
+          - Path of an etcd snapshot of the last ten minutes. A repair that must first save etcd's data uses it,
+            and needs no room for a new one.
         type: raw
       kuberevive_allow:
         description:
           - The consents that you give.
-          - 'These matter to the repairs of this entry point: C(pki.ca_renew_same_key), C(pki.keys_from=HOST), C(pki.new_keys), C(pki.old_keys).'
+          - 'These matter to the repairs of this entry point: C(pki.ca_renew_same_key), C(pki.keys_from=HOST), C(pki.new_keys),
+            C(pki.old_keys).'
         type: list
         elements: str
       kuberevive_accept:
@@ -142,7 +148,8 @@ argument_specs:
         type: raw
       kuberevive_backup:
         description:
-          - Directory of the backups, or C(s3://BUCKET/PREFIX). Several clusters can share it. To read one particular backup, name its archive.
+          - Directory of the backups, or C(s3://BUCKET/PREFIX). Several clusters can share it. To read one particular
+            backup, name its archive.
           - 'Default: C(~/kuberevive-backups).'
         type: raw
       kuberevive_backup_key:
@@ -210,17 +217,19 @@ argument_specs:
     short_description: Give all nodes the current CA certificates
     author: The Kuberevive engineers
     description:
-      - Inspects the node and runs the due repairs of phase pki_trust. The roles of the components restart them afterwards.
+      - Inspects the node and runs the due repairs of phase pki_trust. The roles of the components restart them
+        afterwards.
     options:
       kuberevive_fresh_snapshot:
         description:
-          - Path of an etcd snapshot of the last ten minutes. A repair that must first save etcd's data uses it, and needs no room for a new one.
+          - Path of an etcd snapshot of the last ten minutes. A repair that must first save etcd's data uses it,
+            and needs no room for a new one.
         type: raw
       kuberevive_allow:
         description:
           - The consents that you give.
-          - 'These matter to the repairs of this entry point: C(host.address_move=HOST:ADDRESS), C(host.addresses_move), C(node.end_maintenance),
-            C(node.register), C(node.restart_kubelet), C(pki.ca_renew_same_key), C(volume.wrong_disk=HOST:VOLUME).'
+          - 'These matter to the repairs of this entry point: C(host.address_move=HOST:ADDRESS), C(host.addresses_move),
+            C(node.end_maintenance), C(node.register), C(node.restart_kubelet), C(pki.ca_renew_same_key), C(volume.wrong_disk=HOST:VOLUME).'
         type: list
         elements: str
       kuberevive_accept:
@@ -238,7 +247,8 @@ argument_specs:
         type: raw
       kuberevive_backup:
         description:
-          - Directory of the backups, or C(s3://BUCKET/PREFIX). Several clusters can share it. To read one particular backup, name its archive.
+          - Directory of the backups, or C(s3://BUCKET/PREFIX). Several clusters can share it. To read one particular
+            backup, name its archive.
           - 'Default: C(~/kuberevive-backups).'
         type: raw
       kuberevive_backup_key:

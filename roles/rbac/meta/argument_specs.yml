@@ -15,8 +15,8 @@ argument_specs:
       kuberevive_allow:
         description:
           - The consents that you give.
-          - 'These matter to the repairs of this entry point: C(apiserver.encryption_keys_lost), C(apiserver.webhook_ignore), C(rbac.autoupdate_off),
-            C(rbac.join_access).'
+          - 'These matter to the repairs of this entry point: C(apiserver.encryption_keys_lost), C(apiserver.webhook_ignore),
+            C(rbac.autoupdate_off), C(rbac.join_access).'
         type: list
         elements: str
         default: []
@@ -35,7 +35,8 @@ argument_specs:
         type: raw
       kuberevive_backup:
         description:
-          - Directory of the backups, or C(s3://BUCKET/PREFIX). Several clusters can share it. To read one particular backup, name its archive.
+          - Directory of the backups, or C(s3://BUCKET/PREFIX). Several clusters can share it. To read one particular
+            backup, name its archive.
           - 'Default: C(~/kuberevive-backups).'
         type: raw
       kuberevive_backup_key:

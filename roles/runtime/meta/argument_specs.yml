@@ -10,8 +10,8 @@ argument_specs:
       kuberevive_allow:
         description:
           - The consents that you give.
-          - 'These matter to the repairs of this entry point: C(config.revert), C(node.end_maintenance), C(node.register), C(node.restart_kubelet),
-            C(runtime.cgroup_driver), C(runtime.database_corrupted), C(volume.wrong_disk=HOST:VOLUME).'
+          - 'These matter to the repairs of this entry point: C(config.revert), C(node.end_maintenance), C(node.register),
+            C(node.restart_kubelet), C(runtime.cgroup_driver), C(runtime.database_corrupted), C(volume.wrong_disk=HOST:VOLUME).'
         type: list
         elements: str
       kuberevive_accept:
@@ -29,7 +29,8 @@ argument_specs:
         type: raw
       kuberevive_backup:
         description:
-          - Directory of the backups, or C(s3://BUCKET/PREFIX). Several clusters can share it. To read one particular backup, name its archive.
+          - Directory of the backups, or C(s3://BUCKET/PREFIX). Several clusters can share it. To read one particular
+            backup, name its archive.
           - 'Default: C(~/kuberevive-backups).'
         type: raw
       kuberevive_backup_key:

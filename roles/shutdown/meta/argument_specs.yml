@@ -6,7 +6,8 @@ argument_specs:
     author: The Kuberevive engineers
     options: &id001
       kuberevive_shutdown_within:
-        description: The time until all machines must be off, such as C(120s). With it, nothing is checked and no backup is made.
+        description: The time until all machines must be off, such as C(120s). With it, nothing is checked and no
+          backup is made.
         type: raw
         default: ''
       kuberevive_shutdown_back_on:

@@ -11,11 +11,13 @@ argument_specs:
         elements: str
         default: []
       kuberevive_report_dir: &id003
-        description: Directory on the control machine for C(report.json) and C(certificates.json). If empty, no files are written.
+        description: Directory on the control machine for C(report.json) and C(certificates.json). If empty, no
+          files are written.
         type: str
         default: '{{ lookup(''ansible.builtin.env'', ''PWD'') }}'
       kuberevive_evidence: &id004
-        description: Whether logs are copied to that directory before the first repair of a broken cluster, and if no cause is found.
+        description: Whether logs are copied to that directory before the first repair of a broken cluster, and
+          if no cause is found.
         type: bool
         default: true
       kuberevive_save_evidence: &id005
@@ -27,24 +29,26 @@ argument_specs:
         type: raw
         default: 240
       kuberevive_boot_seconds: &id007
-        description: Seconds after the last boot of a node for which a recovery waits for the other machines. Without it, 600 after a shutdown,
-          and else 0.
+        description: Seconds after the last boot of a node for which a recovery waits for the other machines. Without
+          it, 600 after a shutdown, and else 0.
         type: raw
       kuberevive_time_factor: &id008
         description: All time limits are multiplied by this whole number, for slow disks, links and API servers.
         type: int
         default: 1
       kuberevive_fresh_snapshot: &id009
-        description: Path of an etcd snapshot of the last ten minutes on a control plane node. A repair that needs one takes it instead of a new
-          one.
+        description: Path of an etcd snapshot of the last ten minutes on a control plane node. A repair that needs
+          one takes it instead of a new one.
         type: str
         default: ''
       kuberevive_canary_pods: &id010
-        description: Whether test pods are run at the end, on each repaired node and, in a recovery, on a sample of the others.
+        description: Whether test pods are run at the end, on each repaired node and, in a recovery, on a sample
+          of the others.
         type: bool
         default: true
       kuberevive_etcd_compare: &id011
-        description: Whether the data of the etcd members is compared at any size, although none was started within the last day.
+        description: Whether the data of the etcd members is compared at any size, although none was started within
+          the last day.
         type: bool
         default: false
       kuberevive_control_plane_groups: &id012
@@ -60,8 +64,8 @@ argument_specs:
         type: list
         elements: str
       kuberevive_accept: &id015
-        description: Known findings, each with code, hosts or workloads, reason and an optional last day (until). They start no repair and raise
-          no alert.
+        description: Known findings, each with code, hosts or workloads, reason and an optional last day (until).
+          They start no repair and raise no alert.
         type: list
         elements: dict
         default: []
@@ -81,7 +85,8 @@ argument_specs:
         elements: str
         default: []
       kuberevive_backup: &id019
-        description: Directory of the control machine, or s3://BUCKET/PREFIX, with the backups; to read one, also a single archive.
+        description: Directory of the control machine, or s3://BUCKET/PREFIX, with the backups; to read one, also
+          a single archive.
         type: str
         default: ~/kuberevive-backups
       kuberevive_backup_endpoint: &id020
@@ -152,12 +157,14 @@ argument_specs:
         type: raw
       kuberevive_etcd_snapshot:
         description:
-          - Path of a snapshot on a control plane node. It is restored, with your consent, if no member has usable data or if you run C(restore-etcd.yml).
+          - Path of a snapshot on a control plane node. It is restored, with your consent, if no member has usable
+            data or if you run C(restore-etcd.yml).
           - 'Default: searched in the usual directories.'
         type: raw
       kuberevive_anonymous_auth:
         description:
-          - Whether the repair of the API server's probes allows all anonymous requests again, instead of only those for health endpoints.
+          - Whether the repair of the API server's probes allows all anonymous requests again, instead of only those
+            for health endpoints.
           - 'Default: C(false).'
         type: raw
       kuberevive_renew_within:
@@ -172,7 +179,8 @@ argument_specs:
         type: raw
       kuberevive_renew_certificates:
         description:
-          - The only certificates that are renewed, such as C(apiserver) or C(admin.conf). If it is empty, all that are due.
+          - The only certificates that are renewed, such as C(apiserver) or C(admin.conf). If it is empty, all that
+            are due.
         type: list
         elements: str
       kuberevive_encryption_source:
@@ -187,7 +195,8 @@ argument_specs:
         elements: str
       kuberevive_kubelet_new_key:
         description:
-          - Whether a kubelet whose credential is repaired gets a new key, even if it has an older certificate that is still valid.
+          - Whether a kubelet whose credential is repaired gets a new key, even if it has an older certificate that
+            is still valid.
           - 'Default: C(false).'
         type: raw
       kuberevive_kubelet_server:
@@ -211,7 +220,8 @@ argument_specs:
     author: The Kuberevive engineers
     options: *id001
   reboot:
-    short_description: Report what would not come back after a reboot; fail if something would not, or that could not be told
+    short_description: Report what would not come back after a reboot; fail if something would not, or that could
+      not be told
     author: The Kuberevive engineers
     options: *id001
   backup:
@@ -231,7 +241,8 @@ argument_specs:
     author: The Kuberevive engineers
     options: *id001
   verify:
-    short_description: Verify the state of the cluster; fail if something critical is left or a vital check has no result
+    short_description: Verify the state of the cluster; fail if something critical is left or a vital check has
+      no result
     author: The Kuberevive engineers
     options:
       kuberevive_allow: *id002
@@ -275,11 +286,13 @@ argument_specs:
         elements: str
         default: []
       kuberevive_report_dir:
-        description: Directory on the control machine for C(certificates.json) and C(certificates.csv). If empty, no files are written.
+        description: Directory on the control machine for C(certificates.json) and C(certificates.csv). If empty,
+          no files are written.
         type: str
         default: '{{ lookup(''ansible.builtin.env'', ''PWD'') }}'
       kuberevive_renew_within:
-        description: Certificates that expire within this number of days have the state C(near), and C(renew-certificates.yml) renews them.
+        description: Certificates that expire within this number of days have the state C(near), and C(renew-certificates.yml)
+          renews them.
         type: raw
   members:
     short_description: Inspect nodes, and add those that they know to a group
@@ -290,7 +303,8 @@ argument_specs:
         type: str
         required: true
       kuberevive_known_hosts:
-        description: The file for the host keys of nodes that are not known yet. If empty, these nodes are not logged in to.
+        description: The file for the host keys of nodes that are not known yet. If empty, these nodes are not logged
+          in to.
         type: str
         default: ''
   members_inventory:

@@ -49,8 +49,10 @@ class FakeNode(Work):
             file.parent.mkdir(parents=True, exist_ok=True)
             file.write_bytes(text.encode() if isinstance(text, str) else text)
         self.sent_back = ""
+        self.scripts: set[str] = set()
 
     def pipe(self, script: str, args: Any, limit: int = 0, at: str = "", feed: Any = None) -> Answer:
+        self.scripts.add(script)
         # Texts keep their paths, and only the places that a script opens are moved.
         given = {name: _flat(value).replace(str(self.root), "").replace("/", "\x02") for name, value in args.items()}
         for name in given.keys() & {"path"}:
@@ -112,6 +114,7 @@ def test_the_preview_is_what_the_script_then_writes(
     node = FakeNode(tmp_path, shell, files)
     before = node.files()
     entries = node.entries(kind, args)
+    assert node.scripts == {"file_preview.sh"}
     assert node.files() == before
     assert not (tmp_path / "vault").exists(), "the preview has made a run directory"
 
