@@ -10,6 +10,7 @@ from ansible.errors import AnsibleError
 
 from .._diagnose.common.node_gates import expected_down
 from .._inspect.boot.boot import BOOT
+from .._repair.choices.module_options import answer_to_options
 from .._repair.registry import KINDS, StepKind
 from .._repair.volume_gate import unseen_workers
 from .._report.choices import in_one_line
@@ -24,7 +25,7 @@ from .look import look
 from .reads.read import Scope
 from .step_base import StepBase
 
-__all__ = ["repair", "settings_of_task"]
+__all__ = ["repair"]
 
 _AGE = 10  # seconds for which the facts of a host are reused
 _AT_ONCE = 20  # hosts that are inspected
@@ -36,7 +37,7 @@ def repair(work: StepBase, task_vars: dict[str, Any]) -> dict[str, Any]:
     The result is unchanged if there is nothing to do, and failed if the repair is refused.
     """
     kind = KINDS[work.KIND]
-    work.module_settings = settings = settings_of_task(work, task_vars)
+    work.module_settings = settings = _settings_of_task(work, kind, task_vars)
     host = str(task_vars["inventory_hostname"])
     groups = groups_of(task_vars)
     core = str(task_vars["ansible_version"]["full"])
@@ -48,6 +49,9 @@ def repair(work: StepBase, task_vars: dict[str, Any]) -> dict[str, Any]:
         judgement, cluster = _evaluated(work, kind, Scope("module", groups, settings, host=host), task_vars)
         findings = [f for f in judgement.findings if (f.host, f.repair) == (host, kind.kind)]
         found = {"findings": [_shown(f) for f in findings]}
+        batch = [host] if work._task.run_once else task_vars.get("ansible_play_hosts_all") or [host]
+        if answer := answer_to_options(kind, host, cluster, judgement, batch):
+            return {"changed": False, "lines": [], **answer, **found}
         if refusal := next((r for r in judgement.refusals if (r.host, r.kind) == (host, kind.kind)), None):
             return {"failed": True, "changed": False, "msg": f"refused: {in_one_line(refusal, cluster)}", **found}
         if step := next((s for s in judgement.steps if (s.host, s.kind) == (host, kind.kind)), None):
@@ -90,11 +94,9 @@ def _look_once(work: StepBase, hosts: list[str], task_vars: dict[str, Any], sect
             look(work, new[first : first + _AT_ONCE], task_vars, sections, _AGE)
 
 
-def settings_of_task(work: StepBase, task_vars: dict[str, Any]) -> dict[str, Any]:
+def _settings_of_task(work: StepBase, kind: StepKind, task_vars: dict[str, Any]) -> dict[str, Any]:
     """Return the operator's variables, overridden by the module's options."""
-    called = str(work._task.action).rpartition(".")[2]  # work.KIND changes for the start that follows a step
-    options = {} if "step" in work._task.args else _options(KINDS[called], work._task.args)
-    return {**settings_of(work._templar, task_vars), **options}
+    return {**settings_of(work._templar, task_vars), **_options(kind, work._task.args)}
 
 
 def _apply(work: StepBase, step: Step, node: Node, judgement: Judgement, task_vars: dict[str, Any]) -> dict[str, Any]:
@@ -117,7 +119,12 @@ def _apply(work: StepBase, step: Step, node: Node, judgement: Judgement, task_va
 def _options(kind: StepKind, args: dict[str, Any]) -> dict[str, Any]:
     """Translate the module's options into kuberevive_* variables."""
     known = {**{name: option.variable for name, option in kind.options.items()}, "allow": "kuberevive_allow"}
-    return {known[name]: typed(known[name], value) for name, value in args.items()}
+    options = {known[name]: typed(known[name], value) for name, value in args.items()}
+    for name, option in kind.options.items():
+        # An empty result of a template must not stand for "all".
+        if option.examine is not None and args.get(name) is not None and not options[option.variable]:
+            raise AnsibleError(f"{kind.kind}: the option {name} is empty: give it a value, or leave it out")
+    return options
 
 
 def _shown(finding: Finding) -> dict[str, str]:

@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from collections.abc import Mapping, Sequence
+from collections.abc import Iterator, Mapping, Sequence
 from dataclasses import replace
 from typing import Any, NotRequired, TypedDict
 
@@ -23,7 +23,9 @@ from ...model import Cluster, Finding, Node
 from ..apiserver.apiserver_plan import refuse_if_last_keys, restart_args
 from ..edits.hand_written import CONSENT
 from ..etcd.etcd_args import PeerArgs, peer_args
-from ..registry import Case, Planned, Refuse, Restarts, StepKind, Undoing, critical, with_sh
+from ..files.file_change import FileChange
+from ..registry import Case, Option, Planned, Refuse, Restarts, StepKind, Undoing, critical, with_sh
+from .wanted_source import SOURCE, check_source, wanted_source
 
 __all__ = ["PutArgs", "RewriteArgs", "SyncArgs"]
 
@@ -56,9 +58,10 @@ def _plan_sync(node: Node, cluster: Cluster, findings: tuple[Finding, ...]) -> P
     peer = etcd_membership.reference(cluster)
     if peer is None:
         raise Refuse(f"{no_reference(cluster)}, so the required snapshot cannot be taken")
-    put = _put_args(node, facts, facts.file.path, found.candidate, cluster)
-    args: SyncArgs = {**put, **peer_args(peer), "proven": to_plain(found.candidate)}
-    where = f"{found.candidate.path} of {found.candidate.host}"
+    source = wanted_source(found.candidate, cluster)
+    put = _put_args(node, facts, facts.file.path, source, cluster)
+    args: SyncArgs = {**put, **peer_args(peer), "proven": to_plain(source)}
+    where = f"{source.path} of {source.host}"
     return Planned(
         f"restore the encryption configuration of kube-apiserver on {node.name} from {where}, and restart it", args
     )
@@ -187,6 +190,16 @@ def _master_args(node: Node, proof: EncryptionProof, cluster: Cluster) -> PutArg
     return with_sh(args, {"confs": node.layout.admin_confs})
 
 
+def _rewritten_files(args: RewriteArgs) -> Iterator[FileChange]:
+    for master in args["masters"]:
+        yield FileChange(master["file"], "gets all keys, and then only the one that stays", host=master["host"])
+
+
+def _synced_files(args: SyncArgs) -> Iterator[FileChange]:
+    source = args["proven"]
+    yield FileChange(args["file"], f"gets the configuration and the keys of {source['path']} of {source['host']}")
+
+
 StepKind[RewriteArgs](
     "encryption_rewrite",
     "apiserver_encryption",
@@ -195,6 +208,7 @@ StepKind[RewriteArgs](
     answers=(Case("apiserver.encryption_mixed_keys", consent="apiserver.encryption_mixed_keys"),),
     alone=True,
     restarts=Restarts("kube-apiserver", everywhere=True),
+    files=_rewritten_files,
     undo=Undoing("never", "records in etcd were encrypted again with another key"),
     doc="""Re-encrypt records that API servers wrote with different keys, so that one key decrypts all of them.
 
@@ -227,7 +241,17 @@ StepKind[SyncArgs](
     alone=True,
     restarts=Restarts("kube-apiserver"),
     free="gives an API server the configuration that is proven to decrypt the records in etcd",
+    files=_synced_files,
     undo=Undoing("never", "an API server with the earlier configuration could not decrypt all records"),
+    options={
+        "source": Option(
+            SOURCE,
+            "str",
+            "The control plane node whose configuration is copied, by its name in the inventory. Refused unless the "
+            "records in etcd prove that configuration right. By default, any node with the proven one.",
+            check_source,
+        )
+    },
     doc="""Restore the encryption configuration of an API server that decrypts the records in etcd.
 
 Fetches the configuration from the control plane node whose keys decrypt the records, encrypted for a temporary

@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from collections.abc import Iterator
+from collections.abc import Iterator, Mapping
 from dataclasses import replace
 from typing import Any, TypedDict
 
@@ -22,7 +22,9 @@ from ..apiserver.apiserver_plan import loopback, own_url, same_host
 from ..binding import allows_unshown
 from ..edits.hand_written import CONSENT, need_consent
 from ..etcd.etcd_start import StartArgs
+from ..files.file_change import FileChange, edited
 from ..registry import Planned, Refuse
+from .certificates.wanted_server import wanted_server
 
 __all__ = [
     "KubeconfigArgs",
@@ -30,6 +32,7 @@ __all__ = [
     "effect_config",
     "effect_kubeconfig",
     "effect_start",
+    "kubeconfig_files",
     "plan_config",
     "plan_kubeconfig",
 ]
@@ -53,7 +56,9 @@ def plan_kubeconfig(node: Node, cluster: Cluster, findings: tuple[Finding, ...])
     if why:
         raise Refuse(why)
     path = kubelet.kubeconfig.path if kubelet.kubeconfig else node.layout.kubelet_conf
-    for source, server, authority in _cluster_entries(node, cluster):
+    wanted = wanted_server(node, cluster)
+    for source, their_server, authority in _cluster_entries(node, cluster):
+        server = wanted or their_server
         if server and authority:
             args: KubeconfigArgs = {"path": path, "server": server}
             sh = {
@@ -63,7 +68,8 @@ def plan_kubeconfig(node: Node, cluster: Cluster, findings: tuple[Finding, ...])
                 "pem": kubelet.current_pem,
                 "may_replace": allows_unshown(cluster, CONSENT, "kubelet_kubeconfig", node.name),
             }
-            title = f"recreate {path} with the server and CA of {source} and this node's certificate"
+            taken = f"the server {wanted}, the CA of {source}" if wanted else f"the server and CA of {source}"
+            title = f"recreate {path} with {taken} and this node's certificate"
             return Planned(title + (", even if the file was edited by hand" if sh["may_replace"] else ""), args, sh=sh)
     raise Refuse("no other node has a kubelet kubeconfig to copy the server and CA from")
 
@@ -241,3 +247,8 @@ def effect_start(node: Node, args: StartArgs) -> Node:
     if api is not None and args.get("etcd_overdue"):
         api = replace(api, kubelet_started=api.now)
     return replace(node, kubelet=kubelet, host=host, apiserver=api)
+
+
+def kubeconfig_files(args: Mapping[str, Any]) -> Iterator[FileChange]:
+    """Declare the new kubeconfig."""
+    yield edited(args["path"], "kr_new_kubeconfig", args["ca_data"], args["server"], args["node_name"], args["pem"])

@@ -16,22 +16,31 @@ from ..._inspect.kubelet.kubelet import KubeletFacts
 from ...model import LAYERS, Args_co, Cluster, Finding, Node, facts_of
 from ..apiserver.apiserver_plan import loopback
 from ..etcd.etcd_start import StartArgs, check_etcd_start, start_args, unheld
-from ..registry import Case, PathsArgs, Plan, Planned, Refuse, Restarts, StepKind, Undoing, critical, guarded
+from ..files.file_change import moved_away, new_text
+from ..registry import Case, Option, PathsArgs, Plan, Planned, Refuse, Restarts, StepKind, Undoing, critical, guarded
 from ..runtime.runtime_plan import plan_database
-from .certificates.kubelet_credential import CredentialArgs, effect_credential, plan_credential
-from .host_name import HostNameArgs, effect_host_name, plan_host_name
+from .certificates.kubelet_credential import (
+    NEW_KEY,
+    CredentialArgs,
+    credential_files,
+    effect_credential,
+    plan_credential,
+)
+from .certificates.wanted_server import SERVER, check_server
+from .host_name import HostNameArgs, effect_host_name, host_name_files, plan_host_name
 from .kubelet import (
     KubeconfigArgs,
     KubeletConfigArgs,
     effect_config,
     effect_kubeconfig,
     effect_start,
+    kubeconfig_files,
     plan_config,
     plan_kubeconfig,
 )
 from .kubelet_checkpoint import effect_checkpoint, plan_checkpoint
-from .kubelet_flags import effect_flags, plan_cgroup, plan_flags
-from .kubelet_flags_file import FlagsFileArgs, effect_flags_file, plan_flags_file
+from .kubelet_flags import effect_flags, flags_files, plan_cgroup, plan_flags, setting_files
+from .kubelet_flags_file import FlagsFileArgs, effect_flags_file, flags_file_files, plan_flags_file
 
 __all__ = ["NO_RESTART", "plan_own_start", "plan_start"]
 
@@ -165,6 +174,7 @@ _WhileStopped(
     scripts="kubelet_flags.sh",
     touches=LAYERS,
     free="removes flags of the kubelet that had no effect any more",
+    files=flags_files,
     undo=Undoing("if_named", "the kubelet would not start"),
     doc="""Remove flags that a kubelet does not have any more.
 
@@ -185,6 +195,7 @@ _WhileStopped(
     scripts="kubelet_driver.sh kubelet_setting.sh",
     touches=LAYERS,
     free="gives the kubelet the cgroup driver that Docker uses",
+    files=setting_files,
     undo=Undoing("if_named", "the kubelet would not start"),
     doc="""Let the kubelet run with the cgroups of the machine.
 
@@ -203,6 +214,7 @@ _WhileStopped[HostNameArgs](
     answers=("kubelet.host_name_changed",),
     scripts="host_name.sh",
     touches=LAYERS,
+    files=host_name_files,
     undo=Undoing("if_named", "the kubelet's certificate is for the present name"),
     doc="""Restore the host name under which a node joined the cluster.
 
@@ -223,6 +235,7 @@ _WhileStopped[KubeletConfigArgs](
     touches=LAYERS,
     moves=lambda node, args: [args["path"]],
     free="replaces a lost or damaged configuration file of the kubelet",
+    files=lambda args: [new_text(args["path"], args["content"])],
     undo=Undoing("if_named", "the kubelet would not start", stops=True),  # without its staticPodPath
     doc="""Restore the kubelet's configuration file from another node.
 
@@ -246,6 +259,7 @@ _WhileStopped[FlagsFileArgs](
     answers=("kubelet.config_missing",),
     moves=lambda node, args: [args["path"]],
     free="recreates kubeadm's file with the kubelet's flags",
+    files=flags_file_files,
     undo=Undoing("if_named", "the kubelet would start without some of its flags"),
     doc="""Recreate the kubelet's kubeadm-flags.env from those of other nodes.
 
@@ -268,7 +282,18 @@ _WhileStopped[KubeconfigArgs](
     touches=LAYERS,
     moves=lambda node, args: [args["path"]],
     free="recreates the kubelet's lost or damaged kubeconfig",
+    files=kubeconfig_files,
     undo=Undoing("if_named", "the kubelet would not start"),
+    options={
+        "server": Option(
+            SERVER,
+            "str",
+            "The API server that the new file names, as a URL or as a control plane node of the inventory. It must be "
+            "the server of another kubelet or of admin.conf, or an API server's own address, and the cluster's CA must "
+            "verify it. By default, the server of another node.",
+            check_server,
+        )
+    },
     doc="""Recreate the kubelet's kubeconfig.
 
 Recreates a missing, empty or damaged kubelet.conf from public data - the server and CA from the kubeconfig of another
@@ -298,7 +323,16 @@ _WhileStopped[CredentialArgs](
     signs=True,
     moves=moved_by_credential,
     free="gives the kubelet a certificate for the node that it already is",
+    files=credential_files,
     undo=Undoing("never", "the cluster did not accept the earlier credentials"),
+    options={
+        "new_key": Option(
+            NEW_KEY,
+            "bool",
+            "Issues a certificate for a new key even if the node has an older certificate that is still valid. A "
+            "credential that needs no repair is not replaced.",
+        )
+    },
     doc="""Issue a new client certificate for a kubelet.
 
 The node generates a key, which never leaves it, and a CSR. A control plane node with the CA key signs the CSR if it is
@@ -318,6 +352,7 @@ _WhileStopped[PathsArgs](
     touches=LAYERS,
     moves=lambda node, args: args["paths"],
     free="moves damaged state files that the kubelet recreates",
+    files=lambda args: moved_away(args["paths"]),
     undo=Undoing("never", "the kubelet could not read the earlier file"),
     doc="""Move damaged state files of the kubelet away.
 
