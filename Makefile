@@ -4,7 +4,7 @@ PYTHON ?= python3
 VENV := .venv/bin
 unexport PYTHONDONTWRITEBYTECODE # or each of hundreds of Python processes compiles the tests and the lab again
 
-.PHONY: venv setup lint unit sanity generated docs dist test test-release test-all demo bench lab-down clean
+.PHONY: venv setup lint unit replay expected record sanity generated docs dist test test-release test-all demo bench lab-down clean
 
 # Needs only Python.
 venv: .venv/.ready
@@ -20,14 +20,27 @@ setup:
 	lab/setup-host.sh --tests
 	$(MAKE) --no-print-directory venv
 
+# The linters, and the rules about the tree: its layout, its generated files and the manual.
 lint: venv
 	tests/lint.sh
+	KUBEREVIVE_SHELLS=one $(VENV)/pytest -n 2 --dist worksteal tests/unit/tree
 
-# The quick loop: lint, and the unit tests with one shell of the three. Many of them wait, hence four workers.
-# tests/inputs, which runs whole playbooks, is part of make test.
+# The quick loop. Of the cases that run sh, it has those of the scripts with uncommitted changes.
 unit: venv
-	tests/lint.sh
-	KUBEREVIVE_SHELLS=one $(VENV)/pytest -n 4 --dist worksteal -rsfE tests/unit
+	KUBEREVIVE_SHELLS=changed $(VENV)/pytest -n 2 --dist worksteal -m 'not (needs or slow or release)' \
+		--ignore tests/unit/tree tests/unit
+
+# Diagnoses the recorded facts of the scenarios, and shows each change of a finding, a plan or a screen as a diff.
+replay: venv
+	$(VENV)/pytest -n 2 --dist worksteal tests/replay
+
+# Keeps what the replay gives today. Read git diff before you commit that.
+expected: venv
+	PYTHONPATH=collections:lab:tests $(VENV)/python -m scenarios.recording
+
+# Breaks and diagnoses the recorded scenarios on the lab, and saves their facts again. ONLY=disk: those with this word.
+record: setup
+	KUBEREVIVE_SCENARIOS=record $(VENV)/pytest --capture=sys tests/scenarios/test_scenarios.py -k '$(ONLY)'
 
 # ansible-test sanity, which is part of make test-all.
 sanity: venv

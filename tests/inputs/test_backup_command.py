@@ -7,6 +7,7 @@ import sys
 from pathlib import Path
 
 import pexpect
+import pytest
 from builders.replayed import replayed
 
 ROOT = Path(__file__).resolve().parents[2]
@@ -22,6 +23,7 @@ def test_the_list_needs_no_inventory_and_warns_of_nothing(tmp_path):
     assert (command.read().strip(), command.wait()) == (f"There is no backup in {tmp_path}/kuberevive-backups.", 0)
 
 
+@pytest.mark.release
 def test_the_question_is_asked_although_no_other_repair_is_due(tmp_path):
     hosts = replayed(tmp_path, "echo @done", "healthy")
     node, line = tmp_path / "nodes/w1.txt", "val\thostname\tw1\n"

@@ -135,6 +135,7 @@ def endpoint(tmp_path, credentials, new_port):
             server.kill()
 
 
+@pytest.mark.release
 def test_backups_in_a_bucket(tmp_path, endpoint):
     key, place = Key(tmp_path / "key"), store.located("s3://backups/shop/", endpoint)[0]
     store.check_writable(place)

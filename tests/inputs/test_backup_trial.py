@@ -122,6 +122,7 @@ def tried(site, tmp_path, *masters, spare=0):
     return proof
 
 
+@pytest.mark.release
 def test_each_master_is_judged_by_its_own_saved_files_alone(site, tmp_path):
     proof = tried(
         site,

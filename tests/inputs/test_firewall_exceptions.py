@@ -114,6 +114,7 @@ def repair(network, host, connections=CONNECTIONS, world=None):
     return "\n".join(each[2] for each in made[::-1])
 
 
+@pytest.mark.release
 @pytest.mark.parametrize("name", KEPT)
 def test_what_was_closed_and_is_not_needed_stays_closed(network, name):
     host, rules, closed = KEPT[name]

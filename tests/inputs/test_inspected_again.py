@@ -17,6 +17,7 @@ LOOK = {"kuberevive.cluster.node_info": {"max_age": 3000}}
 ARGS = {"key_mode": {"rows": "644|600|/etc/kubernetes/pki/ca.key"}, "ip_forward": {"settings": "net.ipv4.ip_forward 1"}}
 
 
+@pytest.mark.release
 @pytest.mark.parametrize(
     ("kind", "host", "answer", "read"),
     [

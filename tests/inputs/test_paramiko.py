@@ -25,6 +25,7 @@ exec {ssh} "$1" "$2"
 """
 
 
+@pytest.mark.release
 @pytest.mark.skipif(
     not find_spec("ansible.plugins.connection.paramiko_ssh"), reason="ansible-core 2.21 has removed this connection"
 )

@@ -95,6 +95,7 @@ def invented(member, found):
     return [key for key, value in found.items() if value not in (each for _, each in member.etcd.history.get(key, ()))]
 
 
+@pytest.mark.release
 def test_a_whole_database_loses_nothing(member):
     for logs in ((), (member.log,)):
         found, summary = saved(member.database, *logs)
@@ -109,6 +110,7 @@ def test_the_log_brings_an_earlier_database_up_to_date(member):
     assert (summary.gaps, summary.has_log_end, summary.revision) == (0, True, member.etcd.revision)
 
 
+@pytest.mark.release
 @pytest.mark.parametrize("seed", range(6))
 def test_with_a_hundredth_of_the_leaves_destroyed_all_else_comes_back(member, seed):
     chance, (_, leaves) = random.Random(seed), tree_of(member.database)
@@ -230,6 +232,7 @@ def test_files_that_change_between_two_passes_are_noticed(member):
         remains.write(0, lambda size, chunks: list(chunks))
 
 
+@pytest.mark.release
 def test_any_bytes_give_a_result_or_one_sentence_in_bounded_time_and_memory(member):
     chance, (branches, leaves) = random.Random(member.version), tree_of(member.earlier)
     log = member.log[:300_000]
@@ -273,6 +276,7 @@ def test_pages_that_all_claim_the_rest_of_the_file_end_soon():
         examine(files_of(b"".join(pages)))
 
 
+@pytest.mark.release
 @pytest.mark.parametrize("seed", range(5))
 def test_a_database_that_ends_at_any_page_gives_no_invented_value(member, seed):
     pages = len(member.database.rstrip(b"\0")) // PAGE

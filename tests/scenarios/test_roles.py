@@ -35,7 +35,9 @@ def _run(command: str, directory: Path, **variables: str) -> str:
 
 
 @pytest.mark.parametrize("scenario", _SCENARIOS if _PLAYS_ALL else ["kubelet"])
-def test_role(scenario: str) -> None:
+def test_role(request: pytest.FixtureRequest, scenario: str) -> None:
+    if not plays_all():
+        request.getfixturevalue("pool")  # the other scenarios of make test run meanwhile
     assert re.search(r"\b[1-9]\d* passed", _run(f"molecule test -s {scenario}", ROOT))
 
 

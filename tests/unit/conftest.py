@@ -10,13 +10,14 @@ import signal
 import subprocess
 import tempfile
 from collections.abc import Iterator
-from functools import cache
+from functools import cache, partial
 from pathlib import Path
 from typing import Any
 from zlib import crc32
 
 import pytest
 from builders.bare_machine import BareMachine
+from builders.changed_sh import may_run_changed_sh, uncommitted
 from builders.confined import abroad
 from builders.shells import SHELLS, UUTILS
 
@@ -38,12 +39,17 @@ os.environ["ANSIBLE_LOCAL_TEMP"] = _ansible.name
 def pytest_collection_modifyitems(config: pytest.Config, items: list[pytest.Item]) -> None:
     """Apply KUBEREVIVE_SHELLS to the cases of all shells.
 
-    one: only dash runs them. turns: the shells take turns. Both leave out uutils. uutils: only its cases run.
+    one: only dash runs them. changed: the same, and only those of the scripts that have uncommitted changes.
+    turns: the shells take turns. All three leave out uutils. uutils: only its cases run.
     """
     mode = os.environ.get("KUBEREVIVE_SHELLS")
     uutils = {i for i in items if _has_uutils(i)}
-    if mode == "one":
+    if mode in ("one", "changed"):
         others = uutils | {i for i in items if hasattr(i, "callspec") and _OTHER_SHELL.search(i.callspec.id)}
+        if mode == "changed":
+            changed = uncommitted()
+            is_affected = cache(partial(may_run_changed_sh, changed=changed))
+            others |= {i for i in items if "shell" in getattr(i, "fixturenames", ()) and not is_affected(i.path)}
     elif mode == "turns":
         others = uutils | _out_of_turn(items)
     else:

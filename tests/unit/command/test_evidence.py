@@ -294,6 +294,7 @@ def test_no_path_of_an_archive_is_written_and_no_link_followed(tmp_path, diagnos
     assert sorted(path.name for path in tmp_path.iterdir()) == ["evidence.tar.gz", "work"]
 
 
+@pytest.mark.slow
 def test_text_stays_text(tmp_path, diagnose):
     markup = json.dumps("<script>alert(1)</script>\x1b[2J\"'><img src=x>")[1:-1]
     files = {
@@ -307,6 +308,7 @@ def test_text_stays_text(tmp_path, diagnose):
     assert ("alert(1)" in page, "<script>alert" in page, "<img" in page) == (True, False, False)
 
 
+@pytest.mark.slow
 def test_any_wrong_value_gives_a_report_or_an_error(tmp_path, diagnose):
     chance, files = random.Random(7), files_of(with_reads(BROKEN))
 

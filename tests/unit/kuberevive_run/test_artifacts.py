@@ -5,6 +5,7 @@ from __future__ import annotations
 import os
 from pathlib import Path
 
+import pytest
 from builders.job_place import Place
 
 from kuberevive_run.artifacts import create, prune, scratch
@@ -20,6 +21,7 @@ def directory_with(path: Path, *names: str) -> Path:
     return path
 
 
+@pytest.mark.slow
 def test_a_job_runs_after_the_clock_went_back_and_keeps_the_files_of_others(place: Place) -> None:
     place.cluster("prod")
     place.jobs(keep=2)

@@ -18,6 +18,7 @@ import pytest
 import yaml
 from builders.job_place import ROOT, SOURCES, Place, until
 
+pytestmark = pytest.mark.slow  # each test plays a playbook
 REPORT = {
     "verdict": "Verdict: 1 critical, 0 warnings (1 of 1 nodes inspected).",
     "findings": [{"code": "pki.cert_expired", "severity": "critical", "host": "m1"}],
@@ -90,6 +91,7 @@ def fleet(tmp_path_factory: pytest.TempPathFactory) -> Fleet:
     return Fleet(place, rc, out)
 
 
+@pytest.mark.release
 def test_check_reboot_exports_its_answers_and_they_decide_the_outcome(fleet: Fleet) -> None:
     answers = [name for name, value in fleet.place.series("unreached").items() if "reboot_answer" in name and value]
     assert [name.split()[1:] for name in answers] == [["could_not_tell", "w1"], ["would_come_back"]]

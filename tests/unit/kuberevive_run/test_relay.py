@@ -9,12 +9,14 @@ import subprocess
 import sys
 from pathlib import Path
 
+import pytest
 from builders.job_place import ROOT
 
 DOCUMENTED = (ROOT / "docs" / "scheduled.md").read_text(encoding="utf-8")
 UNREACHABLE = "all: {children: {masters: {hosts: {m1: {ansible_host: 127.0.0.1, ansible_port: 1}}}}}\n"
 
 
+@pytest.mark.slow
 def test_the_documented_relay(tmp_path: Path) -> None:
     (block,) = re.findall(r"```sh\n(mkdir -p run/inventory.*?)```", DOCUMENTED, re.S)
     here = block.replace("ssh jump ansible-runner worker", "(cd / && ansible-runner worker)").replace(

@@ -22,6 +22,7 @@ from builders.job_place import ROOT
 
 from kuberevive_run import jobs
 
+pytestmark = pytest.mark.slow  # most tests play the role
 ROLE = ROOT / "roles" / "scheduled_renewal"
 FARM = ROOT / "collections" / "ansible_collections" / "kuberevive" / "cluster"
 DEFAULTS = yaml.safe_load((ROLE / "defaults" / "main.yml").read_text(encoding="utf-8"))

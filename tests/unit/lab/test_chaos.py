@@ -29,6 +29,7 @@ def faults(monkeypatch: pytest.MonkeyPatch) -> list[Fault]:
     return read
 
 
+@pytest.mark.slow
 def test_every_fault_and_every_event_is_drawn(faults: list[Fault]) -> None:
     draws = [draw(seed) for seed in range(1200)]
     assert {name for each in draws for name in each.faults} ^ {fault.name for fault in faults} == set(LEFT_OUT)

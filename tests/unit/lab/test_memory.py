@@ -110,6 +110,7 @@ def test_loses_data(loses_data): pass
 """
 
 
+@pytest.mark.slow
 def test_a_test_that_is_no_scenario_is_recorded_and_only_replayed_if_missing(table):
     """The hooks of tests/scenarios/conftest.py run on a directory of this test's own."""
     hooks = (memory.ROOT / "tests/scenarios/conftest.py").read_text(encoding="utf-8")

@@ -68,6 +68,7 @@ def _december(monkeypatch: pytest.MonkeyPatch) -> None:
     monkeypatch.setattr(certificates_plugin, "datetime", SimpleNamespace(now=lambda _: NOW))
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize(
     ("parts", "picked"),
     [
@@ -321,6 +322,7 @@ def examples() -> list[dict[str, Any]]:
     return plays
 
 
+@pytest.mark.slow
 def test_every_documented_example_runs(place: Path) -> None:
     """In the place of a node's directories stand others with the same files; the last play fails, as its page says."""
     for path, text in {**files(), "/.kube/config": files()[f"{CONF}/admin.conf"]}.items():

@@ -139,6 +139,7 @@ def test_the_repairs_that_need_more_than_an_inspection_have_a_case():
     assert {"boot_edit", "boot_restore", "etcd_quorum_restore", *of_keys} <= cases().keys()
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("kind", sorted(KINDS))
 def test_a_module_plans_what_a_recovery_plans(kind, monkeypatch, tmp_path):
     cluster, host = cases().get(kind, (HEALTHY, "m1"))

@@ -61,6 +61,7 @@ NO_NEW_TEMPLATE = {
 }
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("kind", ["Deployment", "StatefulSet", "DaemonSet"])
 @pytest.mark.parametrize("boot", [HOUR, 20 * HOUR])
 @pytest.mark.parametrize("touched", NO_NEW_TEMPLATE.values(), ids=NO_NEW_TEMPLATE)

@@ -40,6 +40,7 @@ def bucket(server, monkeypatch):
     return store.located("s3://backups", f"http://127.0.0.1:{server.server_port}")[0]
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("writes", [(0,), (16 << 20,), (17_000_001, 18_000_002, 5), (1, 34 << 20)])
 def test_parts_are_equal_and_have_a_checksum(server, bucket, writes):
     chunks = [random.Random(size).randbytes(size) for size in writes]

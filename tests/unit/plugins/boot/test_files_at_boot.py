@@ -385,11 +385,13 @@ HARMFUL = {
 }
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("name", HARMLESS)
 def test_a_harmless_change_raises_no_alarm(tmp_path, name):
     assert answer(with_files(tmp_path, HARMLESS[name])) == []
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("name", HARMFUL)
 def test_a_harmful_change_is_named_with_its_cause_and_has_a_repair(tmp_path, name):
     files, said, done = HARMFUL[name]

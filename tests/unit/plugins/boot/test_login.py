@@ -40,6 +40,7 @@ def with_sshd(home, text, effective=None, said="", options=""):
     return probed(home, "kr_session() { :; }; kr_boot_sshd", units={"sshd": unit})
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize(
     ("text", "effective"),
     [
@@ -60,6 +61,7 @@ def test_a_setting_that_lets_this_login_in_raises_no_alarm(tmp_path, text, effec
     assert "hunter2" not in repr((facts.login, facts.texts))
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize(
     ("text", "effective"),
     [

@@ -288,6 +288,7 @@ def test_a_harmless_change_raises_no_alarm(name):
     assert answer(HARMLESS[name]()) == []
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("name", HARMFUL)
 def test_a_harmful_change_is_named_with_its_cause_and_has_a_repair(name):
     make, said, done = HARMFUL[name]

@@ -38,6 +38,7 @@ def decided(cluster):
     )
 
 
+@pytest.mark.release
 @pytest.mark.parametrize("name", CLUSTERS)
 def test_other_summaries_change_no_cause_and_no_plan(name, monkeypatch):
     cluster, finding_of = CLUSTERS[name](), engine._finding

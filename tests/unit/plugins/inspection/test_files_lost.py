@@ -39,6 +39,7 @@ CASES = [
 ]
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize(("host", "path", "state"), CASES)
 def test_a_lost_file_is_a_finding(host: str, path: str, state: str) -> None:
     answers = tuple(_without(a, path, state) if a.name == host else a for a in captured_answers("current"))

@@ -173,6 +173,7 @@ def whole(built: Built) -> str:
     return text
 
 
+@pytest.mark.release
 @pytest.mark.needs("curl", "openssl", "ip", "systemctl", "journalctl")
 @pytest.mark.parametrize("tool", TOOLS)
 def test_without_a_tool_the_probe_says_what_the_altered_answers_say(tool: str, built: Built, whole: str) -> None:

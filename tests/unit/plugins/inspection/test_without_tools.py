@@ -31,6 +31,7 @@ def test_captured_healthy_clusters_are_proven_healthy(profile: str, situation: s
     assert report.end(judged(captured(profile, situation)), 0) == ("healthy", "")
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("tool", TOOLS)
 @pytest.mark.parametrize(("profile", "situation"), HEALTHY)
 def test_a_missing_tool_is_no_finding_and_never_makes_healthy_what_nobody_saw(
@@ -53,6 +54,7 @@ def test_a_missing_tool_is_no_finding_and_never_makes_healthy_what_nobody_saw(
     assert "healthy (" not in text
 
 
+@pytest.mark.release
 @pytest.mark.parametrize("tool", TOOLS)
 @pytest.mark.parametrize("profile", ["current", "legacy"])
 def test_of_a_broken_cluster_no_more_is_found_than_with_the_tool(tool: str, profile: str) -> None:

@@ -11,6 +11,7 @@ from ansible_collections.kuberevive.cluster.plugins.plugin_utils._repair.plan im
 each_kind = pytest.mark.parametrize(("name", "profile"), CASES, ids=lambda word: word)
 
 
+@pytest.mark.slow
 @each_kind
 def test_an_unusual_cluster_has_no_finding_and_no_step_and_everything_vital_is_known(name: str, profile: str) -> None:
     one = case(name, profile)
@@ -22,6 +23,7 @@ def test_an_unusual_cluster_has_no_finding_and_no_step_and_everything_vital_is_k
     assert set(one.open) == {o.code for o in unknown}
 
 
+@pytest.mark.slow
 @each_kind
 def test_what_breaks_in_an_unusual_cluster_is_found_where_it_is_and_nothing_else(name: str, profile: str) -> None:
     one = case(name, profile)

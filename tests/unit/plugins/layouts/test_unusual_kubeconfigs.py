@@ -39,6 +39,7 @@ def among_others(text: str) -> str:
     return str(yaml.safe_dump(config))
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("profile", ["current", "legacy"])
 @pytest.mark.parametrize("form", ["json", "flow style", "among others"])
 def test_a_cluster_whose_kubeconfigs_someone_wrote_in_another_way_is_well(

@@ -31,6 +31,7 @@ def no_finding(cluster: Cluster) -> None:
     assert plan(cluster, findings) == ((), ())
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("profile", PROFILES)
 @pytest.mark.parametrize("form", FORMS)
 def test_a_manifest_in_any_form_that_kubelet_reads_is_understood(profile: str, form: str) -> None:
@@ -75,6 +76,7 @@ def beside(name: str, text: str, **more: Any) -> str:
     return yaml.safe_dump(pod)
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("profile", PROFILES)
 @pytest.mark.parametrize(
     "more",

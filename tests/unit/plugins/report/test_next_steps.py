@@ -46,6 +46,7 @@ def test_every_finding_without_a_repair_ends_with_an_instruction_and_a_command(s
         assert command != AGAIN
 
 
+@pytest.mark.slow
 def test_every_finding_whose_repair_does_not_run_ends_with_the_way_on() -> None:
     for kind, code in ((k.kind, case.code) for k in registry.KINDS.values() for case in k.cases):
         found = (Finding(code, "m2", "critical", "it is wrong", repair=kind),)

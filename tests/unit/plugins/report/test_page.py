@@ -85,6 +85,7 @@ def test_the_page_of_a_hundred_nodes_is_small_and_loads_nothing() -> None:
     assert re.findall(r"<(?:link|img|iframe|object|base)\b|\ssrc=", html) == []
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("many", [1, 1000])
 def test_markdown_stays_short_and_cuts_no_command(many: int) -> None:
     cluster = crowd(many)
@@ -187,6 +188,7 @@ def test_the_page_works_in_a_browser(chromium: Browser, tmp_path: Path, width: i
     assert chromium.errors == []
 
 
+@pytest.mark.slow
 def test_at_the_end_the_page_says_why_the_run_has_failed_and_what_is_left() -> None:
     cluster = captured("current", "power-loss")
     refusal = Refusal("certs_renew", "m1", ("pki.cert_near_expiry",), "no key")

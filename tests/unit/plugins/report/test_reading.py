@@ -100,6 +100,7 @@ def without_choices(text):
     return re.sub(r"^   [A-Z]: .*\n(?:      .*\n)*", "", text, flags=re.MULTILINE)
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("kind", RUNS)
 @pytest.mark.parametrize("name", CASES)
 def test_nothing_is_printed_twice(name, kind):

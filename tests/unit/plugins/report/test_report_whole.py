@@ -57,6 +57,7 @@ def made(judgement: Judgement) -> list[StepReport]:
     return [StepReport.of(s, "done", replace(part, lines=(f"changed {s.id}",))) for s in judgement.steps]
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("columns", [40, 80, 100, 200])
 @pytest.mark.parametrize("name", SITUATIONS)
 def test_every_sentence_is_whole_and_fits(name: str, columns: int) -> None:

@@ -100,6 +100,7 @@ def with_requests(cluster: Cluster) -> Cluster:
     return replace(cluster, nodes=tuple(reported))
 
 
+@pytest.mark.release
 @pytest.mark.parametrize("state", [healthy, is_rejected, unconfigured, asking])
 def test_more_hosts_cost_the_same_wherever_they_are_added(state: Callable[[Node], Node]) -> None:
     clusters = [with_requests(many(times * HOSTS, times * HOSTS, state)) for times in (1, 2, 3)]
@@ -119,6 +120,7 @@ def outdated(node: Node) -> Node:
     return unconfigured(replace(node, kubelet=replace(node.kubelet, version="v1.17.9")))
 
 
+@pytest.mark.release
 @pytest.mark.parametrize("state", [healthy, is_rejected, unconfigured, asking, late, outdated])
 def test_what_is_reported_of_a_host_does_not_grow_with_the_hosts(state: Callable[[Node], Node]) -> None:
     """report.json of a thousand nodes had a line for each of them in each finding."""

@@ -99,6 +99,7 @@ def server(tmp_path: Path) -> Iterator[Lister]:
         yield lister
 
 
+@pytest.mark.release
 @pytest.mark.needs("curl", "busybox")
 @pytest.mark.parametrize("layer", _WORDS)
 @pytest.mark.parametrize("situation", ["healthy", "broken"])

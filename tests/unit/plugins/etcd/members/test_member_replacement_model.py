@@ -52,6 +52,7 @@ def explored(size: int) -> set[World]:
     return seen
 
 
+@pytest.mark.release
 @pytest.mark.parametrize("size", [3, 4, 5])
 def test_no_event_costs_the_quorum_and_the_next_run_finishes(size: int) -> None:
     worlds = explored(size)
