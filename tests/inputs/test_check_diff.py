@@ -40,7 +40,7 @@ def play(folder: Path, content: dict[str, Any], *arguments: str) -> str:
 def assert_shows_fstab(output: str) -> None:
     lines = output.splitlines()
     assert {"--- before: m3:/etc/fstab", "-/swap.img none swap sw 0 0", "+#/swap.img none swap sw 0 0"} <= set(lines)
-    assert " //nas/share /mnt cifs user=bob,password=blanked 0 0" in lines
+    assert " //nas/share /mnt cifs user=blanked,password=blanked 0 0" in lines
     assert "changed=1" in output.partition("PLAY RECAP")[2]
 
 

@@ -1,7 +1,7 @@
 # shellcheck shell=sh
 # Show a file, and what a repair would make of it, without secrets. Only reads.
 # With KR_ARG_FINDER, a quoted command, report the paths that it prints. Otherwise report KR_ARG_PATH before and after
-# KR_ARG_EDITS, which are quoted calls of kr_preview_edit. KR_ARG_FORM: a mode of secrets.sh, "lines" or "hidden".
+# KR_ARG_EDITS, which are quoted calls of kr_preview_edit. KR_ARG_FORM: a mode of secrets.sh, fstab, lines or hidden.
 # Needs: address_text.sh kubelet_lib.sh new_text.sh secrets.sh
 # Optional: edits finder form path
 # shellcheck disable=SC2034 # for secrets.sh
@@ -45,26 +45,58 @@ kr_preview_lines() { [ -z "$1" ] || printf '%s\n' "$1"; }
 # kr_preview_edit FUNCTION ARG…: let the function change KR_AFTER.
 kr_preview_edit() { KR_AFTER=$(kr_preview_lines "$KR_AFTER" | "$@"); }
 
-# kr_preview_plain TEXT: print a file such as fstab without secrets. A comment may say anything, so only the comments
-# that the repair writes are shown. CIFS takes a password after a %, and other file systems take one as "key".
+# kr_preview_plain TEXT: print the text without comments, which may say anything. Those that the repair writes stay.
 kr_preview_plain() {
   { kr_preview_lines "$KR_BEFORE" | sed 's/^/-/'; kr_preview_lines "$1" | sed 's/^/+/'; } | awk '
     { text = substr($0, 2) }
     /^-/ { old[text]; next }
     text ~ /^[ \t]*[#;]/ && text in old { print "#"; next }
+    match(text, /[^ \t][ \t]+#/) { text = substr(text, 1, RSTART) " # blanked" }
+    { print text }'
+}
+
+# kr_preview_fstab <TEXT: as in an inspection, blank a server's login and the values of all but a few options. A
+# password may follow a %, and may have commas or, in a broken line, blanks.
+kr_preview_fstab() {
+  awk "$KR_RULES"'
+    function without_values(text,   out, part, parts, n, name) {
+      sub(/%.*/, "%blanked", text); gsub(/"[^"]*"?/, "", text); parts = split(text, part, ",")
+      for (n = 1; n <= parts; n++) {
+        name = part[n]; out = out (n > 1 ? "," : "")
+        if (!sub(/=.*/, "", name) || name ~ /^(size|mode|errors|data|x-systemd[.a-z-]*)$/) out = out part[n]
+        else if (is_secret(name) || name == "key") return out name "=blanked"
+        else out = out name "=blanked"
+      }
+      return out
+    }
+    function field(text, number) {
+      if (number > 4) return text ~ /^[0-9]\r?$/ ? text : "blanked"
+      if (number > 1) return without_values(text)
+      if (text ~ /^(PART)?(UUID|LABEL)=/) return text
+      text = safe_urls(text); sub(/[^\/]*@/, "blanked@", text)
+      return without_values(text)
+    }
+    /^# kuberevive [^ ]*: kubelet does not run with swap$/ { print; next }
     {
-      if (match(text, /[^ \t][ \t]+#/)) text = substr(text, 1, RSTART) " # blanked"
-      gsub(/%[^ \t]*/, "%blanked", text); gsub(/key=[^ \t]*/, "key=blanked", text)
-      print text
-    }' | kr_redact
+      comment = sub(/ # blanked$/, "") ? " # blanked" : ""
+      match($0, /^[ \t#]*/); line = substr($0, 1, RLENGTH); left = substr($0, RLENGTH + 1)
+      for (fields = 1; match(left, /[^ \t]+/); fields++) {
+        line = line substr(left, 1, RSTART - 1); one = substr(left, RSTART, RLENGTH)
+        left = substr(left, RSTART + RLENGTH); line = line field(one, fields)
+      }
+      print line left comment
+    }'
 }
 
 # kr_preview_value NAME TEXT: report the text without secrets, and its checksum.
 kr_preview_value() {
   kr_value "$1_sum" "$(printf %s "$2" | sha256sum | cut -c1-64)"
   case $KR_ARG_FORM:$2 in hidden:* | *'PRIVATE KEY'*) return 0 ;; kubeconfig:*) ;; *client-key-data*) return 0 ;; esac
-  if [ "$KR_ARG_FORM" = lines ]; then kr_safe_text=$(kr_preview_plain "$2")
-  else kr_safe_text=$(kr_preview_lines "$2" | kr_guard "mode=$KR_ARG_FORM" /dev/stdin | sed '1d; $d'); fi
+  case $KR_ARG_FORM in
+    fstab) kr_safe_text=$(kr_preview_plain "$2" | kr_preview_fstab) ;;
+    lines) kr_safe_text=$(kr_preview_plain "$2" | sed 's/key=[^[:space:]]*/key=blanked/g' | kr_redact) ;;
+    *) kr_safe_text=$(kr_preview_lines "$2" | kr_guard "mode=$KR_ARG_FORM" /dev/stdin | sed '1d; $d') ;;
+  esac
   # Without a result, awk has failed, and the file must not look empty.
   case $2 in *[![:space:]]*) [ -n "$kr_safe_text" ] || return 0 ;; esac
   kr_value "$1" "=$(kr_preview_lines "$kr_safe_text" | base64 | tr -d '\n')"

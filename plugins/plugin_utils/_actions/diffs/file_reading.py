@@ -17,7 +17,9 @@ __all__ = ["Reading", "Unread", "found_paths", "read_file"]
 _LIMIT = 30  # seconds
 # How the redactor reads a file, by its path. The first match counts. The text of any other file stays on its node.
 _FORMS = (
-    (r"/etc/(fstab|hosts|hostname|sysctl\.conf|modules)$|/(sysctl|modules-load|modprobe)\.d/[^/]+$", "lines"),
+    (r"/etc/sysconfig/(ip6?tables|nftables\.conf)$", "hidden"),
+    (r"/etc/fstab$", "fstab"),
+    (r"/etc/(hosts|hostname|sysctl\.conf|modules)$|/(sysctl|modules-load|modprobe)\.d/[^/]+$", "lines"),
     (r"/(admin|super-admin|(bootstrap-)?kubelet|controller-manager|scheduler)\.conf$", "kubeconfig"),
     (r"kubeconfig[^/]*$|/\.kube/config$", "kubeconfig"),
     (r"\.ya?ml$", "component-lines"),

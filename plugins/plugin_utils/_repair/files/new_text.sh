@@ -135,7 +135,7 @@ kr_new_kubeconfig() {
 
 # kr_boot_device DEVICE: print the name under which the boot finds the device: its UUID, if it has one.
 kr_boot_device() {
-  kr_uuid=$(kr_limit 10 blkid -s UUID -o value "$1" 2>/dev/null)
+  kr_uuid=$(kr_limit 10 blkid -c /dev/null -s UUID -o value "$1" 2>/dev/null) # else it writes its cache
   if [ -n "$kr_uuid" ] && [ -e "/dev/disk/by-uuid/$kr_uuid" ]; then echo "UUID=$kr_uuid"; else printf '%s\n' "$1"; fi
 }
 

@@ -164,6 +164,40 @@ def test_no_secret_leaves_the_node(tmp_path: Path, shell: list[str], path: str, 
     assert "Hunter2" not in node.sent_back + repr(entry)
 
 
+def test_of_fstab_no_more_leaves_the_node_than_in_an_inspection(tmp_path: Path, shell: list[str]) -> None:
+    lines = {
+        "s3fs#b /a fuse use_sse=custom:Hunter2,nofail 0 0": "s3fs#b /a fuse use_sse=blanked,nofail 0 0",
+        "curlftpfs#bob:Hunter2%21@ftp /b fuse rw 0 0": "blanked@ftp /b fuse rw 0 0",
+        "//a/b /c cifs password=my Hunter2 0 0": "//a/b /c cifs password=blanked blanked 0 0",
+        "//a/b /d cifs user=bob%a,Hunter2 0 0": "//a/b /d cifs user=blanked 0 0",
+        "UUID=0a1b\t/e  ext4 errors=remount-ro 0 2 # Hunter2": "UUID=0a1b\t/e  ext4 errors=remount-ro 0 2 # blanked",
+    }
+    node = FakeNode(tmp_path, shell, {"/etc/fstab": "\n".join(lines)})
+    changes = [f"comment\x1f/etc/fstab\x1f{number}\x1f\x1f" for number in range(1, len(lines) + 1)]
+    (entry,) = node.entries("boot_edit", {"changes": changes, "copies": [], "peers": []})
+    assert "Hunter2" not in node.sent_back
+    assert entry["before"].splitlines() == list(lines.values())
+    assert entry["after"].splitlines() == [f"# {line}" for line in lines.values()]
+
+
+@pytest.mark.parametrize("name", ["iptables", "nftables.conf"])
+def test_the_saved_rules_of_rhel_are_not_read_as_variables(tmp_path: Path, shell: list[str], name: str) -> None:
+    path = f"/etc/sysconfig/{name}"
+    node = FakeNode(tmp_path, shell, {path: "*filter\n-A INPUT -p tcp -j DROP\nCOMMIT\n"})
+    changes = [f"insert\x1f{path}\x1f1\x1f\x1f-A INPUT -p tcp --dport 6443 -j ACCEPT"]
+    (entry,) = node.entries("boot_edit", {"changes": changes, "copies": [], "peers": []})
+    assert "its text stays on the node" in entry.get("prepared", entry.get("after"))
+
+
+def test_the_preview_of_a_mount_does_not_let_blkid_write_its_cache(tmp_path: Path, shell: list[str]) -> None:
+    node = FakeNode(tmp_path, shell, {"/etc/fstab": FSTAB})
+    node.machine.program("blkid", f'case $* in *"-c /dev/null"*) ;; *) : >{node.root}/blkid.tab ;; esac')
+    changes = ["mount\x1f/etc/fstab\x1f0\x1f/dev/sdb\x1f/data xfs nofail 0 0"]
+    (entry,) = node.entries("boot_edit", {"changes": changes, "copies": [], "peers": []})
+    assert entry["after"] == f"{FSTAB}/dev/sdb /data xfs nofail 0 0\n"
+    assert node.files() == {"/etc/fstab": FSTAB}
+
+
 def test_a_terminal_gets_only_text(tmp_path: Path, shell: list[str]) -> None:
     node = FakeNode(tmp_path, shell, {"/etc/fstab": "/dev/\x1b[2Ja\t/\u202e ext4 rw 0 1\r\n" + FSTAB})
     (entry,) = node.entries("swap_off", SWAP)
