@@ -122,7 +122,7 @@ def _options(kind: StepKind, args: dict[str, Any]) -> dict[str, Any]:
     options = {known[name]: typed(known[name], value) for name, value in args.items()}
     for name, option in kind.options.items():
         # An empty result of a template must not stand for "all".
-        if option.examine is not None and args.get(name) is not None and not options[option.variable]:
+        if option.examine is not None and name in args and not options[option.variable]:
             raise AnsibleError(f"{kind.kind}: the option {name} is empty: give it a value, or leave it out")
     return options
 

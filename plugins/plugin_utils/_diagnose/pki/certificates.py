@@ -31,11 +31,13 @@ __all__ = [
     "refreshable",
     "renew_within",
     "renew_within_on",
+    "renewable",
     "renewal_threshold",
     "rotation_is_late",
     "signers",
     "stale_copies",
     "stray_directory",
+    "unknown_names",
     "unproven_copies",
     "unusable_cas",
 ]
@@ -88,6 +90,19 @@ def is_named(cert: Cert, cluster: Cluster) -> bool:
     """Tell whether the operator has named the certificate for a renewal, or has named none."""
     words = cluster.settings.get(ONLY_THESE)
     return not words or any(word.strip().lower() in names_of_certificate(cert) for word in words)
+
+
+def renewable(cluster: Cluster) -> list[Cert]:
+    """Return the certificates of the inspected control plane that a renewal can name."""
+    nodes = (node for node in cluster.control_plane if node.pki is not None)
+    return [cert for node in nodes for cert in (*managed(node), lost_admin_conf(node)) if cert is not None]
+
+
+def unknown_names(cluster: Cluster) -> list[str]:
+    """Return the operator's names for a renewal that mean no certificate."""
+    words = cluster.settings.get(ONLY_THESE) or ()
+    known = {name for cert in renewable(cluster) for name in names_of_certificate(cert)} if words else set()
+    return [word for word in words if word.strip().lower() not in known]
 
 
 def authority_of(cert: Cert) -> str:

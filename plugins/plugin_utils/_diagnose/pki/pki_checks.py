@@ -24,6 +24,7 @@ from .certificates import (
     renew_within,
     renew_within_on,
     stale_copies,
+    unknown_names,
     unproven_copies,
     unusable_cas,
 )
@@ -157,7 +158,8 @@ def _expiry_verdict(node: Node, cluster: Cluster, within: timedelta, severity: S
     """Report the certificates that expire within that time. `what` follows their count in the summary."""
     facts, certs = facts_of(node, PkiFacts), managed(node)
     near = [c for c in certs if near_expiry(c, facts, cluster.now, within)]
-    if severity == "info":  # these do not expire soon, and are only reported because they will be renewed
+    # These are only reported because they will be renewed. With a wrong name they stay, so that the plan refuses it.
+    if severity == "info" and not unknown_names(cluster):
         near = [c for c in near if is_named(c, cluster)]
     if not near:
         return ok_if_inspected(node, certs)

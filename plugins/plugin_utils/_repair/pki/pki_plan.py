@@ -41,7 +41,7 @@ from ..etcd.etcd_start import unheld_of_etcd
 from ..files.file_change import FileChange
 from ..registry import Case, Option, PathsArgs, Planned, Refuse, StepKind, Undoing, Visits
 from .certificate_rows import days_of, new_names, renewed_files, request_of, rows_of
-from .wanted_certificates import named_certificates
+from .wanted_certificates import named_certificates, refuse_if_skipped
 
 _USERS = "pki.user_kubeconfig"
 _ADMIN = "pki.admin_conf_missing"  # the finding, and its consent
@@ -139,6 +139,7 @@ def _why_no_renewal(node: Node, cluster: Cluster) -> str:
     due = _due(_with_admin_conf(node), cluster)
     if named_certificates(due, cluster):
         return ""
+    refuse_if_skipped(node, cluster)
     others = f"; due, but not named: {', '.join(cert.name for cert in due)}" if due else ""
     return f"none of the named certificates is due{others}"
 

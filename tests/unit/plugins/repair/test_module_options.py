@@ -3,21 +3,27 @@
 from __future__ import annotations
 
 from dataclasses import replace
+from datetime import timedelta
 from typing import Any
 
 import pytest
+from ansible.errors import AnsibleError
 from builders import etcd_nodes, rbac_cluster
 from builders.captured import captured, changed
 from builders.judged import judge
 
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._actions.unplanned import _options
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._inspect.encryption import encryption as crypt
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._inspect.etcd.etcd_gateway import Member
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._inspect.records import FileFact
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._repair import registry
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._repair.choices.module_options import answer_to_options
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._repair.plan import plan
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._repair.predict import predict
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._repair.restarts import guard_restart
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._report.report import end
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._run.variables import typed
-from ansible_collections.kuberevive.cluster.plugins.plugin_utils.model import Cluster, Judgement, Node, Step
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils.model import Cluster, Judgement, Node, Refusal, Step
 
 HEALTHY = captured("current", "healthy")
 registry.load()
@@ -67,6 +73,35 @@ def test_only_the_named_certificates_are_renewed_with_the_usual_health_checks() 
 def test_a_wrong_certificate_stops_the_renewal_of_the_others(word: str, why: str) -> None:
     assert why in task("certs_renew", ALL_DUE, "m1", certificates=["apiserver", word])
     assert planned("certs_renew", ALL_DUE, certificates=["apiserver", word]) == []
+
+
+def test_a_playbook_that_renews_only_a_misspelt_certificate_does_not_end_healthy() -> None:
+    cluster = replace(ALL_DUE, settings={"kuberevive_renew_certificates": ["apisever"]})
+    findings = judge(cluster, ["pki"])[0]
+    state, why = end(Judgement(findings, *plan(cluster, findings), ()), 0, repairs=True)
+    assert state == "undone"
+    assert "did you mean apiserver?" in why
+
+
+def test_a_damaged_certificate_cannot_be_left_out() -> None:
+    """Later steps take a renewal on the node for the repair of that file, and restart the component that needs it."""
+    certs = HEALTHY.node("m1").pki.certs
+    lost = (replace(cert, key_state="missing") if cert.name == "front-proxy-client" else cert for cert in certs)
+    cluster = changed(ALL_DUE, "m1", "pki", certs=tuple(lost))
+    restart = Step("component_restart", "apiserver", "m1", "restart", (), {})
+    renewals = planned("certs_renew", cluster, certificates=["admin.conf"])
+    assert isinstance(guard_restart(restart, cluster, renewals, ()), Refusal)
+    assert "leaves out front-proxy-client" in task("certs_renew", cluster, "m1", certificates="admin.conf")
+    assert task("certs_renew", cluster, "m1", certificates="front-proxy-client").args["all"] == ["front-proxy-client"]
+
+
+def test_a_second_task_does_not_silently_skip_its_certificate() -> None:
+    """`all` counts once per node and run: as in a loop, an earlier task has renewed another certificate."""
+    later = replace(HEALTHY, now=HEALTHY.now + timedelta(days=30))
+    first = task("certs_renew", replace(later, renew_all=frozenset({"m1"})), "m1", all=True, certificates="admin.conf")
+    renewed = predict(later, [first])
+    assert task("certs_renew", renewed, "m1", all=True, certificates="admin.conf").startswith("nothing to do")
+    assert "name all certificates in one task" in task("certs_renew", renewed, "m1", all=True, certificates="apiserver")
 
 
 def test_a_named_certificate_that_is_not_due_stays() -> None:
@@ -120,8 +155,37 @@ def test_an_unreachable_host_must_be_declared_gone() -> None:
 
 
 def test_a_member_that_is_gone_already_leaves_the_other_dead_one_alone() -> None:
-    assert task("etcd_stale_remove", etcd(OTHER), "m1", members="old1").startswith("nothing to do: no such member")
+    assert task("etcd_stale_remove", etcd(), "m1", members="old1").startswith("nothing to do: no such member")
+    assert task("etcd_stale_remove", etcd(OTHER), "m1", members="old1,old2").args["ids"] == [OTHER.id]
     assert planned("etcd_stale_remove", etcd(OTHER), members=["old1"]) == []
+
+
+@pytest.mark.parametrize("words", [["olld1"], ["8e9e05c52164694e"], ["old2", "olld1"]])
+def test_a_misspelt_member_does_not_count_as_removed(words: list[str]) -> None:
+    answer = task("etcd_stale_remove", etcd(DEAD, OTHER), "m1", members=words)
+    assert str(answer).startswith("refused")
+    assert "old1 (8e9e05c52164694d)" in answer
+
+
+def test_a_misspelt_host_that_is_unreachable_does_not_count_as_removed() -> None:
+    off = Node("m3", ("masters",), etcd_nodes.NOW, reachable=False, why="no route to host")
+    cluster = etcd_nodes.cluster(etcd_nodes.facts(1), etcd_nodes.facts(2), off, allow=STALE)
+    assert "may be misspelt" in task("etcd_stale_remove", cluster, "m1", members="n3")
+
+
+def test_the_other_hosts_of_a_task_accept_a_member_that_it_has_just_removed() -> None:
+    cluster = replace(etcd(OTHER), attempts={("etcd_stale_remove", "m1"): "done"})
+    assert task("etcd_stale_remove", cluster, "m2", members="old1").startswith("nothing to do: no such member")
+
+
+def test_an_empty_word_does_not_name_a_member_without_a_name() -> None:
+    assert planned("etcd_stale_remove", etcd(replace(DEAD, name="")), members=[""]) == []
+
+
+@pytest.mark.parametrize("value", [None, "", []])
+def test_an_empty_option_does_not_stand_for_all(value: object) -> None:
+    with pytest.raises(AnsibleError, match="the option members is empty"):
+        _options(registry.KINDS["etcd_stale_remove"], {"members": value})
 
 
 def test_a_task_that_misses_the_repairing_host_fails() -> None:

@@ -17,6 +17,7 @@ __all__ = ["MEMBERS", "wanted_entries", "why_no_removal"]
 
 MEMBERS = "kuberevive_etcd_remove_members"
 _WHERE = f"members ({MEMBERS})"
+_KIND = "etcd_stale_remove"
 _SHORTEST_PART = 6  # digits from which a word is taken for a shortened ID
 
 
@@ -26,13 +27,16 @@ def wanted_entries(cluster: Cluster) -> tuple[Member, ...]:
     if not words:
         return stale
     listed = _listed(cluster)
-    named = {member.id: member for word in words if (member := _member(word.strip(), listed, cluster))}
+    meant = {word: _member(word, listed, cluster) for word in map(str.strip, words)}
+    named = {member.id: member for member in meant.values() if member is not None}
     for member in named.values():
         if member not in stale:
             raise Refuse(
                 f"{_WHERE} names {_described(member)}, which is not known to be dead: it works, or may belong to a "
                 f"host of the inventory or to a Ready Node. If its host is lost for good, allow {gone_consent('HOST')}"
             )
+    others = [member for member in _maybe_dead(listed, cluster) if member.id not in named]
+    _refuse_if_misspelt([word for word, member in meant.items() if member is None], others, cluster)
     return tuple(member for member in stale if member.id in named)
 
 
@@ -41,6 +45,27 @@ def why_no_removal(node: Node, cluster: Cluster) -> str:
     if wanted_entries(cluster):
         return ""
     return f"no such member is in the list, which has {', '.join(map(_described, _listed(cluster)))}"
+
+
+def _maybe_dead(listed: tuple[Member, ...], cluster: Cluster) -> tuple[Member, ...]:
+    """Return the stale members or, while a host is unreachable, all whose hosts were not seen."""
+    if all(node.reachable for node in cluster.etcd_hosts):
+        return stale_entries(cluster)
+    seen = {entry_of(node.etcd.peer_urls, listed) for node in cluster.etcd_hosts if node.etcd is not None}
+    return tuple(member for member in listed if member not in seen)
+
+
+def _refuse_if_misspelt(unlisted: list[str], others: list[Member], cluster: Cluster) -> None:
+    """Refuse a word that names no member while the list has dead members that it may mean."""
+    # The other hosts of a task may be judged after one of them has removed the member.
+    is_done = any(kind == _KIND and state == "done" for (kind, __), state in cluster.attempts.items())
+    hosts = {node.name.lower() for node in cluster.etcd_hosts}
+    unknown = [word for word in unlisted if word.lower() not in hosts]
+    if unknown and others and not is_done and not cluster.would(_KIND):
+        raise Refuse(
+            f"{_WHERE} has {unknown[0]!r}, which is not in the list, and may be misspelt: the list still has "
+            f"{', '.join(map(_described, others))}. If that member is removed already, leave it out"
+        )
 
 
 def _listed(cluster: Cluster) -> tuple[Member, ...]:
@@ -59,7 +84,7 @@ def _member(word: str, listed: tuple[Member, ...], cluster: Cluster) -> Member |
     host = next((node for node in cluster.etcd_hosts if node.name.lower() == lower), None)
     if host is not None:
         found |= _of_host(host, listed, cluster)
-    if len(found) > 1 or not (found or re.fullmatch(r"[\w.:-]+", word)):
+    if not word or len(found) > 1 or not (found or re.fullmatch(r"[\w.:-]+", word)):
         raise Refuse(f"{_WHERE} has {word!r}, which does not name one member: write the ID that etcdctl shows")
     if found:
         return found.pop()
