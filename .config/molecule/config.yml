@@ -23,6 +23,8 @@ provisioner:
         lab_inventory: "{{ molecule_ephemeral_directory }}/inventory/lab.yml"
 verifier:
   name: testinfra
+  options:
+    o: empty_parameter_set_mark=fail_at_collect # else a test whose hosts do not exist is skipped
   additional_files_or_dirs: ["../../default/tests/*_kept.py"]
 scenario:
   test_sequence: [destroy, create, prepare, converge, idempotence, verify, destroy]

@@ -17,7 +17,8 @@ options:
   members:
     description:
       - Removes only these members. Write the name or the ID that C(etcdctl member list) shows, or a host of the
-        inventory. A member that is not known to be dead is refused, and one that is not listed counts as removed.
+        inventory. A member that is not known to be dead is refused. One that is not listed counts as removed, unless
+        the list has another dead member, which may be the one that you mean.
       - Takes the place of the variable C(kuberevive_etcd_remove_members).
     type: list
     version_added: 2.1.0

@@ -52,8 +52,9 @@ def test_the_page_with_a_playbook_of_a_site(tmp_path: Path) -> None:
     with on_a_lab(story):
         lab("break", "--name", story.lab, "pki.certs_near_expiry", "--on", "m1")
         (tmp_path / "staging.yml").write_bytes(story.inventory.read_bytes())
-        for command in commands:
-            _run(command, tmp_path, PYTHONPATH=str(ROOT / "collections"))  # where pip would have put the collection
+        installed = str(ROOT / "collections")  # pip would have put the collection on Python's path, too
+        outputs = [_run(command, tmp_path, PYTHONPATH=installed) for command in commands]
+        assert "4 passed" in outputs[0]
         assert succeeds(story, "m1", "openssl x509 -checkend 9000000 -in /etc/kubernetes/pki/apiserver.crt")
 
 

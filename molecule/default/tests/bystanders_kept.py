@@ -5,7 +5,7 @@ from pathlib import Path
 
 from scenarios import site_state
 
-testinfra_hosts = ["masters:workers"]
+testinfra_hosts = ["masters", "workers"]
 
 
 def test_no_bystander_is_harmed(host):
