@@ -7,4 +7,5 @@ ansible:
 verifier:
   additional_files_or_dirs: [../../default/tests/data_kept.py] # a shutdown ends every bystander
 scenario:
-  test_sequence: [destroy, create, prepare, converge, idempotence, side_effect, verify, destroy]
+  # No idempotence: a second run fails on purpose, because silence does not prove that a node is off.
+  test_sequence: [destroy, create, prepare, converge, side_effect, verify, destroy]

@@ -13,7 +13,7 @@ from types import SimpleNamespace
 
 import pytest
 from builders.probe_functions import probe_section
-from builders.real_etcd import RECIPES, Etcd, files_of, restored, running
+from builders.real_etcd import Etcd, files_of, restored, running
 
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._salvage import log as wal
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._salvage.salvage import examine
@@ -35,7 +35,9 @@ class Member:
     earlier: bytes  # its database, some hundred changes before
 
 
-@pytest.fixture(scope="module", params=list(RECIPES))
+@pytest.fixture(
+    scope="module", params=["3.5", *(pytest.param(each, marks=pytest.mark.release) for each in ("3.4", "3.6"))]
+)
 def member(request, tmp_path_factory) -> Member:
     data, chance = tmp_path_factory.mktemp("member") / "data", random.Random(59)
     with running(request.param, data, *COMMIT_BY_COUNT) as etcd:
@@ -166,6 +168,7 @@ def test_a_large_value_without_a_copy_in_the_log_is_named_as_unverified(tmp_path
     assert (found == etcd.expected, summary.unverified) == (True, ())
 
 
+@pytest.mark.release
 def test_the_previous_tree_does_not_hide_what_only_the_damaged_last_transaction_had(tmp_path):
     value = b"k8s:enc:" + random.Random(1).randbytes(9000)
     with running("3.6", tmp_path / "data", "--backend-batch-interval=1h") as etcd:
