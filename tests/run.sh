@@ -23,7 +23,8 @@ trap 'rm -f "$said" "$last"' EXIT
 # What it quotes of a scenario may have such lines too.
 counts() { tail -n 2 "$said" | awk '/ in [0-9.]+s/ { line = $0 } END { print line }'; }
 rc=0
-.venv/bin/pytest -n 3 --dist worksteal -m "$marks" --durations 20 tests/inputs tests/replay tests/unit | tee "$said" || rc=$?
+.venv/bin/pytest -n 3 --dist worksteal -m "$marks" --durations 20 tests/{inputs,replay,unit} |
+  tee "$said" || rc=$?
 counts >"$last"
 # Inside a test, the first build would show no progress for minutes.
 if [ "$rc" -eq 0 ] && ! PYTHONPATH=lab .venv/bin/python -m kr_lab.build v1.31 >/dev/null; then
