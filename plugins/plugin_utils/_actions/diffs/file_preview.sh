@@ -31,11 +31,11 @@ kr_new_other_setting() {
 
 # kr_files_of_firewalls: print the places in which the installed firewalls keep the rules for the next boot.
 kr_files_of_firewalls() {
-  for kr_rules in /etc/firewalld /etc/ufw /etc/iptables/rules.v4 /etc/sysconfig/iptables; do
-    [ ! -e "$kr_rules" ] || echo "$kr_rules"
+  for kr_saved in /etc/firewalld /etc/ufw /etc/iptables/rules.v4 /etc/sysconfig/iptables; do
+    [ ! -e "$kr_saved" ] || echo "$kr_saved"
   done
-  for kr_rules in /etc/nftables.conf /etc/sysconfig/nftables.conf; do
-    [ ! -e "$kr_rules" ] || printf '%s\n' "$kr_rules" "${kr_rules%/*}/kuberevive.nft"
+  for kr_saved in /etc/nftables.conf /etc/sysconfig/nftables.conf; do
+    [ ! -e "$kr_saved" ] || printf '%s\n' "$kr_saved" "${kr_saved%/*}/kuberevive.nft"
   done
 }
 
