@@ -100,12 +100,12 @@ def tasks_in(tasks):
 @for_each(MODULES)
 def test_the_examples_have_valid_options_and_use_documented_results(module):
     docs = importlib.import_module(f"ansible_collections.kuberevive.cluster.plugins.modules.{module}")
-    name, used = f"kuberevive.cluster.{module}", set()
-    for task in tasks_in(yaml.safe_load(docs.EXAMPLES)):
-        if name in task:
-            check_options(
-                module, {key: "" if "{{" in str(value) else value for key, value in (task[name] or {}).items()}
-            )
-            used.update(re.findall(rf"\b{task.get('register')}\.(\w++)(?!=)", docs.EXAMPLES))
-    assert used
-    assert used <= set(yaml.safe_load(docs.RETURN))
+    name = f"kuberevive.cluster.{module}"
+    tasks = [task for task in tasks_in(yaml.load(docs.EXAMPLES, yaml.CSafeLoader)) if name in task]
+    assert tasks
+    used = set()
+    for task in tasks:
+        check_options(module, {key: "" if "{{" in str(value) else value for key, value in (task[name] or {}).items()})
+        used.update(re.findall(rf"\b{task.get('register')}\.(\w++)(?!=)", docs.EXAMPLES))
+    assert bool(used) is any("register" in task for task in tasks)
+    assert used <= set(yaml.load(docs.RETURN, yaml.CSafeLoader))

@@ -13,7 +13,7 @@ from scenarios import memory, pool, results
 from scenarios.shards import is_first_shard_of_all, parse_shard
 from scenarios.story import all_stories
 
-STORIES = all_stories()
+STORIES = list(all_stories())
 
 
 def test_the_parts_are_all_of_them_and_none_twice() -> None:
