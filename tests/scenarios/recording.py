@@ -78,7 +78,8 @@ def described(report: Report) -> str:
         unasked = replace(cluster, allow=frozenset(), bound={})
         sections["Plan without the consents of the scenario"] = _plan(before_run(judged(unasked), unasked))
     with patch.dict(os.environ, COLUMNS="120"):
-        sections["First screen"] = report.text(None, full=False).strip("\n").splitlines()
+        screen = report.text(None, full=False).strip("\n").splitlines()
+    sections["First screen"] = [line for line in screen if not line.startswith("Manual: ")]  # a path of this machine
     lines = (line for title, own in sections.items() for line in (f"## {title}", *own, ""))
     return "\n".join(line.rstrip() for line in lines)
 
