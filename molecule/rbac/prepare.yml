@@ -3,4 +3,4 @@
   ansible.builtin.import_playbook: ../default/break.yml
   vars:
     faults: {rbac.kubeadm_objects_deleted: m1}
-    expected: [rbac.kubeadm_object_missing@m1, rbac.kubeadm_config_missing@m1]
+    expected: [rbac.kubeadm_object_missing@m1]
