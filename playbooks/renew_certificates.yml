@@ -5,6 +5,7 @@
   ansible.builtin.import_playbook: kuberevive.cluster.plan
   vars:
     survey_leaves_calendar: true # for the metrics of kuberevive-run
+    survey_is_renewal: true # an application that was down before does not fail the run
 
 # With a valid certificate, an empty member could start, or be filled by a surviving one.
 - name: "Keep etcd members and pods without their data from starting"
@@ -73,3 +74,4 @@
   ansible.builtin.import_playbook: kuberevive.cluster.verify
   vars:
     survey_leaves_calendar: true # for the metrics of kuberevive-run
+    survey_is_renewal: true # an application that was down before does not fail the run

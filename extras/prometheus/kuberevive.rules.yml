@@ -309,6 +309,16 @@ groups:
             is in the journal of {{ $labels.instance }} (journalctl -u kuberevive-run@{{ $labels.job_name }}). Run playbooks/diagnose.yml:
             it reports what is wrong and which playbook repairs it.
 
+      # For the team of the application. The renewal has succeeded, so KubereviveJobFailed is silent.
+      - alert: KubereviveWorkloadDown
+        expr: kuberevive_job_outcome{outcome="workload_down"} == 1
+        labels: {severity: warning}
+        annotations:
+          summary: "An application of the cluster {{ $labels.cluster }} was down when the job {{ $labels.job_name }} ran"
+          description: >-
+            The job has succeeded: the workload or the required URL was down before it. playbooks/diagnose.yml reports what is down, since
+            when, and its last error. This alert lasts until the job runs again.
+
       - alert: KubereviveWouldNotComeBack
         expr: kuberevive_reboot_answer{answer="would_not_come_back"} == 1
         labels: {severity: warning}

@@ -25,6 +25,7 @@ from ..plugin_utils._actions.reads.read import Scope
 from ..plugin_utils._actions.reporting import Published, Report, completed
 from ..plugin_utils._actions.screen import say
 from ..plugin_utils._actions.step_base import StepBase
+from ..plugin_utils._diagnose.applications.down_before import down_before, failures
 from ..plugin_utils._repair.guards.kubelet_gate.put_off import PUT_OFF, put_off_hosts
 from ..plugin_utils._repair.planner.plan import rank
 from ..plugin_utils._repair.step_report import Wait
@@ -39,6 +40,7 @@ from ..plugin_utils.model import Cluster, Judgement
 
 _TOLD = "told"  # the note of what the run has printed; none before its plan
 _PHASES = "phases"  # the note of the phases that have had their turn
+_FAILURES = "failures"  # the note of the applications that were down before the first repair
 _PAUSE = 2  # seconds between two health tests
 
 preload()
@@ -112,9 +114,12 @@ class ActionModule(StepBase):
         if is_end and cluster.predicted:
             ranks = {(step.kind, step.host): rank(step) for step in self.store.effects()}
             done.sort(key=lambda step: ranks.get((step.kind, step.host), ()))  # hosts record their steps at once
-            observed = judge_and_plan(self.store, scope.groups, scope.settings, False, scope.inside)
+            observed = judge_and_plan(
+                self.store, scope.groups, scope.settings, False, scope.inside, {"urls": cluster.urls}
+            )
+        shown = completed(judgement, cluster, scope.purpose, scope.inside, observed[0] if observed else None)
         return Report(
-            completed(judgement, cluster, scope.purpose, scope.inside, observed[0] if observed else None),
+            self._with_down_before(shown, cluster, scope),
             cluster,
             scope.purpose,
             run_id=self.store.run_id,
@@ -129,6 +134,18 @@ class ActionModule(StepBase):
             is_check=scope.check_mode and scope.purpose != "diagnosis",
             prompted=kinds_to_prompt(self.store.note(_PHASES) or ()) if is_end else None,
         )
+
+    def _with_down_before(self, judgement: Judgement, cluster: Cluster, scope: Scope) -> Judgement:
+        """In a renewal, note what is down before the first repair, and mark the findings about that at the end."""
+        if not self._task.args.get("is_renewal"):
+            return judgement
+        has_steps = any(True for __ in self.store.steps())
+        if scope.purpose == "plan" and not has_steps:
+            self.store.put_note(_FAILURES, failures(judgement, cluster))
+        if scope.purpose != "end":
+            return judgement
+        before = (self.store.note(_FAILURES) or {}) if has_steps else None
+        return replace(judgement, down_before=down_before(judgement, cluster, before))
 
     def _evidence(self) -> str:
         """Return the archive that the playbook saves after a verdict without a cause, or ""."""

@@ -46,6 +46,12 @@ options:
     type: bool
     default: false
     version_added: 2.0.0
+  is_renewal:
+    description: Whether the run only renews certificates. An application that was down before it is then no reason
+      for exit code 2.
+    type: bool
+    default: false
+    version_added: 2.1.0
   report_dir:
     description: Directory on the control machine to write C(report.json) into; none by default.
     type: path

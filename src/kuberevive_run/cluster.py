@@ -201,7 +201,9 @@ def _attempts(task: Task, started: float, asked: Callable[[], str]) -> Result:
     last, changed = results[-1], sum(result.changed for result in results)
     if len(results) == 1:
         return last
-    state = "changed" if last.success and changed else last.state
+    state = "changed" if last.state == "healthy" and changed else last.state
+    if state == "workload_down" and any(result.changed for result in results[:-1]):
+        state = "broken"  # the last attempt cannot know what an earlier one has done to the workload
     why = f"attempt {len(results)} of {task.job.attempts}: {last.why}".removesuffix(": ")
     return replace(last, state=state, why=why, started=started, changed=changed)
 
@@ -255,6 +257,8 @@ def _end(task: Task, watch: _Watch, result: Result, stdout: Path) -> dict[str, A
     """Decide how the run ended, and return the Result fields `state` and `why`."""
     if watch.state and result.rc != 0:
         return {"state": watch.state, "why": watch.why}
+    if result.rc == 0 and result.report and result.report.state == "workload_down":
+        return {"state": "workload_down", "why": result.report.summary}
     if result.rc == 0:  # includes a run that finished before it could be stopped
         why = result.report.verdict if result.report else ""
         return {"state": "changed" if result.changed else "healthy", "why": why}

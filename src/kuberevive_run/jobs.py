@@ -20,7 +20,7 @@ __all__ = ["NAME", "Job", "Notify", "Settings", "metrics_dir", "parse", "read"]
 
 NAME = re.compile(r"[A-Za-z0-9][A-Za-z0-9._-]*")
 # Notified unless the jobs file says otherwise: what changed a cluster, and what failed.
-NOTIFIED: tuple[State, ...] = ("changed", "refused", "cancelled", "unproven", "timeout", "failed", "broken")
+NOTIFIED: tuple[State, ...] = tuple(state for state in STATES if state not in ("healthy", "locked"))
 _TOP = ("state_dir", "metrics_dir", "min_free_mb", "ansible_config", "defaults", "jobs")
 _JOB = (
     *("playbook", "clusters_dir", "inventories", "extra_vars", "parallel", "time_limit", "attempts", "keep"),

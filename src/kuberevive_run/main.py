@@ -28,7 +28,7 @@ _PATIENCE = 7200  # seconds to keep retrying locked clusters
 _PAUSE = 60.0  # seconds between two attempts
 JOBS_FILE = "/etc/kuberevive/jobs.yml"
 _CODES = (
-    "exit codes: 0 every cluster is healthy; 2 a cluster is left broken, or could not be determined; "
+    "exit codes: 0 the job has succeeded on every cluster; 2 a cluster is left broken, or could not be determined; "
     "3 the job, or a cluster\n"
     "of it, could not run: the sentence says what to put right; 75 another job has a cluster, which was left alone"
 )

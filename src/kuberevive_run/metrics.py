@@ -34,7 +34,7 @@ def of_cluster(result: Result) -> bytes:
     gauge("job_last_run_timestamp_seconds", "When Ansible last ran on the cluster for this job; 0: never.").labels(
         *ours
     ).set(result.last_run)
-    gauge("job_last_success_timestamp_seconds", "When the job last left the cluster healthy; 0: never.").labels(
+    gauge("job_last_success_timestamp_seconds", "When the job last succeeded on the cluster; 0: never.").labels(
         *ours
     ).set(result.last_success)
     gauge("job_duration_seconds", "How long the job took on the cluster.").labels(*ours).set(

@@ -23,7 +23,9 @@ __all__ = [
     "worst",
 ]
 
-State = Literal["healthy", "changed", "locked", "refused", "cancelled", "unproven", "timeout", "failed", "broken"]
+State = Literal[
+    "healthy", "changed", "workload_down", "locked", "refused", "cancelled", "unproven", "timeout", "failed", "broken"
+]
 STATES: tuple[State, ...] = get_args(State)  # the worst last
 
 BROKEN = 2  # a cluster is left broken, or could not be determined
@@ -58,15 +60,15 @@ class Result:
     artifacts: str = ""
     # what the playbook found; taken from an earlier run if this run wrote no report
     report: Report | None = None
-    # when a run last left the cluster healthy, or 0 if never
+    # when a run last succeeded, or 0 if never
     last_success: float = 0.0
     # when Ansible last ran, or 0 if never
     last_run: float = 0.0
 
     @property
     def success(self) -> bool:
-        """Return whether the job left the cluster healthy."""
-        return self.state in ("healthy", "changed")
+        """Return whether the job has done its work, and left nothing wrong but workloads that were down before."""
+        return self.state in ("healthy", "changed", "workload_down")
 
     @property
     def ran(self) -> bool:

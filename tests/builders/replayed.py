@@ -27,6 +27,7 @@ case $sent in
   *"kr_read_lists() {"*) echo @done ;; # no list of pods was captured
   *"kr_is_booting() {"* | *"kr_cgroup_dirs() {"*) echo @done ;; # nothing advances or waits on a captured node
   *"kr_view_rows() ("* | *"kr_silent=' '"* | *"kr_own_request() {"*) echo @done ;; # no views and no experiments
+  *"kr_linked_starts() {"*) echo @done ;; # no containers were captured
   *"stops_with /"*) echo "pod 1-a"; echo @done ;; # one application has its directory, and no pod runs
   *"KR_ARG_FINDER="*) printf '@value paths =\n@done\n' ;; # --diff sees only the files below root/
   *"kr_preview_file() {"*) sed "s#^KR_ARG_PATH=#&${0%/*}/root#" <<<"$sent" | sh -s ;;

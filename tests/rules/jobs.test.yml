@@ -4,7 +4,7 @@ rule_files: [../../extras/prometheus/kuberevive.rules.yml]
 evaluation_interval: 15s
 
 tests:
-  # Nine clusters end at 5 minutes, each in another way, and the job with 2. What is wrong is said with the very scrape that brings it.
+  # Ten clusters end at 5 minutes, each in another way, and the job with 2. What is wrong is said with the very scrape that brings it.
   - name: every way to end
     interval: 15s
     input_series:
@@ -27,6 +27,8 @@ tests:
       - series: 'kuberevive_job_outcome{job="node-exporter", instance="192.0.2.9:9100", job_name="renew", cluster="c-changed", outcome="changed"}'
         values: "0x19 1x40"
       - series: 'kuberevive_job_outcome{job="node-exporter", instance="192.0.2.9:9100", job_name="renew", cluster="c-healthy", outcome="healthy"}'
+        values: "0x19 1x40"
+      - series: 'kuberevive_job_outcome{job="node-exporter", instance="192.0.2.9:9100", job_name="renew", cluster="c-app", outcome="workload_down"}'
         values: "0x19 1x40"
       - series: 'kuberevive_job_last_end_timestamp_seconds{job="node-exporter", instance="192.0.2.9:9100", job_name="renew", cluster="c-failed"}'
         values: "5x19 295x20 600x20"
@@ -84,6 +86,17 @@ tests:
                 Its configuration is invalid. Nothing was changed, and no certificate is renewed until it is corrected. kuberevive-run
                 --validate renew on 192.0.2.9:9100 reports what to correct; see docs/scheduled.md.
       - {alertname: KubereviveJobCouldNotRun, eval_time: 5m, exp_alerts: []}
+      - {alertname: KubereviveWorkloadDown, eval_time: 4m45s, exp_alerts: []}
+      - alertname: KubereviveWorkloadDown
+        eval_time: 5m
+        exp_alerts:
+          - exp_labels:
+              {job: node-exporter, instance: "192.0.2.9:9100", job_name: renew, cluster: c-app, outcome: workload_down, severity: warning}
+            exp_annotations:
+              summary: An application of the cluster c-app was down when the job renew ran
+              description: >-
+                The job has succeeded: the workload or the required URL was down before it. playbooks/diagnose.yml reports what is down,
+                since when, and its last error. This alert lasts until the job runs again.
 
   # Of both jobs the files say that the clusters were well a day ago. Then jobs.yml of renew cannot be read; diagnose was locked out.
   # At 10 minutes renew runs again: its first cluster has ended, itself it has not.

@@ -216,7 +216,10 @@ PLAYBOOKS = {
             Turn("controllers"),
             Turn("kubelet_serving"),
         ),
-        (("survey_leaves_calendar", "for the metrics of kuberevive-run"),),
+        (
+            ("survey_leaves_calendar", "for the metrics of kuberevive-run"),
+            ("survey_is_renewal", "an application that was down before does not fail the run"),
+        ),
     ),
     "repair_kubelet": Playbook(
         "Repairs kubelets that do not run: credentials, configuration, start. Also restores static pod manifests and "

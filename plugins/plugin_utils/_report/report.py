@@ -4,10 +4,12 @@ from __future__ import annotations
 
 import json
 from collections.abc import Collection, Iterable
+from dataclasses import replace
 from pathlib import Path
 from typing import Any
 
 from .._diagnose.applications.census import census
+from .._diagnose.applications.containers import container_census
 from .._diagnose.applications.following import CODES as OF_WORKLOADS
 from .._diagnose.cold.answers import RebootJudgement
 from .._diagnose.common.enumerations import briefly
@@ -38,6 +40,7 @@ __all__ = [
     "REPAIRS",
     "SKIPPED",
     "UNDECIDED",
+    "WORKLOAD_DOWN",
     "cannot_settle",
     "end",
     "nodes",
@@ -58,6 +61,8 @@ REPAIRS = "Repairs in this run"
 UNDECIDED = "Not possible yet"
 NOT_ATTEMPTED = "Not attempted, and left for another run:"
 SKIPPED = "Skipped, because another repair of their node did not succeed:"
+# The state after a good renewal, if nothing is critical but applications that were down before.
+WORKLOAD_DOWN = "workload_down"
 _NOT_PROVEN = "not proven healthy"
 _NAMED = 5  # the most items to name in one sentence
 
@@ -85,6 +90,10 @@ def end(judgement: Judgement, would: int, done: Collection[StepReport] = (), rep
 
 def _end(judgement: Judgement, would: int, done: Collection[StepReport], repairs: bool) -> tuple[str, str]:
     """Return how the run ended, such as "broken" or "healthy", and the message that explains it."""
+    if judgement.down_before:
+        others = tuple(finding for finding in judgement.findings if finding not in judgement.down_before)
+        if _end(replace(judgement, findings=others, down_before=()), would, done, repairs)[0] == "healthy":
+            return WORKLOAD_DOWN, ""
     if judgement.critical:
         causes = _root_causes(judgement)
         return (
@@ -195,6 +204,8 @@ def save(
         "accepted": to_plain(judgement.accepted),
         "functions": to_plain(table(cluster, judgement.findings)),
         "workloads": to_plain(census(judgement, cluster)),
+        "containers": to_plain(container_census(cluster)),
+        "urls": [{"url": url, "answers": not error, "error": error} for url, error in cluster.urls.items()],
         "no_cause": no_cause,
         "changes": to_plain(what_changed(judgement, cluster)),
         "paths": plain_paths(cluster),

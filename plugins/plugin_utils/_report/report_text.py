@@ -6,6 +6,7 @@ from collections.abc import Collection, Iterable, Iterator
 from dataclasses import replace
 
 from .._diagnose.applications.census import Census, census
+from .._diagnose.applications.containers import container_census
 from .._diagnose.cold.answers import RebootJudgement
 from .._diagnose.common.log_lines import tidy
 from .._diagnose.health_tests.table import Row, table
@@ -20,6 +21,7 @@ from .no_cause import NoCause, as_screen
 from .numbering import Numbering, Problem
 from .report import NOT_ATTEMPTED, SKIPPED, not_attempted, repairs_title, skipped, tone, verdict
 from .report_full import in_full
+from .summary.customers import customer_sections
 from .summary.glance import glance, own_checks
 from .summary.next_steps import chores, next_steps
 from .summary.opening import Opening, opening
@@ -31,6 +33,7 @@ from .what_changed import what_changed
 __all__ = ["as_text", "items_of"]
 
 _WORKLOADS = 10  # listed without -v
+_CONTAINERS = 50  # workloads that are listed with -v, if the API cannot tell
 _GOES_ON = "This run now makes its repairs, and then reports what is left."
 _TONES: dict[str, Tone] = {"critical": "critical", "warning": "warning"}
 
@@ -264,7 +267,9 @@ def _of_cluster(
     writer: Writer, judgement: Judgement, cluster: Cluster, columns: int, *, full: bool, is_end: bool
 ) -> Iterator[Line]:
     """Yield the lines on workloads and health tests, and the facts that are worth knowing."""
-    if (workloads := census(judgement, cluster)) and (workloads.not_ready or workloads.unread):
+    yield from _all_lines(customer_sections(cluster, writer.names, _CONTAINERS if full else _WORKLOADS), columns)
+    workloads = None if container_census(cluster) else census(judgement, cluster)
+    if workloads and (workloads.not_ready or workloads.unread):
         yield from _lines(_of_workloads(workloads, None if full else _WORKLOADS), columns)
     if not cluster.predicted:
         rows = table(cluster, judgement.findings)

@@ -48,12 +48,14 @@ def judge_and_plan(
     settings: dict[str, Any],
     check_mode: bool,
     inside: Collection[str] = (),
+    own: Mapping[str, Any] | None = None,
 ) -> tuple[Judgement, Cluster]:
     """Judge the latest inspection of every node, and return the judgement and the cluster.
 
     In check mode the recorded steps count as done. `inside` holds the play's hosts, which should have been inspected.
+    `own` replaces fields of the cluster.
     """
-    cluster = cluster_of(store, groups, settings, check_mode, inside)
+    cluster = cluster_of(store, groups, settings, check_mode, inside, own)
     return judged(cluster), cluster
 
 

@@ -9,6 +9,13 @@ kr_cri_stop() { kr_cri stop -t 30 "$1" >/dev/null; }
 kr_cri_containers() { kr_cri pods -q && kr_cri ps -aq; }
 kr_cri_of_pods() { kr_cri ps -q --state Running; }
 kr_cri_describe() { kr_cri inspect "$1" | tr -d '\n'; echo; }
+kr_cri_sandbox() { kr_cri pods --label "io.kubernetes.pod.uid=$1" -o json; }
+kr_cri_endings() {
+  local id
+  for id; do
+    echo "$id $(kr_cri inspect -o go-template --template '{{.status.exitCode}} {{.status.finishedAt}}' "$id")"
+  done
+}
 kr_cri_exec() {
   local most
   most=$1

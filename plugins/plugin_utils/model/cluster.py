@@ -11,6 +11,7 @@ from typing import Any, Concatenate, ParamSpec, TypeVar, cast
 from .._inspect.addons.addon_facts import AddonFacts
 from .._inspect.apiserver.apiserver import ApiserverFacts
 from .._inspect.applications.applications import Applications
+from .._inspect.applications.containers import NodeContainers
 from .._inspect.backup import Backup
 from .._inspect.boot.boot import BootFacts
 from .._inspect.cold.cold_facts import ColdFacts
@@ -123,6 +124,8 @@ class Node:
     admission: Admission | None = None
     # What its components wait for; only measured if their slowness would explain a failure.
     waits: Waits | None = field(default=None, metadata=OPTIONAL)
+    # The containers of its applications; only read while the API cannot tell which workloads run.
+    containers: NodeContainers | None = field(default=None, metadata=OPTIONAL)
 
     def seen(self, layer: str) -> datetime | None:
         """Return the time at which the layer was read."""

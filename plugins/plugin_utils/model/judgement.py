@@ -39,6 +39,8 @@ class Judgement:
     forecast: Forecast | None = None
     # The findings that the operator has accepted. They are not among `findings`.
     accepted: tuple[Finding, ...] = ()
+    # At the end of a renewal: those of the critical findings that are about applications which were down before it.
+    down_before: tuple[Finding, ...] = ()
 
     @property
     def unproven(self) -> tuple[Outcome, ...]:

@@ -12,6 +12,7 @@
     ask_pods: "{{ survey_look_asks | default(true) }}"
     wait: "{{ survey_look_wait | default(0) }}"
     await_boot: "{{ survey_show == 'plan' and survey_is_recovery | default(false) }}"
+    is_renewal: "{{ survey_is_renewal | default(false) }}"
     report_dir: "{{ lookup('kuberevive.cluster.place', 'kuberevive_report_dir') }}"
     saves_evidence: "{{ kuberevive_evidence | kuberevive.cluster.typed('bool') }}"
   run_once: true

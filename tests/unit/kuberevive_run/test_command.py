@@ -32,6 +32,11 @@ UNPROVEN = {
     "findings": [],
     "could_not_tell": [{"code": "apiserver.not_ready", "host": "m1", "vital": "nobody knows whether it serves"}],
 }
+RENEWED = {
+    "verdict": "Verdict: 1 critical, 0 warnings (1 of 1 nodes inspected). shop/db is down.",
+    "state": "workload_down",
+    "findings": [{"code": "workload.down", "severity": "critical", "host": "m1"}],
+}
 REBOOT = {"nodes": [{"name": "w1", "state": "could_not_tell"}], "cluster": {"state": "would_come_back"}}
 PATH = "/etc/kubernetes/pki/apiserver.crt"
 CERTIFICATES = [{"node": "m1", "path": PATH, "not_after": "2030-01-01T00:00:00Z", "kind": "serving", "relied_on": True}]
@@ -79,6 +84,7 @@ def fleet(tmp_path_factory: pytest.TempPathFactory) -> Fleet:
     place.cluster("changed", f"echo CHANGED; {CALENDAR}")
     place.cluster("failed", "echo what I said >&2; exit 1")
     place.cluster("healthy")
+    place.cluster("renewed", f"echo CHANGED; {leaving(RENEWED).removesuffix('; exit 1')}")
     place.cluster("unproven", leaving(UNPROVEN))
     place.cluster("unreached", leaving({**UNPROVEN, "findings": REPORT["findings"], "reboot": REBOOT}))
     # The report is of a look before, and then something else went wrong.
@@ -125,6 +131,12 @@ def test_only_the_operator_reads_what_a_run_leaves_and_nothing_of_the_environmen
         assert path.stat().st_mode & 0o077 == 0, path
         assert not path.is_file() or "dont-keep-this" not in path.read_text(encoding="utf-8"), path
     assert not list((fleet.place.path / ".ansible" / "tmp").glob("*"))
+
+
+def test_a_renewal_beside_a_workload_that_was_down_is_a_success_with_its_own_outcome(fleet: Fleet) -> None:
+    assert fleet.place.outcome("renewed") == ["workload_down"]
+    assert fleet.place.series("renewed")["kuberevive_job_last_success_timestamp_seconds"] > time.time() - 600
+    assert "shop/db is down. Critical: workload.down." in fleet.place.result("renewed")["why"]
 
 
 def test_a_cluster_that_nobody_could_look_at_is_no_success(fleet: Fleet) -> None:
@@ -305,4 +317,4 @@ def test_help_says_what_the_exit_codes_mean() -> None:
     env = {**os.environ, "PYTHONPATH": str(SOURCES), "COLUMNS": "200"}
     argv = [sys.executable, "-m", "kuberevive_run", "--help"]
     output = subprocess.run(argv, env=env, capture_output=True, text=True, check=True).stdout
-    assert "0 every cluster is healthy; 2 a cluster is left broken" in output
+    assert "0 the job has succeeded on every cluster; 2 a cluster is left broken" in output

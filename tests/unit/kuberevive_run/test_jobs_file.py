@@ -39,7 +39,16 @@ def test_a_job_overrides_the_defaults() -> None:
 def test_who_is_notified_of_what() -> None:
     _, job = parse({"jobs": {"renew": {**RENEW, "notify": {"command": ["mail", "ops"]}}}})
     assert job.notify
-    assert set(job.notify.outcomes) == {"changed", "refused", "cancelled", "timeout", "failed", "broken", "unproven"}
+    assert set(job.notify.outcomes) == {
+        "changed",
+        "workload_down",
+        "refused",
+        "cancelled",
+        "timeout",
+        "failed",
+        "broken",
+        "unproven",
+    }
     _, job = parse({"jobs": {"renew": {**RENEW, "notify": {"command": ["x"], "outcomes": ["broken", "healthy"]}}}})
     assert job.notify == jobs.Notify(("x",), ("healthy", "broken"))
 

@@ -50,6 +50,9 @@ def test_a_cluster_that_another_job_has_is_tried_again_beside_a_broken_one(
         ([("broken", 0), ("healthy", 0)], "", "healthy", "attempt 2 of 3: verdict"),
         ([("broken", 2), ("healthy", 0)], "", "changed", "attempt 2 of 3: verdict"),  # somebody must hear of the repair
         ([("timeout", 1), ("failed", 0), ("broken", 1)], "", "broken", "attempt 3 of 3: verdict"),
+        ([("workload_down", 9)], "", "workload_down", "verdict"),
+        ([("failed", 0), ("workload_down", 9)], "", "workload_down", "attempt 2 of 3: verdict"),
+        ([("broken", 9), ("workload_down", 0)], "", "broken", "attempt 2 of 3: verdict"),  # the first has broken it
         ([("cancelled", 0)], "ended by SIGTERM", "cancelled", "verdict"),
     ],
 )

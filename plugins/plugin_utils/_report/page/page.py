@@ -16,6 +16,7 @@ from jinja2 import Environment, FileSystemLoader, StrictUndefined
 from markupsafe import Markup
 
 from ..._diagnose.applications.census import Census, census
+from ..._diagnose.applications.containers import container_census
 from ..._diagnose.cold.answers import RebootJudgement
 from ..._diagnose.common.log_lines import tidy
 from ..._diagnose.health_tests.table import Row, table
@@ -28,6 +29,7 @@ from ..no_cause import NoCause
 from ..numbering import Numbering
 from ..reboot_text import RebootRow, as_rows
 from ..report import not_attempted, repairs_title, tone, verdict
+from ..summary.customers import customer_sections
 from ..summary.glance import certificates, glance
 from ..summary.next_steps import chores, next_steps
 from ..summary.opening import Opening, opening
@@ -44,6 +46,7 @@ __all__ = ["Page", "as_html", "as_markdown", "page_of", "summary_of"]
 
 _TEMPLATES = Path(__file__).parent / "templates"
 _MOST = 1500  # findings that are listed one by one; report.json has all of them
+_WORKLOADS = 20  # of each state, if the API cannot tell; report.json has all of them
 # Words and punctuation in which neither Markdown nor a chat sees markup, a link or a mention.
 _WITHOUT_MARKUP = re.compile(r"""(?=[A-Za-z0-9])(?:[A-Za-z0-9 ,;'"()%-]|[.:](?= |$)|(?<=\d):(?=\d)|(?<!:)/)*""")
 _MANUAL = "https://github.com/kuberevive/kuberevive/blob/HEAD/"  # the repository of galaxy.yml
@@ -105,6 +108,8 @@ class Page:
     reboot: tuple[RebootRow, ...] = ()
     accepted: Section | None = None
     no_cause: NoCause | None = None
+    # The required URLs, and the containers on the nodes.
+    customers: list[Section] = field(default_factory=list)
 
 
 def page_of(
@@ -168,7 +173,8 @@ def page_of(
         timeline=timeline(done or (), waits),
         certificates=expiries(rows, writer.names) if rows else None,
         logs=logs,
-        workloads=census(*observed),
+        workloads=None if container_census(observed[1]) else census(*observed),
+        customers=customer_sections(observed[1], writer.names, _WORKLOADS),
         no_cause=no_cause,
         accepted=writer.accepted(judgement),
         reboot=as_rows(judgement.outlook, writer.names) if isinstance(judgement, RebootJudgement) else (),

@@ -9,6 +9,7 @@ from collections.abc import Collection, Iterator, Sequence
 from typing import NamedTuple
 
 from ..._diagnose.applications.census import Census, census
+from ..._diagnose.applications.containers import container_census
 from ..._diagnose.cold.answers import Outlook, RebootJudgement
 from ..._diagnose.health_tests.table import table
 from ..._diagnose.site_findings import SiteFinding
@@ -16,7 +17,8 @@ from ..._repair.step_report import StepReport
 from ...model import Cluster, Finding, Judgement
 from ..node_ranges import NodeNames
 from ..numbering import Numbering, Problem
-from ..report import end
+from ..report import WORKLOAD_DOWN, end
+from .customers import container_sentences, url_sentence
 from .headline import headline
 
 __all__ = ["Headline", "Opening", "opening"]
@@ -86,7 +88,7 @@ def opening(
     workloads = census(*now)
     if workloads is not None and workloads.down:  # first, so that no line break can part it from the first line
         state = f"{workloads.down} {state}"
-    return Opening(state, problems, " ".join(_applications(*now)))
+    return Opening(state, problems, " ".join(_applications(*now, names)))
 
 
 def _state(judgement: Judgement) -> str:
@@ -114,7 +116,11 @@ def _is_beside_cluster(finding: Finding) -> bool:
 
 def _after_run(judgement: Judgement, done: Collection[StepReport]) -> str:
     """Say how the cluster is at the end of a run, and whether the run has repaired anything."""
-    if any(step.state == "done" for step in done):
+    has_repaired = any(step.state == "done" for step in done)
+    if end(judgement, 0, done, repairs=True)[0] == WORKLOAD_DOWN:
+        result = "has succeeded" if has_repaired else "had nothing to do"
+        return f"{_state(judgement)} The renewal {result}, and is not the cause."
+    if has_repaired:
         state = f"After this run's repairs, the cluster {_condition(judgement, 'still ')}."
     elif judgement.critical:
         result = "The repairs of this run did not succeed." if done else "This run has repaired nothing."
@@ -142,10 +148,14 @@ def _headlines(problems: Sequence[Problem], names: NodeNames, when: str, old: Co
     return (*lines, *rest)
 
 
-def _applications(judgement: Judgement, cluster: Cluster) -> Iterator[str]:
+def _applications(judgement: Judgement, cluster: Cluster, names: NodeNames) -> Iterator[str]:
     """Yield sentences on which workloads run, and on what fails for them."""
     workloads, harm = census(judgement, cluster), list(_harm(judgement, cluster))
-    if workloads is not None and workloads.total and not workloads.not_ready and not workloads.unread:
+    if urls := url_sentence(cluster):
+        yield urls
+    if containers := container_census(cluster):
+        yield from container_sentences(containers, names)
+    elif workloads is not None and workloads.total and not workloads.not_ready and not workloads.unread:
         yield f"Every workload has its pods{f', but {harm.pop(0)}' if harm else ''}."
     else:
         yield from _workloads(workloads)
@@ -166,8 +176,6 @@ def _harm(judgement: Judgement, cluster: Cluster) -> Iterator[str]:
         yield f"some pods cannot {_joined(lost, 'or')}"
     if "node_port" in failing:
         yield "a NodePort does not answer on every node"
-    if any(each.code == "workload.url_failed" for each in judgement.findings):
-        yield "not every required URL answers"
 
 
 def _workloads(workloads: Census | None) -> Iterator[str]:

@@ -75,6 +75,26 @@ kr_rt_describe() {
     $2 == "io.cri-containerd.container.metadata" { is_next = 1 }
     is_next && tolower($2) == "value" { print $4; exit }' | base64 -d)"
 }
+kr_rt_sandbox() {
+  local id
+  id=$(kr_ctr 10 containers ls -q 'labels."io.cri-containerd.kind"==sandbox,labels."io.kubernetes.pod.uid"=='"\"$1\"" |
+    head -n 1)
+  [ -n "$id" ] && kr_ctr 10 containers info "$id"
+}
+# ctr forgets an exit code with the task. The CRI plugin keeps it in a file, whose times are in nanoseconds.
+kr_rt_endings() {
+  local id file
+  kr_lookup "$(kr_toml /etc/containerd/config.toml)" root
+  for id; do
+    file=${KR_PICK:-/var/lib/containerd}/io.containerd.grpc.v1.cri/containers/$id/status
+    if [ -f "$file" ]; then
+      sed -n 's/.*"FinishedAt":\([0-9]*\)[0-9]\{9\},"ExitCode":\([-0-9]*\).*/'"$id"' \2 \1/p' "$file"
+      echo
+    elif kr_have crictl; then
+      kr_cri_endings "$id"
+    fi
+  done
+}
 kr_rt_exec() {
   local exec_limit
   exec_limit=$1

@@ -21,6 +21,8 @@ kr_rt_stop() { kr_cri_stop "$1"; }
 kr_rt_containers() { kr_cri_containers; }
 kr_rt_of_pods() { kr_cri_of_pods; }
 kr_rt_describe() { kr_cri_describe "$1"; }
+kr_rt_sandbox() { kr_cri_sandbox "$1"; }
+kr_rt_endings() { kr_cri_endings "$@"; }
 kr_rt_exec() { kr_cri_exec "$@"; }
 kr_rt_start() { kr_podman 60 run -d --pull never --network none --name "$2" "$1"; }
 kr_rt_runs() { [ -n "$(kr_podman 20 ps -q --filter "name=^$1\$" 2>/dev/null)" ]; }

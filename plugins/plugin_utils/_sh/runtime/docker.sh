@@ -24,6 +24,13 @@ kr_rt_stop() { kr_docker 40 stop -t 30 "$1" >/dev/null; }
 kr_rt_containers() { kr_docker 30 ps -aq --no-trunc; }
 kr_rt_of_pods() { kr_docker 10 ps -q --no-trunc -f label=io.kubernetes.docker.type=container; }
 kr_rt_describe() { kr_docker 10 inspect --format '{{json .}}' "$1"; }
+kr_rt_sandbox() {
+  local id
+  id=$(kr_docker 10 ps -aq -f "label=io.kubernetes.pod.uid=$1" -f label=io.kubernetes.docker.type=podsandbox |
+    head -n 1)
+  [ -n "$id" ] && kr_docker 10 inspect --format '{{json .Config.Labels}}' "$id"
+}
+kr_rt_endings() { kr_docker 20 inspect --format '{{.Id}} {{.State.ExitCode}} {{.State.FinishedAt}}' "$@"; }
 kr_rt_exec() {
   local exec_limit
   exec_limit=$1

@@ -21,6 +21,10 @@ kr_rt_containers() { kr_cri_containers; }
 kr_rt_of_pods() { kr_cri_of_pods; }
 # kr_rt_describe ID…: print the runtime's record of that container as one line of JSON. It has the pod's secrets.
 kr_rt_describe() { kr_cri_describe "$1"; }
+# kr_rt_sandbox UID: print a record of that pod's sandbox as JSON, with the pod's labels. It may have the pod's secrets.
+kr_rt_sandbox() { kr_cri_sandbox "$1"; }
+# kr_rt_endings ID…: print "ID EXIT_CODE TIME" for each of these stopped containers; in epoch seconds or RFC 3339.
+kr_rt_endings() { kr_cri_endings "$@"; }
 # kr_rt_exec SECONDS ID COMMAND…: run a command in a container, with the user and the variables of that container.
 kr_rt_exec() { kr_cri_exec "$@"; }
 # kr_rt_start IMAGE NAME: start a container of our own in the background, without a network.
