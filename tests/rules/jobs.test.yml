@@ -111,6 +111,8 @@ tests:
         values: "1x59"
       - series: 'kuberevive_job_outcome{job="node-exporter", instance="192.0.2.9:9100", job_name="renew", cluster="prod", outcome="unproven"}'
         values: "0x59"
+      - series: 'kuberevive_job_outcome{job="node-exporter", instance="192.0.2.9:9100", job_name="renew", cluster="prod", outcome="workload_down"}'
+        values: "0x59"
       - {series: 'kuberevive_run_exit_code{job="node-exporter", instance="192.0.2.9:9100", job_name="renew"}', values: "0x19 3x40"}
       - series: 'kuberevive_run_timestamp_seconds{job="node-exporter", instance="192.0.2.9:9100", job_name="renew"}'
         values: "-85999x19 299x40"
@@ -125,6 +127,7 @@ tests:
       - {expr: 'ALERTS{alertname=~"Kuberevive(Job|Certificate).*", instance="192.0.2.9:9100"}', eval_time: 4m45s, exp_samples: []}
       - {expr: 'ALERTS{alertname=~"Kuberevive(Job|Certificate).*", instance="192.0.2.9:9100"}', eval_time: 10m, exp_samples: []}
     alert_rule_test:
+      - {alertname: KubereviveWorkloadDown, eval_time: 10m, exp_alerts: []}
       - alertname: KubereviveJobCouldNotRun
         eval_time: 5m
         exp_alerts:

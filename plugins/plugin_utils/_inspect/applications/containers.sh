@@ -9,8 +9,9 @@ KR_NO_JOURNAL=1 # a diagnosis writes nothing on a node
 
 # kr_linked_starts: print "start TIME ID UID CONTAINER RESTARTS" for each container whose log the kubelet has linked.
 kr_linked_starts() {
-  local link='^\([0-9]*\) .*-\([0-9a-f]\{64\}\)\.log.\{0,1\}'
-  local target='.*_\([^/_ ]*\)/\([^/ ]*\)/\([0-9][0-9]*\)\.log.\{0,1\}$'
+  local link target
+  link='^\([0-9]*\) .*-\([0-9a-f]\{64\}\)\.log.\{0,1\}'
+  target='.*_\([^/_ ]*\)/\([^/ ]*\)/\([0-9][0-9]*\)\.log.\{0,1\}$'
   find /var/log/containers/ -name '*.log' -exec env LC_ALL=C stat -c '%Y %N' {} + 2>/dev/null |
     sed -n "s|$link -> $target|start \\1 \\2 \\3 \\4 \\5|p"
 }
