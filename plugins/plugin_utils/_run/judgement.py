@@ -14,8 +14,8 @@ from .._diagnose.boot.derivation import after_boot
 from .._diagnose.causes import with_worst_severity, without
 from .._diagnose.common.grouping import grouped
 from .._diagnose.common.node_gates import expected_down, max_skew
-from .._diagnose.engine import causes, judge
-from .._diagnose.next_boot import judge_next_boot
+from .._diagnose.engine import causes, diagnose
+from .._diagnose.next_boot import diagnose_next_boot
 from .._inspect.boot.boot import BOOT
 from .._inspect.controllers.controllers import after_renewal
 from .._inspect.fencing.power import FENCE_COMMAND
@@ -25,7 +25,7 @@ from .._repair.binding import is_bound, parsed
 from .._repair.planner.plan import plan
 from .._repair.predict import predict, would_be_repaired
 from ..codec import to_plain
-from ..model import LAYERS, Cluster, Finding, Judgement, Node, Outcome
+from ..model import LAYERS, Cluster, Diagnosis, Finding, Node, Outcome
 from .groups import hosts_of, roles_of
 from .own_clock import boot_id, is_synchronized
 from .run_lock import locked_by
@@ -34,45 +34,45 @@ from .variables import setting
 
 __all__ = [
     "cluster_of",
+    "diagnose_and_plan",
+    "diagnosed",
     "findings_of",
-    "judge_and_plan",
-    "judged",
     "settings_of",
     "with_consents",
 ]
 
 
-def judge_and_plan(
+def diagnose_and_plan(
     store: RunStore,
     groups: Mapping[str, list[str]],
     settings: dict[str, Any],
     check_mode: bool,
     inside: Collection[str] = (),
     own: Mapping[str, Any] | None = None,
-) -> tuple[Judgement, Cluster]:
-    """Judge the latest inspection of every node, and return the judgement and the cluster.
+) -> tuple[Diagnosis, Cluster]:
+    """Judge the latest inspection of every node, and return the diagnosis and the cluster.
 
     In check mode the recorded steps count as done. `inside` holds the play's hosts, which should have been inspected.
     `own` replaces fields of the cluster.
     """
     cluster = cluster_of(store, groups, settings, check_mode, inside, own)
-    return judged(cluster), cluster
+    return diagnosed(cluster), cluster
 
 
-def judged(cluster: Cluster) -> Judgement:
+def diagnosed(cluster: Cluster) -> Diagnosis:
     """Run all checks on the cluster and plan the repairs for the findings."""
     findings, outcomes = findings_of(cluster)
     steps, refusals = plan(cluster, findings)
     unknown = tuple(o for o in outcomes if o.state == "could_not_tell")
-    judgement = Judgement(findings, steps, refusals, unknown, outcomes)
+    diagnosis = Diagnosis(findings, steps, refusals, unknown, outcomes)
     # A node comes back from a reboot or not, whatever the operator has accepted.
-    judgement = judgement if cluster.asks_next_boot else set_aside(judgement)
-    return replace(judgement, findings=with_worst_severity(judgement.findings))
+    diagnosis = diagnosis if cluster.asks_next_boot else set_aside(diagnosis)
+    return replace(diagnosis, findings=with_worst_severity(diagnosis.findings))
 
 
 def findings_of(cluster: Cluster, layers: Iterable[str] = LAYERS) -> tuple[tuple[Finding, ...], tuple[Outcome, ...]]:
     """Return the findings with their repairs, except those that predicted steps repair, and all outcomes."""
-    findings, outcomes = judge_next_boot(cluster) if cluster.asks_next_boot else judge(cluster, layers)
+    findings, outcomes = diagnose_next_boot(cluster) if cluster.asks_next_boot else diagnose(cluster, layers)
     findings = marked(registry.with_repairs(cluster, findings), cluster)
     gone = {f for f in findings if would_be_repaired(f, cluster)}
     return without(gone, findings, cluster, causes()) if gone else findings, outcomes

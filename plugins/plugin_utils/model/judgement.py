@@ -7,7 +7,7 @@ from dataclasses import dataclass
 from .findings import Finding, Outcome
 from .steps import Refusal, Step
 
-__all__ = ["Forecast", "Judgement"]
+__all__ = ["Diagnosis", "Forecast"]
 
 
 @dataclass(frozen=True)
@@ -23,7 +23,7 @@ class Forecast:
 
 
 @dataclass(frozen=True)
-class Judgement:
+class Diagnosis:
     """What is wrong, what will be done, what is refused, what is unknown."""
 
     findings: tuple[Finding, ...]

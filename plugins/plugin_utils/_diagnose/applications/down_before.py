@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from collections.abc import Mapping
 
-from ...model import Cluster, Finding, Judgement
+from ...model import Cluster, Diagnosis, Finding
 from .accounts import Account, accounts
 
 __all__ = ["down_before", "failures"]
@@ -14,26 +14,26 @@ _OF_THE_CLUSTER = ("workload.node_at_fault", "workload.pod_not_made")
 _STARTING = 300  # seconds for which a pod without an error may only be on its way
 
 
-def failures(judgement: Judgement, cluster: Cluster) -> dict[str, int]:
+def failures(diagnosis: Diagnosis, cluster: Cluster) -> dict[str, int]:
     """Map each workload, other object and URL that is known to fail to its number of ready pods."""
     known = accounts(cluster)
     found = {url: 0 for url, error in cluster.urls.items() if error}
-    for finding in judgement.critical:
+    for finding in diagnosis.critical:
         if _is_of_application(finding, cluster) and finding.code != _URL and finding.object not in known:
             found[finding.object] = 0
     return found | {name: account.workload.ready for name, account in known.items() if _has_failed(account, cluster)}
 
 
-def down_before(judgement: Judgement, cluster: Cluster, before: Mapping[str, int] | None) -> tuple[Finding, ...]:
+def down_before(diagnosis: Diagnosis, cluster: Cluster, before: Mapping[str, int] | None) -> tuple[Finding, ...]:
     """Return the critical findings about applications that the run cannot have caused.
 
     before: the failures at the run's start, or None if the run has changed nothing.
     """
-    findings = tuple(finding for finding in judgement.critical if _is_of_application(finding, cluster))
+    findings = tuple(finding for finding in diagnosis.critical if _is_of_application(finding, cluster))
     if before is None:
         return findings
-    unexcused = (name for name, account in accounts(cluster).items() if not account.excuse)
-    failing = failures(judgement, cluster)
+    unexcused = (name for name, account in accounts(cluster).items() if not account.own_fault)
+    failing = failures(diagnosis, cluster)
     if any(name in failing and name not in before for name in unexcused):  # even if that is no finding
         return ()
     return tuple(finding for finding in findings if _is_no_worse(finding, cluster, before))

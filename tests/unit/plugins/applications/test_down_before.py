@@ -14,7 +14,7 @@ from ansible_collections.kuberevive.cluster.plugins.plugin_utils._diagnose.appli
     failures,
 )
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._repair.step_report import StepReport
-from ansible_collections.kuberevive.cluster.plugins.plugin_utils._run.judgement import judged
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._run.diagnosis import diagnosed
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils.model import Finding, Outcome, Refusal
 
 SINCE_BOOT = crashing([DAY, *crash_loop(HOUR - 30)])
@@ -31,12 +31,12 @@ def site(db=(SINCE_BOOT,), web=({},), cluster=None, urls=(), **settings):
 
 def report(before, after, **more):
     """The report at the end of a renewal. `before` is None if it has changed nothing."""
-    judgement = judged(after)
-    judgement = replace(judgement, **{name: (*getattr(judgement, name), value) for name, value in more.items()})
-    assert judgement.critical
-    known = before and failures(judged(before), before)
-    judgement = replace(judgement, down_before=down_before(judgement, after, known))
-    return Report(judgement, after, "end", done=[RENEWED] if before else [])
+    diagnosis = diagnosed(after)
+    diagnosis = replace(diagnosis, **{name: (*getattr(diagnosis, name), value) for name, value in more.items()})
+    assert diagnosis.critical
+    known = before and failures(diagnosed(before), before)
+    diagnosis = replace(diagnosis, down_before=down_before(diagnosis, after, known))
+    return Report(diagnosis, after, "end", done=[RENEWED] if before else [])
 
 
 def ending(before, after, **more):
@@ -99,4 +99,4 @@ def test_a_workload_that_is_down_hides_no_failure_of_the_renewal(more):
 
 def test_a_workload_on_a_silent_node_is_the_clusters_fault():
     cluster = site(db=[{}], cluster=silenced(quiet_cluster(), "w1", 900), required_workloads=["shop/db"])
-    assert report(cluster, cluster).judgement.down_before == ()
+    assert report(cluster, cluster).diagnosis.down_before == ()

@@ -24,7 +24,7 @@ from ansible_collections.kuberevive.cluster.plugins.plugin_utils._inspect.applic
     NodeContainers,
     parse,
 )
-from ansible_collections.kuberevive.cluster.plugins.plugin_utils._run.judgement import judged
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._run.diagnosis import diagnosed
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils.model import Node
 
 NOW = 100_000
@@ -106,7 +106,7 @@ def test_pods_are_grouped_by_their_names_and_a_replaced_pod_does_not_count():
 
 
 def reports(cluster, tmp_path):
-    report = Report(judged(cluster), cluster, "diagnosis")
+    report = Report(diagnosed(cluster), cluster, "diagnosis")
     report.save(tmp_path)
     pages = [(tmp_path / f"report.{form}").read_text(encoding="utf-8") for form in ("html", "md")]
     data = json.loads((tmp_path / "report.json").read_text(encoding="utf-8"))
